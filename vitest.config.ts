@@ -72,11 +72,11 @@ export default defineConfig({
         test: {
           name: 'agents',
           ...native,
-          include: ['{packages,services}/*/test/**/*.agent.test.ts'],
-          // That file downloads the tools of twelve ecosystems.
+          include: ['{packages,services}/*/test/**/*.agent.test.ts', 'test/agents/*.agent.test.ts'],
+          // One downloads the tools of twelve ecosystems. The other repeats faster tests with all real parts.
           exclude: [
             ...exclude,
-            ...(process.env['TEST_SUITE'] === 'quick' ? ['**/ecosystems.agent.test.ts'] : []),
+            ...(process.env['TEST_SUITE'] === 'quick' ? ['**/{ecosystems,plans}.agent.test.ts'] : []),
           ],
           setupFiles,
           testTimeout: 600_000,

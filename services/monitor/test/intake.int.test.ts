@@ -254,9 +254,10 @@ test('ingesting the same task twice creates one task', async () => {
 
 test('a repeated call with an idempotency key gets the first reply, and another body is rejected', async () => {
   const keepers = CALLS.filter(({ service, keepsKey }) => service === 'monitor' && keepsKey);
-  // The tests in requested-issues.int.test.ts repeat `issue.create`.
+  // The tests in requested-issues.int.test.ts repeat `issue.create`, and those in task-plans.int.test.ts `issue.run_command`.
   expect(keepers.map(({ name }) => name).toSorted()).toEqual([
     'issue.create',
+    'issue.run_command',
     'repository.add',
     'task.ingest',
     'task.reply',

@@ -96,9 +96,13 @@ test('a reproduction that the API has asked for is shown, and the fix begins wit
   const [{ id } = { id: '' }] = (await on.environment.bus.call(repositories.listRepositories, { limit: 1 }))
     .items;
   const run = (command: 'reproduce' | 'go', since?: string) =>
-    on.environment.bus.call(repositories.runCommand, { id, number: 1, command, ...(since && { since }) });
+    on.environment.bus.call(
+      repositories.runCommand,
+      { id, number: 1, command, ...(since && { since }) },
+      { idempotencyKey: since },
+    );
   await issues.issue();
-  await run('reproduce', 'v1.4');
+  expect(await run('reproduce', 'v1.4')).toEqual(await run('reproduce', 'v1.4'));
   expect((await issues.started(1)).request).toMatchObject({ asks_for: 'reproduction', since: 'v1.4' });
   await expect(run('go')).rejects.toThrow('still runs');
   const [commit, bad] = ['a'.repeat(40), 'b'.repeat(40)];

@@ -1,8 +1,8 @@
 /** Finds out whether a fix has kept the test that has reproduced its bug. */
 import { type reproduction } from '@whoosh/contracts';
 import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
-import { findWeakened } from '../proof/domain/change/weakened.ts';
-import { hasFailure, sourceOf, SOURCES } from '../proof/domain/runs/reported-tests.ts';
+import { findWeakened, type Weakening } from '../proof/domain/change/weakened.ts';
+import { hasFailure, isNameOf, SOURCES } from '../proof/domain/runs/reported-tests.ts';
 import { commitEdits, readChange } from '../proof/read-change.ts';
 import { type TestRunner } from './reproduce.ts';
 
@@ -42,18 +42,26 @@ export async function findWeakenedReproduction(
     label: 'with the test of the reproduction',
   };
   const outcomes = [...(await checks.runOn(request, beside)).outcomes.values()];
+  // Without a report, the reproduction names its files.
+  const isFile = (test: string) => written.some(({ path }) => path === test);
   const fails = (test: string) =>
     outcomes.some((outcome) =>
-      sourceOf(outcome) === undefined
-        ? outcome.exitCode !== 0
-        : SOURCES.some((source) => hasFailure(outcome[source], test)),
+      isFile(test) ? outcome.exitCode !== 0 : SOURCES.some((source) => hasFailure(outcome[source], test)),
     );
+  // People can have changed the other tests of these files since then.
+  const isOwn = ({ stopped, loosened }: Weakening) => {
+    const concerned = [...stopped, ...(loosened ? [loosened] : [])];
+    return (
+      concerned.length === 0 ||
+      concerned.some((each) => tests.some((test) => isFile(test) || isNameOf(test, each)))
+    );
+  };
   return [
     ...tests
       .filter(fails)
       .map((test) => `${PREFIX} its test "${test}" still fails with the change, in its original form.`),
     ...findWeakened(change)
-      .filter(({ isSuspected }) => !isSuspected)
+      .filter((each) => !each.isSuspected && isOwn(each))
       .map(({ text }) => `${PREFIX} ${text}`),
   ];
 }

@@ -8,7 +8,12 @@ import { costText } from './domain/cost-text.ts';
 import { pullRequestText, tableComment } from './domain/description.ts';
 import { isDraftWanted } from './domain/draft.ts';
 import { collectEvidence, type Evidence } from './domain/evidence.ts';
-import { attentionComment, endedComment, isUnannounced, pullRequestComment } from './domain/issue-comments.ts';
+import {
+  attentionComment,
+  endedComment,
+  isUnannounced,
+  pullRequestComment,
+} from './domain/issue-comments.ts';
 import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';

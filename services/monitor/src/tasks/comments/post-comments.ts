@@ -45,7 +45,7 @@ export function postComments(deps: PostCommentsDeps): Promise<void> {
 
 /** Returns the comment's id in Gitea. Null when it was settled before it was posted. */
 async function post(
-  { forge, installation }: PostCommentsDeps,
+  { db, forge, installation }: PostCommentsDeps,
   { issues }: ForgeRepository,
   comment: commentStore.UnpostedComment,
 ): Promise<number | null> {
@@ -60,7 +60,9 @@ async function post(
     ({ body: text, author }) =>
       own !== undefined && author?.id === own.id && marks.some((mark) => text.includes(mark)),
   );
-  if (known === undefined) return isSettled(comment) ? null : issues.createComment(number, body);
-  if (known.body !== body) await issues.updateComment(known.id, body);
-  return known.id;
+  if (known === undefined && isSettled(comment)) return null;
+  if (known !== undefined && known.body !== body) await issues.updateComment(known.id, body);
+  const present = known?.id ?? (await issues.createComment(number, body));
+  if (id !== null) await commentStore.moved(db, comment.taskId, id, present);
+  return present;
 }

@@ -178,6 +178,16 @@ export async function posted(
     .execute();
 }
 
+/** A person has deleted a comment, and all its texts are in a new one. */
+export async function moved(db: Connection, taskId: string, from: number, to: number): Promise<void> {
+  await db
+    .updateTable('issue_comments')
+    .where('task_id', '=', taskId)
+    .where('gitea_comment_id', '=', String(from))
+    .set({ gitea_comment_id: to })
+    .execute();
+}
+
 /** All unposted comments of the same issue wait until `retryAt`. */
 export async function failed(
   db: Connection,

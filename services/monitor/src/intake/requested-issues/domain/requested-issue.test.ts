@@ -32,7 +32,10 @@ test('the text names the person and ends with the marker', () => {
 });
 
 const content = { kind: 'work', author: 'whoosh', ...issueText(issue) } as const;
-const [theirs, accepted] = [{ ...content, kind: 'brief', author: 'ada' }, { ...issue, ...issueText(issue), command: 'brief' }] as const;
+const [theirs, accepted] = [
+  { ...content, kind: 'brief', author: 'ada' },
+  { ...issue, ...issueText(issue), command: 'brief' },
+] as const;
 
 test.each([
   ['the issue as it was requested', content, issue, true],
