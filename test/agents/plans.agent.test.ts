@@ -118,5 +118,5 @@ test('a regression is found among 30 commits, and its fix has that test as its p
 test('a false report is not reproduced', async () => {
   const number = await open('Zero becomes one');
   await say(number, '@whoosh reproduce');
-  expect(await untilSaid(number, '**Not reproduced.**')).toContain('`zero`');
+  expect(await untilSaid(number, '**Not reproduced.**')).toMatch(/passes in all 5 runs[^\n]*zero/);
 });
