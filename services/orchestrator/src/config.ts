@@ -261,7 +261,10 @@ const OF_THIS_MACHINE = ['NODE_COMPILE_CACHE', 'BACKBEAT_KEYS', 'BACKBEAT_KEYS_F
 const OF_SANDBOXES = [
   ...Object.keys({ ...sandboxEnv, ...egressEnv }).flatMap((name) => [name, `${name}_FILE`]),
   // With their passwords. Only the host uses the company's proxy, and its sandboxes get another address.
-  ...['HTTP_PROXY', 'HTTPS_PROXY', 'http_proxy', 'https_proxy'],
+  'HTTP_PROXY',
+  'HTTPS_PROXY',
+  'http_proxy',
+  'https_proxy',
 ];
 
 interface AgentAddresses {

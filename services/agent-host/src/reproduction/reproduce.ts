@@ -94,7 +94,7 @@ async function runTrial(trial: Trial): Promise<Finding> {
   for (const [check, tested, judgement] of judged) {
     if (judgement.is !== 'passing' || !(judgement.hasRun || (await noticesBrokenTests(trial, check, tested))))
       continue;
-    const runs = await repeat(trial, check, head, judgement, RUNS - 1, tested.exitCode);
+    const runs = await repeat(trial, check, head, judgement, RUNS - 1);
     const tests = stableTests(runs, judgement, 'passed', tested.exitCode);
     return tests.length < judgement.tests.length
       ? byChance()
@@ -143,13 +143,12 @@ async function confirmFailure(
 }
 
 /** Runs only these tests. When the runner then misses one, it runs all. */
-export async function repeat(
+async function repeat(
   { checks, all, beside }: TestRunner,
   check: Check,
   commit: string,
   tests: Tests,
   times: number,
-  passingCode: number | null = 0,
 ): Promise<readonly Run[]> {
   const request = {
     commit,
@@ -161,7 +160,7 @@ export async function repeat(
   if (tests.source === undefined) return await run();
   const runs = await run(tests.tests);
   const seen = (['passed', 'failed'] as const).flatMap((result) =>
-    stableTests(runs.slice(0, 1), tests, result, passingCode),
+    stableTests(runs.slice(0, 1), tests, result),
   );
   return seen.length === tests.tests.length ? runs : await run();
 }

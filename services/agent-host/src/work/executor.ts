@@ -18,11 +18,8 @@ import {
 } from '../domain/follow-ups.ts';
 import { sanitizeCommitText } from '../domain/sanitize-commit-text.ts';
 import { missingFileNotices } from '../domain/review-items.ts';
-import { mayPush } from '../domain/goal.ts';
 import { pathList } from '../domain/path-list.ts';
-import { executorPrompt, reviewItemsToAnswer } from '../domain/prompts.ts';
-import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
-import { fixPrompt } from '../domain/request-prompts.ts';
+import { reviewItemsToAnswer } from '../domain/prompts.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { Prover, unrunTests } from './prover.ts';
 import { clearScreenshots, uploadScreenshots } from './screenshots.ts';
@@ -30,14 +27,15 @@ import { recordChange } from './record-change.ts';
 import { Conversation } from './conversation.ts';
 import { ReviewItems } from './review-items.ts';
 import { prepare, type Prepared } from './prepare.ts';
-import { handOver, readPullChange } from './pull-request.ts';
+import { handOver } from './pull-request.ts';
 import { failureOf } from './reason-of.ts';
 import { endOfWork, type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
 import { planDifferences } from '../domain/plan-differences.ts';
-import { CANNOT_REPRODUCE, earlierWorkPrompt, reproducedPrompt } from '../domain/plan-prompts.ts';
-import { applyReproduction, runTestOfAgent } from './reproducer.ts';
+import { reproducedPrompt } from '../domain/plan-prompts.ts';
+import { mayGiveUp, runTestOfAgent } from './reproducer.ts';
+import { firstPrompt } from './first-prompt.ts';
 
 /** Further turns in one round, by their reason. */
 const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, reproduced: 1, moved: 5 };
@@ -122,32 +120,13 @@ class Executor {
     const merge = merges ? await this.#takeInBase() : undefined;
     await this.#setUpAgain();
     const feedback = [...findingReviewItems(this.#task), ...(await this.#points.forPrompt())];
-    const first = await this.#firstPrompt(feedback);
+    const first = this.#conversation?.isResumed
+      ? resumedPrompt(feedback)
+      : await firstPrompt(this.#round, this.#prepared, feedback);
     const prompt =
       merge === undefined ? first : `${first}\n\n# Conflicts\n\n${followUp(conflictPrompt(merge))}`;
     await this.#take(prompt, reviewItemsToAnswer(this.#task, feedback));
     if (merge !== undefined) await this.#endMerge(merge);
-  }
-
-  async #firstPrompt(feedback: readonly work.Feedback[]): Promise<string> {
-    if (this.#conversation?.isResumed) return resumedPrompt(feedback);
-    const { rules, read, hasCommits, branch, base, files, missing, workspace, pushWarning } = this.#prepared;
-    const template = await this.#round.git.repository.readFirst(base, TEMPLATE_PATHS);
-    const proposals = await branch.proposals();
-    const surroundings = {
-      rules,
-      plan: read.plan,
-      problems: [...missing, ...failedStepsPrompt(workspace.steps)],
-      pushWarning,
-      ...(mayPush(this.#task.request) && { screenshots: this.#round.folder.screenshots }),
-    };
-    const change = await readPullChange(this.#round, this.#prepared);
-    if (change) return fixPrompt(this.#task, change, { surroundings, proposals, feedback, files });
-    return [
-      executorPrompt(this.#task, { surroundings, template, hasCommits, proposals, feedback, files }),
-      ...earlierWorkPrompt(this.#task, !hasCommits && (await applyReproduction(this.#round))),
-      ...(this.#mayGiveUp && this.#task.reproduction === undefined ? [CANNOT_REPRODUCE] : []),
-    ].join('\n\n');
   }
 
   /** Lets the agent work, and commits what it changed. */
@@ -378,16 +357,8 @@ class Executor {
     );
   }
 
-  /** Only before the first push, and for no step of a project. */
-  get #mayGiveUp(): boolean {
-    const { takes_reproduction: isTaken, request, project } = this.#task;
-    return (
-      isTaken === true && request?.pull === undefined && project === undefined && !this.#prepared.hasCommits
-    );
-  }
-
   get #givesUp(): boolean {
-    return this.#answer.outcome === 'cannot_reproduce' && this.#mayGiveUp;
+    return this.#answer.outcome === 'cannot_reproduce' && mayGiveUp(this.#round, this.#prepared);
   }
 
   #withoutChange(found: reproduction.Reproduction): ExecutorResult {

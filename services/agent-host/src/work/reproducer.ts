@@ -74,6 +74,13 @@ export async function runTestOfAgent(
   );
 }
 
+/** Whether an executor may end with "cannot_reproduce": only before its first push, and in no step of a project. */
+export function mayGiveUp({ task }: Round, { hasCommits }: Prepared): boolean {
+  return (
+    task.takes_reproduction === true && (task.request?.pull ?? task.project) === undefined && !hasCommits
+  );
+}
+
 /** Puts the test of an earlier reproduction into the checkout, as a change of the agent. False when it no longer fits. */
 export async function applyReproduction({ task, folder, signal }: Round): Promise<boolean> {
   if (task.reproduction?.diff === undefined) return false;

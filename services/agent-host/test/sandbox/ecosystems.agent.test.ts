@@ -142,7 +142,7 @@ async function play(files: Record<string, string>, turn = ':', env: Record<strin
 
 test.each(Object.entries(REPOSITORIES))('%s passes its check', async (_, { files, turn, check }) => {
   const result = await play(files, turn);
-  expect(result, JSON.stringify(result)).toMatchObject({ outcome: 'done' });
+  expect(result).toMatchObject({ outcome: 'done' });
   expect(result.checks.filter(({ status }) => status !== 'passed')).toEqual([]);
   expect(result.checks.map(({ name }) => name).join()).toMatch(check);
 });
@@ -171,7 +171,7 @@ test('npm installs a dependency from an allowed git server', async () => {
     '.whoosh.yaml': 'env: {NO_PROXY: none, no_proxy: none}\n',
   };
   const result = await play(files, ':', { WHOOSH_AGENT_EGRESS_ALLOW: `127.0.0.1:${port}` });
-  expect(result, JSON.stringify(result)).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
+  expect(result).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
 });
 
 test('Chromium takes a screenshot of a page that the agent serves', async () => {

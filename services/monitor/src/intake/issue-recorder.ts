@@ -18,7 +18,7 @@ import * as taskStore from '../tasks/store.ts';
 import { awaitsWebhook } from './domain/settling.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
 import { isRunning } from './triggers/domain/check-trigger.ts';
-import * as issueTextStore from './triggers/issue-text-store.ts';
+import * as issueTextStore from './issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
 export interface IssueRecorderDeps extends Shared {

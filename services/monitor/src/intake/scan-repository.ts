@@ -21,7 +21,7 @@ import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { listIssues, listsAllIssues } from './list-issues.ts';
 import { readAhead } from './read-ahead.ts';
-import * as issueTextStore from './triggers/issue-text-store.ts';
+import * as issueTextStore from './issue-text-store.ts';
 
 export interface ScanDeps extends Omit<
   IssueRecorderDeps,

@@ -77,6 +77,6 @@ function confine({ readable, writable, command }: Confinement): void {
 try {
   confine(JSON.parse(process.argv[2] ?? '') as Confinement);
 } catch (cause) {
-  console.error((cause as Error).message);
+  writeSync(process.stderr.fd, `${(cause as Error).message}\n`);
 }
 process.exit(1);

@@ -8,7 +8,7 @@ import {
   readOnce,
   type RepositoryReader,
 } from '../../intake/triggers/check-repository.ts';
-import * as issueTextStore from '../../intake/triggers/issue-text-store.ts';
+import * as issueTextStore from '../../intake/issue-text-store.ts';
 import { isMonitored, type Repository } from '../../repositories/domain/repository.ts';
 import * as repositoryStore from '../../repositories/store.ts';
 import { waitingText } from '../../tasks/domain/blockers.ts';

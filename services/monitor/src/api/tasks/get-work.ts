@@ -22,9 +22,7 @@ import { readFollowed } from '../../tasks/earlier-results.ts';
 export function getWork(deps: Shared) {
   const { bus, db, forge, access, comments: statusComments, filesMax } = deps;
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
-    const seat = principal?.kind === 'agent' ? await seatOf(bus, principal) : undefined;
-    if (principal?.kind === 'agent' && seat?.task_id !== id)
-      throw new CallError('permission_denied', 'This agent works on another task.');
+    const seat = principal?.kind === 'agent' ? await seatIn(bus, principal, id) : undefined;
     const task = await taskStore.get(db, id);
     const { attempt, work: current, repository, repositoryId, number } = task;
     if (current === null || repository === null || repositoryId === null || number === null)
@@ -138,8 +136,9 @@ function ignoreForgeError(error: unknown): undefined {
   throw error;
 }
 
-/** Undefined for agents without a seat in a council or team. */
-async function seatOf(bus: Bus, principal: Principal): Promise<agents.AgentSeat | undefined> {
+async function seatIn(bus: Bus, principal: Principal, taskId: string): Promise<agents.AgentSeat> {
   const id = seatIdOf(principal);
-  return id === undefined ? undefined : await bus.call(agents.getSeat, { id });
+  const seat = id === undefined ? undefined : await bus.call(agents.getSeat, { id });
+  if (seat?.task_id !== taskId) throw new CallError('permission_denied', 'This agent works on another task.');
+  return seat;
 }

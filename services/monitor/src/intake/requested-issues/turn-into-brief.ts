@@ -6,7 +6,7 @@ import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Requester } from '../../tasks/domain/requester.ts';
 import { toReading, toReadTexts } from '../../tasks/issue-content.ts';
 import { type Shared } from '../../tasks/shared.ts';
-import * as issueTextStore from '../triggers/issue-text-store.ts';
+import * as issueTextStore from '../issue-text-store.ts';
 import { briefTitle } from './domain/requested-issue.ts';
 import * as requestedIssueStore from './store.ts';
 

@@ -6,7 +6,7 @@ import { isFromBefore } from '../../tasks/domain/issue-text.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { toContent, toReading } from '../../tasks/issue-content.ts';
 import { type Shared } from '../../tasks/shared.ts';
-import * as issueTextStore from '../triggers/issue-text-store.ts';
+import * as issueTextStore from '../issue-text-store.ts';
 import { type TriggerEventRefusal } from './domain/trigger-event-text.ts';
 import { type TriggerEvent, TEXT_ENTRY } from './domain/trigger-event.ts';
 import { headAt } from './domain/head.ts';

@@ -11,7 +11,7 @@ import { toContent, toReadTexts } from '../../tasks/issue-content.ts';
 import * as taskStore from '../../tasks/store.ts';
 import { SETTLED_MS } from '../domain/settling.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
-import * as issueTextStore from '../triggers/issue-text-store.ts';
+import * as issueTextStore from '../issue-text-store.ts';
 import { type AnswerDeps, answerTriggerEvents, type Refused } from './answer-trigger-events.ts';
 import { changeTask, type ChangeTaskDeps, prepareStart } from './change-task.ts';
 import { type NextCheck } from './check-store.ts';

@@ -7,7 +7,7 @@ import { type Shared } from '../../tasks/shared.ts';
 import { isAheadOfClock, sinceOf } from '../domain/cursor.ts';
 import { type ScanOperation } from '../domain/scan-schedule.ts';
 import { awaitsWebhook, isSettled } from '../domain/settling.ts';
-import * as issueTextStore from '../triggers/issue-text-store.ts';
+import * as issueTextStore from '../issue-text-store.ts';
 import * as eventCheckStore from './check-store.ts';
 import { mayHaveTriggerEvents } from './domain/trigger-event.ts';
 import * as triggerEventStore from './store.ts';

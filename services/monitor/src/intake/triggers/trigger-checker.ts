@@ -32,7 +32,7 @@ import {
   needsTriggerCheck,
   triggeringUsers,
 } from './domain/check-trigger.ts';
-import * as issueTextStore from './issue-text-store.ts';
+import * as issueTextStore from '../issue-text-store.ts';
 import * as triggerCheckStore from './trigger-check-store.ts';
 import { clockOffset } from '../../conversation/domain/context.ts';
 import { withEarlierResults } from '../../tasks/earlier-results.ts';

@@ -2,8 +2,8 @@
 import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
-import { ofIssue } from '../../base/row-keys.ts';
-import { type KnownText, type ReadText } from '../../tasks/domain/issue-text.ts';
+import { ofIssue } from '../base/row-keys.ts';
+import { type KnownText, type ReadText } from '../tasks/domain/issue-text.ts';
 
 /**
  * A text that is known already keeps the time of its first reading. A new one never gets an earlier time than the text before it: after
