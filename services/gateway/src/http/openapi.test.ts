@@ -115,6 +115,7 @@ describe('the table of routes', () => {
     );
     expect(Object.fromEntries(changes.map(({ operation, limited }) => [operation, limited]))).toEqual({
       createIssue: { write: 'repository' },
+      runCommand: { write: 'repository' },
       cancelTask: { write: 'task' },
       retryTask: { write: 'task' },
       replyToTask: { write: 'task' },
