@@ -49,6 +49,26 @@ export const Question = z.object({
 });
 export type Question = z.infer<typeof Question>;
 
+/** What a person needs to judge the open pull request of a plan or an amendment. Texts are plain, and long ones are shortened. */
+export const ProposedPlan = z.object({
+  pull_request: z.int(),
+  changes: z.array(z.string()).optional().describe('Only for an amendment, as Markdown. Commands come first'),
+  problems: z.array(z.string()).describe('Why WHOOSH cannot build it'),
+  summary: z.string().nullable(),
+  on_merge: z.string().describe('What the merge starts and who merges what, as Markdown'),
+  steps: z
+    .array(StepView.pick({ step: true, title: true, depends_on: true, criteria: true }))
+    .describe('Numbered as in the pull request'),
+  criteria: z.array(Criterion),
+  assumptions: z.array(z.string()),
+  out_of_scope: z.array(z.string()),
+  open_questions: z.array(z.string()),
+  dissent: z.array(z.string()),
+  commands: z.string().describe('The acceptance tests that the merge allows, as a shell script'),
+  rules_file: z.string().nullable().describe('The `.whoosh.yaml` that the merge adds or changes'),
+});
+export type ProposedPlan = z.infer<typeof ProposedPlan>;
+
 export const BriefView = z.object({
   id: Id,
   attempt: z.int().min(1),
@@ -63,6 +83,7 @@ export const BriefView = z.object({
   question: Question.nullable(),
   plan: PullRequestView.nullable(),
   amendment: PullRequestView.nullable().describe('The open pull request that changes the merged plan'),
+  proposed: ProposedPlan.optional().describe('While a plan or an amendment waits for its merge'),
   project_branch: z.string().nullable().describe('Null: a person merges each step'),
   result: PullRequestView.nullable().describe('The pull request of the project branch'),
   milestone_url: z.string().nullable(),

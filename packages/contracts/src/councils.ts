@@ -70,6 +70,10 @@ export const ArtifactView = z.object({
   votes_yes: z.int().min(0),
   votes_no: z.int().min(0),
   voted: z.array(RoleId).optional().describe('The roles that have a vote on this version'),
+  is_unchanged: z
+    .boolean()
+    .optional()
+    .describe('An earlier council has ratified the same content. Its votes count until a member votes anew'),
   objections: z
     .array(z.object({ role: RoleId, reason: z.string() }))
     .optional()
@@ -131,6 +135,7 @@ export const CouncilView = z.object({
     .array(RoleId)
     .optional()
     .describe('The roles that should work now. Authors write in order, and the other members wait'),
+  timed_out: z.array(RoleId).optional().describe('The roles that have lost a turn by its time limit'),
   artifacts: z.array(ArtifactView).max(64).describe('The newest version of each kind'),
   open_objections: z
     .array(OpenObjection)
@@ -291,7 +296,7 @@ export const answer = keyedCall('council', 'council.answer', {
       .max(ARTIFACT_KINDS.length)
       .optional()
       .describe(
-        'The artifacts that the objection is about. Missing: those that it has voted no on, or else all',
+        'The artifacts that the objection is about. Missing: those that it has voted no on, or else all. In propose and revise: those whose authors must have a turn',
       ),
     points: z.array(PointAnswer).max(POINTS_MAX).optional().describe('Answers to the points of people'),
   }),

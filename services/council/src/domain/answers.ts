@@ -12,6 +12,7 @@ import {
   transition,
   unchanged,
 } from './transitions.ts';
+import { RESPONSIBLE_ROLE } from './artifacts.ts';
 
 /**
  * The holder of a seat answers once per phase, and a repeated answer changes nothing. Only after a reply to the question does the first
@@ -79,4 +80,10 @@ export function answerOf(
   { round, phase, role }: { round: number; phase: string; role: string },
 ): Answer | undefined {
   return answers.find((one) => one.round === round && one.phase === phase && one.role === role);
+}
+
+export function hasAuthorAnswered(council: Council, kind: ArtifactKind): boolean {
+  const { round } = council;
+  const role = RESPONSIBLE_ROLE[kind];
+  return round !== null && answerOf(council, { round: round.number, phase: round.phase, role }) !== undefined;
 }

@@ -74,7 +74,14 @@ export function addArtifact(council: Council, input: InputOf<'artifact'>): Counc
   };
   const reason = `${author.role} added ${artifactKind}, version ${version}`;
   const artifacts = [...council.artifacts.map((other) => withProblems(council, other, input)), artifact];
-  return accepted(transition(council, 'artifact_added', { artifacts }, { at, reason }));
+  const carried = (input.carriedVotes ?? []).map((vote) => ({
+    ...vote,
+    artifactId: id,
+    // The clocks of two replicas can differ.
+    castAt: Math.min(vote.castAt, council.createdAt - 1),
+  }));
+  const votes = [...council.votes, ...carried];
+  return accepted(transition(council, 'artifact_added', { artifacts, votes }, { at, reason }));
 }
 
 /** A new manifest can break the steps or the tests, or repair them. A ratified version that gets a problem is open again. */

@@ -1,12 +1,11 @@
 /**
  * The end of a round.
  *
- * 1. A core seat that has not voted has voted no.
+ * 1. A missing vote is recorded. It is neither yes nor no, and its seat can still vote in the next round.
  * 2. A version without problems is ratified when more than half of the claimed core seats vote yes.
  */
 import { councils, tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { claimedCoreSeats } from './core-seats.ts';
 import {
   type Council,
   newestArtifacts,
@@ -16,10 +15,10 @@ import {
   type RoundRecord,
   ROUNDS_MAX,
   type Vote,
-  votesOn,
+  withVotes,
 } from './council.ts';
 import { type Accepted, accepted, type CouncilTransition, end, transition } from './transitions.ts';
-import { missingVotes } from './turns.ts';
+import { hasMajority, missingVotes } from './voters.ts';
 
 export interface Moment {
   readonly at: Instant;
@@ -57,17 +56,14 @@ function withMissingVotes(council: Council, { at }: Moment): Council {
     isMissing: true,
     castAt: at,
   }));
-  return { ...council, votes: [...council.votes, ...missing] };
+  return { ...council, votes: withVotes(council, missing) };
 }
 
 function ratify(council: Council): Council {
   const newest = new Set(newestArtifacts(council).map(({ id }) => id));
-  const seats = claimedCoreSeats(council);
-  const roles = new Set(seats.map(({ role }) => role));
   const artifacts = council.artifacts.map((artifact) => {
     if (artifact.ratified || !newest.has(artifact.id) || artifact.problems.length > 0) return artifact;
-    const yes = votesOn(council, artifact.id).filter(({ vote, role }) => vote === 'yes' && roles.has(role));
-    return yes.length * 2 > seats.length ? { ...artifact, ratified: true } : artifact;
+    return hasMajority(council, artifact.id) ? { ...artifact, ratified: true } : artifact;
   });
   return { ...council, artifacts };
 }

@@ -64,7 +64,7 @@ export interface Vote {
   readonly agentId: string | null;
   readonly vote: 'yes' | 'no';
   readonly reason: string | null;
-  /** The seat has not voted by the end of the phase, which counts as "no". */
+  /** The seat has not voted by the end of the phase, so this is only a record, and no vote. */
   readonly isMissing?: true;
   readonly castAt: Instant;
 }
@@ -179,5 +179,21 @@ export function newestArtifacts(council: Council): Artifact[] {
 }
 
 export function votesOn(council: Council, artifactId: string): Vote[] {
-  return council.votes.filter((vote) => vote.artifactId === artifactId);
+  return council.votes.filter((vote) => vote.artifactId === artifactId && !vote.isMissing);
+}
+
+/** A vote of an earlier council on the same content keeps its time. */
+export function isCarried({ createdAt }: Council, { castAt }: Vote): boolean {
+  return castAt < createdAt;
+}
+
+export function isUnchanged(council: Council, artifactId: string): boolean {
+  return votesOn(council, artifactId).some((vote) => isCarried(council, vote));
+}
+
+/** All votes, in which these replace what their seats had on the same versions. */
+export function withVotes({ votes }: Council, added: readonly Vote[]): Vote[] {
+  const isReplaced = ({ artifactId, role }: Vote) =>
+    added.some((vote) => vote.artifactId === artifactId && vote.role === role);
+  return [...votes.filter((vote) => !isReplaced(vote)), ...added];
 }

@@ -1,6 +1,7 @@
 import { type councils } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type AnswerPhase, type ArtifactKind } from './council.ts';
+import { type CarriedVote } from './carried-votes.ts';
 
 /** When an input arrived, and who sent it: an agent, a user or a service. */
 interface InputSource {
@@ -82,6 +83,10 @@ export type CouncilInput =
       readonly content?: string;
       /** The problems of this version and of the newest versions of the other artifacts, read together. */
       readonly problems?: Readonly<Partial<Record<ArtifactKind, readonly string[]>>>;
+      /** The votes with which an earlier council has ratified the same content. */
+      readonly carriedVotes?: readonly CarriedVote[];
+      /** The first beat of the present bar. */
+      readonly beat?: number;
       /** The author. Null when an admin adds the artifact for the seat that is responsible for it. */
       readonly agentId: string | null;
     })

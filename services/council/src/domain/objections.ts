@@ -4,26 +4,32 @@ import {
   type Answer,
   type ArtifactKind,
   type Council,
+  isCarried,
   newestOf,
   seatOf,
   type Vote,
   votesOn,
 } from './council.ts';
+import { RESPONSIBLE_ROLE } from './artifacts.ts';
 
 /** Each event of a council has its open objections. */
 const OBJECTION_CHARACTERS_MAX = 2_000;
 
-/** The votes against a version, without those that were only missing. */
 export function votesAgainst(council: Council, artifactId: string): Vote[] {
-  return votesOn(council, artifactId).filter(({ vote, isMissing }) => vote === 'no' && !isMissing);
+  return votesOn(council, artifactId).filter(({ vote }) => vote === 'no');
 }
 
-/** Whether the artifact is missing, has a problem or a vote against it, or a critique of this round objects to it. */
+/** Whether the artifact is missing, has a problem or a vote against it, or an answer of this round objects to it. */
 export function needsRevision(council: Council, kind: ArtifactKind, round: number): boolean {
   const newest = newestOf(council, kind);
   if (newest === undefined || newest.problems.length > 0) return true;
-  if (votesAgainst(council, newest.id).length > 0) return true;
-  return council.answers.some((answer) => answer.round === round && objectedKinds(answer).includes(kind));
+  if (votesAgainst(council, newest.id).some((vote) => !isCarried(council, vote))) return true;
+  const answers = council.answers.filter((answer) => answer.round === round);
+  if (answers.some((answer) => objectedKinds(answer).includes(kind))) return true;
+  // What another author asks for stands until the next turn of this one.
+  const written = answers.filter(({ phase }) => phase !== 'critique');
+  const askedAt = written.findLastIndex(({ objectsTo }) => objectsTo.includes(kind));
+  return askedAt > written.findLastIndex(({ role }) => role === RESPONSIBLE_ROLE[kind]);
 }
 
 function objectedKinds({ phase, hasObjection, objectsTo }: Answer): readonly ArtifactKind[] {

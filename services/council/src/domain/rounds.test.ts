@@ -308,10 +308,11 @@ describe('the end of a round', () => {
     expect(ended.seats.every(({ status }) => status === 'released')).toBe(true);
   });
 
-  test('counts a missing vote as no and stores it with that reason', () => {
+  test('records a missing vote, which is no vote against the version', () => {
     const ended = next(withVotes(voting(), ['pm', 'eng'], 'yes'), downbeat(VOTE_ENDS));
-    const silent = votesOn(ended, ARTIFACT_IDS[0]!).find(({ role }) => role === 'qa-lead');
-    expect(silent).toMatchObject({ vote: 'no', isMissing: true, agentId: 'qa' });
+    expect(votesOn(ended, ARTIFACT_IDS[0]!).map(({ agentId }) => agentId)).toEqual(['pm', 'eng']);
+    expect(ended.votes.at(-1)).toMatchObject({ isMissing: true, agentId: 'qa' });
+    expect(ended.seats.map(({ skippedIn }) => skippedIn)).toEqual([null, null, '1 vote']);
   });
 
   test('starts another round when an artifact has no majority', () => {

@@ -9,7 +9,7 @@
  *    members have `phaseMsMax` again.
  */
 import { closeRound, type Moment } from './close-round.ts';
-import { type Council, phaseKey, type Round, type RoundPhase, withSeat } from './council.ts';
+import { type Council, phaseKey, type Round, type RoundPhase } from './council.ts';
 import { type InputOf } from './input.ts';
 import { closedQuestion, isQuestionOpen } from './question.ts';
 import { type Accepted, accepted, type CouncilStep, transition, unchanged } from './transitions.ts';
@@ -63,10 +63,13 @@ function timeOut(council: Council, round: Round, input: InputOf<'downbeat'>): Co
     return accepted(transition(council, 'phase_changed', from(at), { at, reason }));
   }
   const [late, next] = owingSeats(council, round, at);
+  const turn = turnOf(council, at);
+  const seats = council.seats.map((seat) =>
+    turn.includes(seat) ? { ...seat, skippedIn: phaseKey(round) } : seat,
+  );
   if (!isInOrder(round) || late === undefined || next === undefined) {
-    return endFinishedPhases(endPhase(council, round, input), input);
+    return endFinishedPhases(endPhase({ ...council, seats }, round, input), input);
   }
-  const seats = withSeat(council, late.role, { skippedIn: phaseKey(round) });
   const reason = `the time of ${late.role} is over, so ${next.role} goes on`;
   return accepted(transition(council, 'seat_changed', { ...from(at), seats }, { at, reason }));
 }

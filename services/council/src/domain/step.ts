@@ -1,5 +1,5 @@
 import { assert, unreachable } from '@whoosh/stdx';
-import { addAnswer } from './answers.ts';
+import { addAnswer, hasAuthorAnswered } from './answers.ts';
 import { addArtifact } from './artifacts.ts';
 import { type Council } from './council.ts';
 import { type CouncilInput, type InputOf } from './input.ts';
@@ -30,7 +30,10 @@ export function step(council: Council | undefined, input: CouncilInput): Council
     case 'agent_failed':
       return onAgentFailed(council, input);
     case 'artifact':
-      return addArtifact(council, input);
+      // An author that has not answered yet may have more to add.
+      return hasAuthorAnswered(council, input.artifactKind)
+        ? endFinishedPhases(addArtifact(council, input), input)
+        : addArtifact(council, input);
     case 'answer':
       return endFinishedPhases(addAnswer(council, input), input);
     case 'vote':

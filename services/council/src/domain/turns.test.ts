@@ -11,6 +11,7 @@ import {
   BEAT_MS,
   claimInput,
   downbeat,
+  HOLDER,
   next,
   PHASE_MS_MAX,
   T0,
@@ -137,6 +138,59 @@ describe('revise', () => {
       { role: 'sec-lead', artifacts: ['gate_tests'], text: 'No TLS.' },
     ]);
     expect(openObjections(next(council, version('gate_tests', 'qa')))).toEqual([]);
+  });
+});
+
+describe('a further council', () => {
+  const carriedVotes = Object.entries(HOLDER).map(([role, agentId]) => ({
+    role,
+    agentId,
+    vote: agentId === 'qa' ? ('no' as const) : ('yes' as const),
+    reason: null,
+    castAt: T0 - 1,
+  }));
+  const begun = { ...active(), planNumber: 2 };
+  /** Each author answers first, and only the steps have changed. */
+  const write = (agent: string, more: Partial<InputOf<'answer'>> = {}) => [
+    done(agent, 'propose', more),
+    ...ALL_ARTIFACTS.filter(({ agentId }) => agentId === agent).map((input) => ({
+      ...input,
+      beat: 8,
+      ...(input.artifactKind !== 'scaffold_plan' && { carriedVotes }),
+    })),
+  ];
+  const written = after(begun, ...CORE.flatMap((agent) => write(agent)));
+  const passes = CORE.map((agent) => done(agent, 'critique'));
+  const yes = (agent: string) => ({ ...voteInput('scaffold_plan-one', agent), beat: 8 });
+
+  test('needs two new votes on the changed document, and keeps the others with their dissent', () => {
+    const council = after(written, yes('eng'), yes('qa'), ...passes);
+    expect(council.status).toBe('completed');
+    expect(council.votes.filter(({ artifactId }) => artifactId === 'scaffold_plan-one')).toHaveLength(2);
+    expect(votesAgainst(council, 'gate_tests-one')).toMatchObject([{ role: 'qa-lead' }]);
+  });
+
+  test('asks one member after another while a changed document lacks its majority', () => {
+    const unvoted = after(written, ...passes);
+    expect([unvoted.round?.phase, turn(unvoted)]).toEqual(['vote', ['qa']]);
+    const split = after(unvoted, { ...yes('qa'), vote: 'no' }, yes('eng'));
+    expect([split.status, turn(split)]).toEqual(['active', ['pm']]);
+    expect(next(split, yes('pm')).status).toBe('completed');
+  });
+
+  test('lets a member replace its earlier vote, which makes the author revise', () => {
+    const council = after(written, voteInput('kickoff_manifest-one', 'eng', 'no'), ...passes);
+    expect([council.round?.phase, turn(council)]).toEqual(['revise', ['pm']]);
+  });
+
+  test('gives a turn in revise only to an author who has had none since another one asked for it', () => {
+    const asks = { hasObjection: true, objectsTo: ['kickoff_manifest', 'gate_tests'] } as const;
+    const council = after(begun, ...write('pm'), ...write('eng', asks), ...write('qa'), ...passes);
+    expect([council.round?.phase, turn(council)]).toEqual(['revise', ['pm']]);
+    expect(next(council, done('pm', 'revise')).round?.phase).toBe('vote');
+    expect(
+      turn(next(council, done('pm', 'revise', { hasObjection: true, objectsTo: ['gate_tests'] }))),
+    ).toEqual(['qa']);
   });
 });
 

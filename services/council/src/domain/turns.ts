@@ -6,7 +6,7 @@
  * | propose | a new valid version of each of its artifacts that is not ratified, or a text once they all exist |
  * | critique | a text with its points |
  * | revise | a text that says what it changed. Only authors against whose artifacts something stands owe it (`objections.ts`) |
- * | vote | a vote on each version that is not ratified and has no problem. Only core seats owe it |
+ * | vote | a vote on each version that is not ratified and has no problem. Only core seats owe it (`voters.ts`) |
  *
  * In propose and revise, the authors work in the order of their seats. The order is advice: work out of turn is accepted.
  */
@@ -14,25 +14,23 @@ import { councils } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { answerOf } from './answers.ts';
 import { RESPONSIBLE_ROLE } from './artifacts.ts';
-import { claimedCoreSeats } from './core-seats.ts';
 import {
   AGENT_RETURN_MS_MAX,
   type Artifact,
   type ArtifactKind,
   type Council,
-  newestArtifacts,
   newestOf,
   phaseKey,
   type Round,
   type Seat,
   seatHeldBy,
-  votesOn,
   withSeat,
 } from './council.ts';
 import { type InputOf } from './input.ts';
 import { needsRevision } from './objections.ts';
 import { isQuestionOpen, owesRewrite } from './question.ts';
 import { accepted, type CouncilStep, transition, unchanged } from './transitions.ts';
+import { missingVotes } from './voters.ts';
 
 /** The seats that should work now. */
 export function turnOf(council: Council, at: Instant = council.updatedAt): Seat[] {
@@ -48,6 +46,9 @@ export function isInOrder({ phase }: Round): boolean {
 
 /** When the time of the present turn began. An author's work ends its turn, and so begins that of the next one. */
 export function turnOpenedAt(council: Council, round: Round): Instant {
+  // The members of a further council can vote one after another.
+  if (round.phase === 'vote' && council.planNumber > 1)
+    return Math.max(round.phaseOpenedAt, ...council.votes.map(({ castAt }) => castAt));
   if (!isInOrder(round)) return round.phaseOpenedAt;
   const answers = council.answers.filter((one) => one.round === round.number && one.phase === round.phase);
   const versions = council.artifacts.filter(({ addedIn }) => addedIn === phaseKey(round));
@@ -122,20 +123,6 @@ function lacksArtifact(council: Council, seat: Seat): boolean {
 function isProposed(council: Council, version: Artifact | undefined, round: Round): boolean {
   if (version === undefined || version.problems.length > 0) return false;
   // In earlier releases, the end of a round left votes on every version that it did not ratify.
-  if (version.addedIn === null) return votesOn(council, version.id).length === 0;
+  if (version.addedIn === null) return council.votes.every(({ artifactId }) => artifactId !== version.id);
   return version.addedIn === phaseKey(round);
-}
-
-/** The votes that the claimed core seats have not yet cast. */
-export function missingVotes(
-  council: Council,
-): { artifactId: string; role: string; agentId: string | null }[] {
-  return newestArtifacts(council)
-    .filter(({ ratified, problems }) => !ratified && problems.length === 0)
-    .flatMap(({ id }) => {
-      const voted = new Set(votesOn(council, id).map(({ role }) => role));
-      return claimedCoreSeats(council)
-        .filter(({ role }) => !voted.has(role))
-        .map(({ role, agentId }) => ({ artifactId: id, role, agentId }));
-    });
 }

@@ -1,4 +1,4 @@
-import { type Council, newestOf, seatHeldBy, votesOn } from './council.ts';
+import { type Council, isCarried, newestOf, seatHeldBy, votesOn, withVotes } from './council.ts';
 import { type InputOf } from './input.ts';
 import {
   accepted,
@@ -9,7 +9,7 @@ import {
   unchanged,
 } from './transitions.ts';
 
-/** The holder of a core seat votes once per version. It votes after the phase `propose`, on the newest version of the artifact. */
+/** The holder of a core seat votes once per version. It votes after the phase `propose`, on the newest version of the artifact. Its vote replaces one of an earlier council. */
 export function castVote(council: Council, input: InputOf<'vote'>): CouncilStep {
   const { at, agentId, artifactId, vote, reason } = input;
   const artifact = council.artifacts.find(({ id }) => id === artifactId);
@@ -21,7 +21,9 @@ export function castVote(council: Council, input: InputOf<'vote'>): CouncilStep 
       holds: held?.role ?? null,
     });
   }
-  const earlier = votesOn(council, artifactId).find(({ role }) => role === seat.role);
+  const earlier = votesOn(council, artifactId).find(
+    (one) => one.role === seat.role && !isCarried(council, one),
+  );
   if (earlier?.vote === vote && earlier.agentId === agentId) return unchanged(council);
   if (earlier) {
     return rejected('taken', `${seat.role} has already voted ${earlier.vote} on this version.`, {
@@ -51,7 +53,7 @@ export function castVote(council: Council, input: InputOf<'vote'>): CouncilStep 
       },
     );
   }
-  const votes = [...council.votes, { artifactId, role: seat.role, agentId, vote, reason, castAt: at }];
+  const votes = withVotes(council, [{ artifactId, role: seat.role, agentId, vote, reason, castAt: at }]);
   const summary = `${seat.role} voted ${vote} on ${artifact.kind}, version ${artifact.version}`;
   return accepted(transition(council, 'vote_cast', { votes }, { at, reason: summary }));
 }

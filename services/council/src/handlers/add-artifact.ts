@@ -36,13 +36,15 @@ export function addArtifact(deps: Parts): HandlerOf<typeof councils.addArtifact>
       path: request.path ?? DEFAULT_PATHS[kind],
       content,
       agentId: authorOf(ctx),
+      beat: deps.beats.now().barFrom,
     };
     if (kind === 'kickoff_manifest') await noteNewQuestion(deps, councilId);
     // Without the lock, two authors could each be validated against the other's earlier version.
     const complete = async (trx: Transaction<DB>) => {
       await councilStore.lock(trx, councilId);
       const others = await councilStore.newestContents(trx, councilId);
-      return { ...input, problems: problemsOf({ ...others, [kind]: content }) };
+      const carriedVotes = await councilStore.findCarriedVotes(trx, councilId, kind, content);
+      return { ...input, carriedVotes, problems: problemsOf({ ...others, [kind]: content }) };
     };
     const call = { contract: councils.addArtifact, request, ctx };
     return await applyCall(deps, call, { councilId, input, complete }, (council) => {

@@ -9,8 +9,13 @@ import {
   type Council,
   type RoundRecord,
   type Vote,
+  votesOn,
 } from '../domain/council.ts';
-import { ARTIFACT_COLUMNS, artifactRow, councilRow, fromRows, seatRow } from './rows.ts';
+import { ARTIFACT_COLUMNS, artifactRow, councilRow, fromRows, PLAN_OFFSET, seatRow } from './rows.ts';
+import { type CarriedVote, isSameDocument } from '../domain/carried-votes.ts';
+
+/** A person can reject an amendment, so the present plan need not be that of the last council. */
+const EARLIER_VERSIONS_MAX = 12;
 
 /** With `lock`, no other transaction can change the council until this one ends. */
 export async function load(
@@ -68,6 +73,32 @@ export async function newestContents(
   return Object.fromEntries(rows.map(({ kind, content }) => [kind, content]));
 }
 
+/** The votes of the newest earlier council of the attempt that has completed with the same document. */
+export async function findCarriedVotes(
+  db: Connection,
+  id: string,
+  kind: ArtifactKind,
+  content: string,
+): Promise<CarriedVote[]> {
+  const versions = await db
+    .selectFrom('councils as own')
+    .innerJoin('councils as earlier', 'earlier.task_id', 'own.task_id')
+    .innerJoin('council_artifacts as version', 'version.council_id', 'earlier.id')
+    .select(['version.id', 'version.council_id', 'version.content'])
+    .where('own.id', '=', id)
+    .where(sql<boolean>`(own.attempt - earlier.attempt) % ${PLAN_OFFSET} = 0`)
+    .where('earlier.status', '=', 'completed')
+    .where('version.kind', '=', kind)
+    .where('version.ratified', '=', true)
+    .orderBy('earlier.attempt', 'desc')
+    .orderBy('version.version', 'desc')
+    .limit(EARLIER_VERSIONS_MAX)
+    .execute();
+  const same = versions.find((version) => isSameDocument(kind, version.content, content));
+  const earlier = same && (await load(db, same.council_id));
+  return same && earlier ? votesOn(earlier, same.id) : [];
+}
+
 /** Returns false when the task already has a council for this attempt and plan number. */
 export async function insert(trx: Transaction<DB>, council: Council): Promise<boolean> {
   const inserted = await trx
@@ -94,11 +125,20 @@ export async function save(trx: Transaction<DB>, before: Council, now: Council):
     await trx.updateTable('council_agents').set(columns).where('id', '=', seatId).execute();
   }
   await saveArtifacts(trx, before, now);
-  const votes = now.votes.slice(before.votes.length);
+  const votes = now.votes.filter((vote) => !before.votes.includes(vote));
   if (votes.length > 0)
     await trx
       .insertInto('council_votes')
       .values(votes.map(voteRow(now.id)))
+      .onConflict((conflict) =>
+        conflict.columns(['artifact_id', 'role']).doUpdateSet((row) => ({
+          agent_id: row.ref('excluded.agent_id'),
+          vote: row.ref('excluded.vote'),
+          reason: row.ref('excluded.reason'),
+          cast_at: row.ref('excluded.cast_at'),
+          is_missing: row.ref('excluded.is_missing'),
+        })),
+      )
       .execute();
   for (const answer of now.answers.filter((one) => !before.answers.includes(one))) {
     const { id, ...columns } = answerRow(now.id, answer);

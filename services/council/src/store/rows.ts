@@ -41,7 +41,7 @@ type AnswerRow = Selectable<DB['council_answers']>;
  * The table has one row per task and attempt, and earlier releases name this key in their statements. So the column `attempt` of a
  * further council is raised by this much for each plan number.
  */
-const PLAN_OFFSET = 100_000;
+export const PLAN_OFFSET = 100_000;
 
 export function attemptColumn({ attempt, planNumber }: Pick<Council, 'attempt' | 'planNumber'>): number {
   return attempt + PLAN_OFFSET * (planNumber - 1);

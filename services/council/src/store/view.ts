@@ -4,6 +4,7 @@ import {
   type Answer,
   type Artifact,
   type Council,
+  isUnchanged,
   newestArtifacts,
   type Round,
   type Seat,
@@ -32,6 +33,7 @@ export function councilView(council: Council): councils.CouncilView {
     is_wait_short: isWaitShort(council),
     round: council.round && roundView(council.round),
     turn: turnOf(council).map(({ role }) => role),
+    timed_out: council.seats.filter(({ skippedIn }) => skippedIn !== null).map(({ role }) => role),
     artifacts: newestArtifacts(council).map((artifact) => artifactView(council, artifact)),
     open_objections: openObjections(council),
     seat_deadline_at: isoTime(council.seatDeadlineAt),
@@ -60,6 +62,7 @@ export function artifactView(council: Council, artifact: Artifact): councils.Art
     votes_yes: yes,
     votes_no: votes.length - yes,
     voted: votes.map(({ role }) => role),
+    ...(isUnchanged(council, artifact.id) && { is_unchanged: true }),
     objections: votesAgainst(council, artifact.id).map(({ role, reason }) => ({
       role,
       reason: reason || 'No reason was given.',
