@@ -13,6 +13,8 @@ export interface Script {
   readonly criteria: Readonly<Record<string, string>>;
   readonly steps: readonly ScriptStep[];
   readonly question?: { readonly text: string; readonly proposal: string };
+  /** In its critique, the qa-lead objects to the steps, and the eng-lead revises them. */
+  readonly objects?: boolean;
   /** The trial reports this gap while the command `unless` fails. */
   readonly gap?: { readonly unless: string; readonly sh: string };
   /** Shell commands at the beginning of a turn, to hold the project in a stage. */

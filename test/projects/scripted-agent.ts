@@ -10,8 +10,9 @@ interface Council {
   readonly kinds: readonly string[];
   readonly files: Readonly<Record<string, string>>;
   readonly folder: string;
+  readonly to_judge?: readonly string[];
   readonly may_ask: boolean;
-  readonly points: readonly { readonly point: number }[];
+  readonly points: readonly { readonly point: number; readonly body: string }[];
 }
 
 const startedAt = Date.now();
@@ -40,10 +41,16 @@ function takeTurn(): [kind: string, answer: object] {
   return ['executor', { outcome, summary: 'The script has run.', answers }];
 }
 
-function workInCouncil({ phase, kinds, files, folder, may_ask: mayAsk, points }: Council): object {
+function workInCouncil(council: Council): object {
+  const { phase, kinds, files, folder, may_ask: mayAsk, to_judge: toJudge = [], points } = council;
+  const objects = script.objects === true && council.role === 'qa-lead' && phase === 'critique';
+  const votes = [...kinds, ...toJudge].map((artifact) =>
+    objects && artifact === 'scaffold_plan'
+      ? { artifact, vote: 'no', reason: 'It needs a note.' }
+      : { artifact, vote: 'yes', reason: 'It fits.' },
+  );
   succeeds(script.before?.council ?? '');
-  if (phase === 'critique' || phase === 'vote')
-    return { votes: kinds.map((artifact) => ({ artifact, vote: 'yes', reason: 'It fits.' })) };
+  if (phase === 'critique' || phase === 'vote') return { votes };
   const ids = Object.keys(script.criteria);
   const documents: Readonly<Record<string, unknown>> = {
     kickoff_manifest: {
@@ -56,17 +63,28 @@ function workInCouncil({ phase, kinds, files, folder, may_ask: mayAsk, points }:
       steps: script.steps.map(({ sh, ...step }) => ({
         ...step,
         title: `Build ${step.id}`,
-        description: fenced(sh),
+        description: `${script.objects === true && phase === 'revise' ? 'A note.\n\n' : ''}${fenced(sh)}`,
       })),
     },
     gate_tests: { tests: ids.map((id) => ({ criterion: id, run: `sh ${folder}/acceptance/${id}.sh` })) },
   };
-  for (const one of kinds) write(files[one] ?? '', JSON.stringify(documents[one], null, 2));
+  const textOf = (one: string) => JSON.stringify(documents[one], null, 2);
+  if (points.length > 0 && points.every(({ body }) => body.endsWith('?')))
+    return {
+      points: points.map(({ point }) => ({ point, answer: 'answered', text: 'The script says so.' })),
+    };
+  if (
+    !kinds.includes('kickoff_manifest') &&
+    readFileSync(files['kickoff_manifest'] ?? '', 'utf8').trim() !== textOf('kickoff_manifest')
+  )
+    return { summary: 'A criterion is missing.', needs_change: ['kickoff_manifest'] };
+  for (const one of kinds) write(files[one] ?? '', textOf(one));
   if (kinds.includes('gate_tests'))
     for (const [id, command] of Object.entries(script.criteria))
       write(`${folder}/acceptance/${id}.sh`, command);
   return {
     summary: 'The documents follow the script.',
+    votes,
     points: points.map(({ point }) => ({ point, answer: 'changed', text: 'The plan follows it now.' })),
     ...(mayAsk && { question: script.question }),
   };

@@ -22,7 +22,7 @@ const POINT = {
   point: 4,
   kind: 'comment',
   author: 'dev',
-  body: 'Also green tea.',
+  body: 'Test green tea too.',
   path: null,
   line: null,
 } as const;
@@ -62,16 +62,25 @@ test('the qa-lead learns what is wrong with its tests, answers a point, and vote
     },
     { says: ALL_YES },
   ]);
-  await using run = await start({ role: 'qa-lead', documents: EARLIER, input: { points: [POINT] } }, profile);
+  await using run = await start(
+    { role: 'qa-lead', documents: EARLIER, input: { points: [POINT] } },
+    profile,
+    (_council, gateway) => {
+      gateway.commit('main', { 'AGENTS.md': 'Be brief.\n', Makefile: 'test:\n\ttrue\n' });
+    },
+  );
   const { council, host } = run;
   await run.reach(() => council.isEnded && council.slots.at(-1) === false);
   const [first, second, third, critique, ...more] = host.prompts();
-  expect(first).toContain('Also green tea.');
+  expect(first).toMatch(/Read `AGENTS.md` first[^]*make test[^]*Test green tea too\./);
   expect(second).toMatch(
     /the plan has no such file[^]*is left out, because it is a link[^]*no answer yet: 4/,
   );
   expect(third).toContain('passes before any step is built');
   expect([critique, more]).toEqual([expect.stringContaining('No green tea.'), []]);
+  // The agent has loaded its session, so it gets neither the brief nor the rules again.
+  expect(critique).toMatch(/^This is your next turn/);
+  expect(critique).not.toMatch(/Sell tea|# Rules/);
   expect(council.written).toMatchObject([{ kind: 'gate_tests', path: `${FOLDER}/gate-tests.yaml` }]);
   expect(readGateTests(council.written[0]?.content).value.files).toEqual({ 'tea.sh': 'sh shop.sh\n' });
   expect(council.answers).toMatchObject([
@@ -104,7 +113,7 @@ test('the first author waits for its turn and a slot, asks, and writes again aft
   Object.assign(council.input?.question ?? {}, { state: 'answered', answer: 'Green' });
   await run.reach(() => council.answers.length > 1);
   const [, asked, again] = readFileSync(join(host.folder, 'home/all'), 'utf8').split(
-    'You are the product-manager',
+    'You are a member of a council',
   );
   expect(asked).toContain('"may_ask":true');
   expect(again).toMatch(/"may_ask":false.*"answer":"Green"/);
@@ -116,10 +125,14 @@ test('in a revision, an author whom no point concerns submits the edited plan wi
   const points = [{ ...POINT, kind: 'line_comment' as const, path: `${TESTS}/tea.sh`, line: 1 }];
   const input = { plan_number: 2, branch: 'whoosh/7-kickoff', points };
   const profile = scriptedProfile([{ says: ALL_YES }]);
-  await using run = await start({ role: 'eng-lead', input }, profile, (_council, gateway) => {
-    const files = planFiles(FOLDER, plan).map(({ path, content }) => [path, content]);
-    gateway.commit(input.branch, { ...Object.fromEntries(files), '.whoosh.yaml': 'checks: []\n' });
-  });
+  await using run = await start(
+    { role: 'eng-lead', input, documents: { gate_tests: plan.gate_tests } },
+    profile,
+    (_council, gateway) => {
+      const files = planFiles(FOLDER, plan).map(({ path, content }) => [path, content]);
+      gateway.commit(input.branch, { ...Object.fromEntries(files), '.whoosh.yaml': 'checks: []\n' });
+    },
+  );
   await run.reach(() => run.council.isEnded);
   expect(run.council.written.map(({ content }) => content)).toEqual([
     plan.seminal_decision_record,
@@ -158,6 +171,22 @@ test('the released forms of answers count, and a missing vote is requested again
   expect(council.answers[1]).toMatchObject({ text: 'It has no scenario.', has_objection: true });
   expect(council.votes.at(-1)).toEqual({ kind: 'gate_tests', vote: 'no', reason: 'Thin.' });
   expect(host.prompts()[2]).toContain('It has no scenario.');
+});
+
+test('a vote that the agent does not give is not cast, and the agent learns what was wrong', async () => {
+  const votes = [
+    { artifact: 'gate_tests', vote: 'Yes' },
+    { artifact: 'scaffold_plan', vote: 'abstain' },
+  ];
+  const profile = scriptedProfile([
+    { files: { [`${FOLDER}/gate-tests.yaml`]: 'Feature: Tea\n' }, says: 'Written.' },
+    { says: { votes } },
+    { says: { votes } },
+  ]);
+  await using run = await start({ role: 'qa-lead', documents: EARLIER, input: {} }, profile);
+  await run.reach(() => run.council.answers.length > 1);
+  expect(run.council.votes).toEqual([{ kind: 'gate_tests', vote: 'yes' }]);
+  expect(run.host.prompts()[2]).toMatch(/`votes\[1\]\.vote`: .*"yes"\|"no"[^]*An example/);
 });
 
 test.each([

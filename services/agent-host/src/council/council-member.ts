@@ -4,21 +4,29 @@ import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { type Documents } from '@whoosh/repository-rules/plans';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
-import { type Assignment, holdsSeat, isVoter, nextAssignment } from '../domain/council/assignment.ts';
-import { type ArtifactKind, artifactOf } from '../domain/council/documents.ts';
+import {
+  type Assignment,
+  holdsSeat,
+  isCritic,
+  isVoter,
+  nextAssignment,
+  unjudgedVersions,
+} from '../domain/council/assignment.ts';
+import { type ArtifactKind, artifactOf, authorOf } from '../domain/council/documents.ts';
 import { phaseAnswer, type Vote } from '../domain/council/member-answer.ts';
 import { mayAsk } from '../domain/council/prompts.ts';
+import { owedReviewItems } from '../domain/council/review-items.ts';
 import { withRetry } from '../with-retry.ts';
 import { type Input, readInput } from './planning-input.ts';
 import { type PollTimer } from '../poll-timer.ts';
 import { takeTurn, type Turn, type TurnResult } from './take-turn.ts';
-import { type Workplace } from './workplace.ts';
+import { MemberSession, type Place } from './member-session.ts';
 
 export interface CouncilMemberOptions {
   readonly councilId: string;
   readonly session: Pick<AgentSession, 'agentId' | 'role' | 'capabilities' | 'rest' | 'taskId'>;
-  readonly polls: PollTimer;
-  readonly openWorkplace: (input: Input) => Promise<Workplace>;
+  readonly polls: Pick<PollTimer, 'next'>;
+  readonly openWorkplace: (input: Input) => Promise<Place>;
   readonly report: (activity: Activity) => void;
   readonly signal: AbortSignal;
   readonly log: Log;
@@ -27,15 +35,17 @@ export interface CouncilMemberOptions {
 /** Then a second more or less does not matter, as during a long turn or a question. */
 const QUIET_AFTER_MS = 60_000;
 const NO_CHANGE: TurnResult = { text: 'No change.', votes: [], points: [], documents: {} };
+const NOT_ASKED = 'No change needs my review.';
 
 /** Holds one seat of a council: on its turn, it lets the coding agent do what the phase asks for, and submits it. */
 export class CouncilMember {
   readonly #options: CouncilMemberOptions;
   /** A turn is paid for once, also when the council has not accepted its result. */
   readonly #taken = new Set<string>();
-  /** The votes of a critique by the id of their version, for a council service that takes votes only in the phase `vote`. */
+  /** The votes that the council does not take yet, by the id of their version. An earlier council service takes them only in the phase `vote`. */
   readonly #early = new Map<string, Vote>();
   readonly #contents = new Map<string, string>();
+  readonly #session = new MemberSession();
   #wantsSlot = false;
 
   constructor(options: CouncilMemberOptions) {
@@ -101,17 +111,44 @@ export class CouncilMember {
     // The first author writes again after a reply, also when the council learns of the reply only after its answer.
     const key = `${phase} ${round} ${input.question?.state === 'answered'} ${own.length} ${phase === 'vote' ? kinds.join() : ''}`;
     if (this.#taken.has(key)) return 'waits';
-    const turn = { assignment, council, role, input, answers, artifacts: await this.#readContents(council) };
-    let result = NO_CHANGE;
-    if (needsAgent(turn)) {
+    const whole = { assignment, council, role, input, answers, artifacts: await this.#readContents(council) };
+    const { turn, isNeeded, early } = this.#narrow(whole);
+    let result: TurnResult =
+      phase === 'critique' ? { ...NO_CHANGE, text: NOT_ASKED, isPass: true } : NO_CHANGE;
+    if (isNeeded) {
       if (!(await this.#setSlot(true))) return 'queued';
       log.info({ phase, round }, 'turn begun');
       await using place = await openWorkplace(input);
-      result = await takeTurn(place, turn);
+      result = await takeTurn(place, this.#session, turn);
     }
-    await this.#submit(turn, result);
+    // Without votes, the text of a critique counts as an objection. The early votes then follow in the phase vote.
+    const isText = result.votes.length === 0 && result.isPass !== true;
+    const kept = isText
+      ? []
+      : early.filter(({ artifact }) => !result.votes.some((vote) => vote.artifact === artifact));
+    await this.#submit(turn, { ...result, votes: [...kept, ...result.votes] });
     this.#taken.add(key);
     return 'done';
+  }
+
+  /** The critique of a further council covers only the changes that the member has not voted on as an author. */
+  #narrow(turn: Turn): { turn: Turn; isNeeded: boolean; early: Vote[] } {
+    const { assignment, council, role, input, answers } = turn;
+    if (assignment.phase !== 'critique' || input.plan_number === 1)
+      return { turn, isNeeded: needsAgent(turn), early: [] };
+    const versions = unjudgedVersions(council, role);
+    const kinds = versions.filter(({ id }) => !this.#early.has(id)).map(({ kind }) => kind);
+    // A point that was passed on gets the turn of its author in the phase revise.
+    const isAsked = answers.some(({ objects_to: named = [] }) =>
+      named.some((kind) => authorOf(kind) === role),
+    );
+    const hasPoint =
+      !isAsked && owedReviewItems(input.points, answers, { role, folder: input.folder }).length > 0;
+    return {
+      turn: { ...turn, assignment: { ...assignment, kinds } },
+      isNeeded: hasPoint || isCritic(council, role, kinds),
+      early: versions.flatMap(({ id }) => this.#early.get(id) ?? []),
+    };
   }
 
   /** Returns what is left for the coding agent. */
@@ -125,14 +162,16 @@ export class CouncilMember {
     return left.length === 0 ? undefined : { ...due, kinds: left };
   }
 
-  /** The answer comes last, because it ends the turn. */
+  /** What ends the turn comes last, so that the next member finds everything. */
   async #submit(turn: Turn, result: TurnResult): Promise<void> {
-    const { councilId, session } = this.#options;
-    const { rest, taskId, role } = session;
+    const { rest, taskId, role } = this.#options.session;
     const { assignment, council, input } = turn;
     const { question, documents, votes } = result;
     if (question !== undefined && mayAsk(turn))
       await this.#unlessLate(() => rest.askQuestion(taskId, question));
+    // The first versions of an author end its turn, and the next author decides by the answer whether it needs its agent.
+    const answersFirst = input.plan_number > 1 && assignment.phase === 'propose' && assignment.round === 1;
+    if (answersFirst) await this.#answer(turn, result);
     const versions = new Map(council.artifacts.map(({ kind, id }) => [kind, id]));
     for (const kind of assignment.kinds) {
       const content = documents[kind];
@@ -142,9 +181,18 @@ export class CouncilMember {
     for (const vote of isVoter(council, role) ? votes : []) {
       const id = versions.get(vote.artifact);
       if (id === undefined) continue;
-      if (council.turn === undefined && assignment.phase !== 'vote') this.#early.set(id, vote);
+      if (assignment.phase === 'propose' || (council.turn === undefined && assignment.phase !== 'vote'))
+        this.#early.set(id, vote);
       else await this.#vote(id, vote);
     }
+    if (!answersFirst) await this.#answer(turn, result);
+  }
+
+  async #answer({ assignment, council, input }: Turn, result: TurnResult): Promise<void> {
+    const {
+      councilId,
+      session: { rest },
+    } = this.#options;
     const { phase, round } = assignment;
     if (phase === 'vote') return;
     const { text, ...more } = phaseAnswer(phase, result, input.points);

@@ -2,26 +2,24 @@
 import { councils } from '@whoosh/contracts';
 import { type Documents, type Problem } from '@whoosh/repository-rules/plans';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
-import { type ArtifactKind } from '../domain/council/documents.ts';
+import { unjudgedVersions } from '../domain/council/assignment.ts';
+import { affectedKinds, type ArtifactKind } from '../domain/council/documents.ts';
 import {
   fitText,
   type MemberAnswer,
+  memberMistakes,
   mergeAnswers,
+  type PhaseResult,
   readMemberAnswer,
+  type Vote,
 } from '../domain/council/member-answer.ts';
-import { isConcerned, owedReviewItems, withAnswers } from '../domain/council/review-items.ts';
+import { owedReviewItems, withAnswers } from '../domain/council/review-items.ts';
 import { doubtsAboutForm, findProblems, type PlanContext, sizeProblem } from '../domain/council/problems.ts';
-import {
-  councilPrompt,
-  type CouncilPrompt,
-  followUpPrompt,
-  isWriting,
-  listOf,
-} from '../domain/council/prompts.ts';
+import { type CouncilPrompt, followUpPrompt, isWriting, listOf } from '../domain/council/prompts.ts';
 import { noResult } from '../domain/no-result.ts';
 import { readWrittenPlan, writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
-import { type Workplace } from './workplace.ts';
+import { type MemberSession, type Place } from './member-session.ts';
 
 /** Further prompts for one author. What is still wrong afterwards gets a vote against it. */
 const REPAIRS_MAX = 2;
@@ -33,12 +31,13 @@ export interface Turn extends Pick<CouncilPrompt, 'assignment' | 'council' | 'ro
   readonly artifacts: Documents;
 }
 
-export interface TurnResult extends MemberAnswer {
+export interface TurnResult extends PhaseResult {
   readonly documents: Documents;
 }
 
 interface Opened extends CouncilPrompt {
-  readonly place: Workplace;
+  readonly place: Place;
+  readonly session: MemberSession;
   readonly context: PlanContext;
   /** What the checkout has at the beginning of the turn. */
   readonly newest: Documents;
@@ -46,24 +45,32 @@ interface Opened extends CouncilPrompt {
   readonly owed: readonly number[];
 }
 
-export async function takeTurn(place: Workplace, turn: Turn): Promise<TurnResult> {
-  const { assignment, role, input, answers, artifacts } = turn;
+export async function takeTurn(place: Place, session: MemberSession, turn: Turn): Promise<TurnResult> {
+  const { assignment, council, role, input, answers, artifacts } = turn;
   const { folder, steps } = input;
   const present = input.plan_number > 1 ? (await readWrittenPlan(place.checkout, folder)).documents : {};
   const newest = { ...present, ...artifacts };
   await writePlan(place.checkout, folder, newest);
   const context = { folder, present, steps };
   const points = withAnswers(input.points, answers);
+  const votesToo = isWriting(assignment) && (input.plan_number > 1 || assignment.phase === 'revise');
+  const ofOthers = unjudgedVersions(council, role)
+    .map(({ kind }) => kind)
+    .filter((kind) => !assignment.kinds.includes(kind));
   const opened: Opened = {
     ...turn,
     place,
+    session,
+    toJudge: votesToo ? ofOthers : undefined,
     context,
     newest,
     points,
-    owed: owedReviewItems(points, { role, folder, phase: assignment.phase }),
+    owed: assignment.phase === 'vote' ? [] : owedReviewItems(points, answers, { role, folder }),
     problems: findProblems(newest, context),
     changed: councils.ARTIFACT_KINDS.filter((kind) => newest[kind] !== present[kind]),
     files: place.files,
+    guides: place.guides,
+    checks: place.checks,
     hasRulesFile: place.rulesFile !== undefined,
     isListOnly: input.isMissing === true,
   };
@@ -73,18 +80,21 @@ export async function takeTurn(place: Workplace, turn: Turn): Promise<TurnResult
   return { text: 'No point concerns my documents, so they stay.', votes: [], points: [], documents };
 }
 
-function mayKeep({ assignment, role, points, problems, context, newest }: Opened): boolean {
+/** An author of a further council needs its agent only for a point, a problem, a request of another author, or a change that it builds on. */
+function mayKeep({ assignment, answers, owed, problems, context, newest }: Opened): boolean {
   const { phase, round, kinds } = assignment;
   const isFine = (kind: ArtifactKind) =>
     context.present[kind] !== undefined && !problems.some((problem) => problem.kind === kind);
   if (phase !== 'propose' || round > 1 || !kinds.every(isFine)) return false;
-  return !isConcerned(role, points, { ...context, newest });
+  const asked = answers.flatMap(({ objects_to: named = [] }) => named);
+  const concerned = [...asked, ...affectedKinds(context.present, newest)];
+  return owed.length === 0 && !kinds.some((kind) => concerned.includes(kind));
 }
 
 async function write(turn: Opened): Promise<TurnResult> {
-  const { place, context, assignment } = turn;
+  const { place, session, context, assignment, toJudge } = turn;
   const { kinds } = assignment;
-  let message = await place.prompt(councilPrompt(turn));
+  let message = await session.begin(place, turn, turn.newest);
   let answer = readMemberAnswer(message);
   const told = new Set<string>();
   for (let repairs = 0; ; repairs += 1) {
@@ -99,23 +109,32 @@ async function write(turn: Opened): Promise<TurnResult> {
         ...(turn.isListOnly ? [] : doubtsAboutForm(all, changed)),
         ...(await place.tryOut(all, changed)),
       );
-    const points = repairs === 0 ? unanswered(turn, answer) : [];
+    const asked = (answer.needsChange ?? []).filter((kind) => !kinds.includes(kind));
+    const points = repairs === 0 && asked.length === 0 ? unanswered(turn, answer) : [];
+    // An author may end with plain text, unless something is missing.
+    const mistakes =
+      repairs === 0 && (points.length > 0 || /\{\s*"/.test(message)) ? memberMistakes(message) : [];
     const untold = doubts.filter(({ text }) => !told.has(text));
-    const request = followUpPrompt({ problems, points, doubts: untold }, context.folder);
+    const request = followUpPrompt({ problems, points, mistakes, doubts: untold }, context.folder);
     // An agent that writes nothing twice has another problem, such as an error of its model.
     const isSilent = repairs > 0 && unusable.length === kinds.length;
     if (request === undefined || repairs === REPAIRS_MAX || isSilent) {
       if (unusable.length > 0) throw new AgentUnusable(place.refusal ?? noDocuments(unusable, turn, message));
       const left = [...found, ...doubts];
       const note = left.length === 0 ? '' : `\n\nWHOOSH still finds:\n${listOf(left, context.folder)}`;
-      // An author agrees with its own revision, which saves its turn in the vote.
-      const agreed = assignment.phase === 'revise' && found.length === 0 ? changed : [];
-      const votes = agreed.map((artifact) => ({
-        artifact,
-        vote: 'yes' as const,
-        reason: 'Its author has revised it.',
-      }));
-      return { ...answer, text: `${answer.text}${note}`, votes, documents };
+      const judged =
+        toJudge === undefined ? [] : [...toJudge, ...kinds.filter((kind) => changed.includes(kind))];
+      const votes = answer.votes.filter(({ artifact }) => judged.includes(artifact));
+      // In the phase propose, the later authors see the changes by themselves.
+      const affected = assignment.phase === 'revise' ? affectedKinds(turn.newest, all) : [];
+      session.end(place, all);
+      return {
+        ...answer,
+        text: `${answer.text}${note}`,
+        votes: withDefects(votes, findProblems(all, context)),
+        needsChange: [...asked, ...affected],
+        documents,
+      };
     }
     for (const { text } of doubts) told.add(text);
     message = await place.prompt(request);
@@ -138,40 +157,46 @@ function noDocuments(unusable: readonly Problem[], { context }: Opened, message:
   return `The agent did not write its part of the plan.\n\n${listOf(unusable, context.folder)}\n\n${last}`;
 }
 
-/** A critique in plain text has no votes. They follow in the phase `vote`. */
-async function judge(turn: Opened): Promise<MemberAnswer> {
-  const { place, assignment, context, problems } = turn;
+/** A vote that is still missing is not cast. The phase `vote` asks for it again, as it does after a critique in plain text. */
+async function judge(turn: Opened): Promise<PhaseResult> {
+  const { place, session, assignment, context, problems, newest } = turn;
   const { phase, kinds } = assignment;
-  let message = await place.prompt(councilPrompt(turn));
+  let message = await session.begin(place, turn, newest);
   let answer = readMemberAnswer(message);
-  const isText = phase === 'critique' && answer.votes.length === 0 && answer.text !== '';
-  const request = followUpPrompt(
-    {
-      votes: isText ? [] : kinds.filter((kind) => !answer.votes.some(({ artifact }) => artifact === kind)),
-      // After an objection, the author answers.
-      points: isText || answer.votes.some(({ vote }) => vote === 'no') ? [] : unanswered(turn, answer),
-    },
-    context.folder,
-  );
+  const isText = phase === 'critique' && !/\{\s*"/.test(message) && answer.text !== '';
+  const lacking = {
+    votes: kinds.filter((kind) => !answer.votes.some(({ artifact }) => artifact === kind)),
+    // After an objection, the author answers.
+    points: answer.votes.some(({ vote }) => vote === 'no') ? [] : unanswered(turn, answer),
+    mistakes: memberMistakes(message),
+  };
+  const request = isText ? undefined : followUpPrompt(lacking, context.folder);
   if (request !== undefined) {
     message = await place.prompt(request);
     answer = mergeAnswers(answer, readMemberAnswer(message));
   }
-  if (answer.votes.length === 0) {
-    if (phase === 'critique' && place.refusal === undefined && answer.text !== '') return answer;
-    throw new AgentUnusable(place.refusal ?? noResult(message.trim()));
-  }
-  const votes = kinds.map((artifact) => {
-    const own = answer.votes.find((vote) => vote.artifact === artifact);
-    const found = problems.filter(({ kind }) => kind === artifact).map(({ text }) => text);
-    if (own !== undefined && (own.vote === 'no' || found.length === 0)) return own;
+  session.end(place, newest);
+  const isCritique = phase === 'critique';
+  const votes = answer.votes.filter(
+    ({ artifact, vote }) => kinds.includes(artifact) || (isCritique && vote === 'no'),
+  );
+  if (votes.length > 0) return { ...answer, votes: withDefects(votes, problems) };
+  if (kinds.length === 0) return { ...answer, votes, isPass: true };
+  if (isCritique && place.refusal === undefined && answer.text !== '') return { ...answer, votes };
+  throw new AgentUnusable(place.refusal ?? noResult(message.trim()));
+}
+
+/** The council service cannot see every defect that makes a plan unusable, so the member rejects such a version, and says who found it. */
+function withDefects(votes: readonly Vote[], problems: readonly Problem[]): Vote[] {
+  return votes.map((own) => {
+    const found = problems.filter(({ kind }) => kind === own.artifact).map(({ text }) => text);
+    if (own.vote === 'no' || found.length === 0) return own;
     return {
-      artifact,
-      vote: 'no' as const,
-      reason: fitText(found.join(' '), 2_000) || 'The agent gave no valid vote.',
+      ...own,
+      vote: 'no',
+      reason: fitText(`WHOOSH's validation rejects it: ${found.join(' ')}`, 2_000),
     };
   });
-  return { ...answer, votes };
 }
 
 function unanswered({ owed }: Opened, { points }: MemberAnswer): number[] {

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
-import { planEnvironment, readRulesFile } from '@whoosh/repository-rules';
+import { type Check, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
+import { assert } from '@whoosh/stdx';
 import { openCache } from '../cache/cache.ts';
 import { endAgentPrograms } from '../coding-agent/environment.ts';
 import { startAgent } from '../coding-agent/start-agent.ts';
@@ -30,6 +31,8 @@ const TOOLS_WITHIN_MS = 300_000;
 const TEST_WITHIN_MS = 20_000;
 const ALL_TESTS_WITHIN_MS = 120_000;
 
+const GUIDES = ['AGENTS.md', 'CLAUDE.md', 'CONTRIBUTING.md'];
+
 export interface WorkplaceOptions extends Omit<HostWork, 'polls'> {
   readonly repository: string | null;
   readonly folder: RoundFolder;
@@ -44,12 +47,14 @@ interface Source {
   readonly commit: string;
 }
 
-/** A new checkout and a new coding agent for one turn. The agent starts with the first prompt, so a turn without one costs nothing. */
+/** A new checkout and a new process of the coding agent for one turn. The agent starts only when it is needed. */
 export class Workplace implements AsyncDisposable {
   readonly checkout: string;
   files: CouncilPrompt['files'] = 'empty';
   /** The `.whoosh.yaml` that stays, whatever the plan proposes. */
   rulesFile: string | undefined;
+  guides: readonly string[] = [];
+  checks: readonly Check[] = [];
   readonly #options: WorkplaceOptions;
   readonly #input: Input;
   readonly #resources = new AsyncDisposableStack();
@@ -85,9 +90,20 @@ export class Workplace implements AsyncDisposable {
     return this.#turns?.refusal;
   }
 
+  /** Undefined when the agent cannot continue a session. */
+  get sessionId(): string | undefined {
+    return this.#turns?.sessionId;
+  }
+
+  /** Starts the agent, and returns whether it has loaded this earlier session. */
+  async start(session: string | undefined): Promise<boolean> {
+    this.#turns = this.#resources.use(await this.#startAgent(session));
+    return this.#turns.isResumed;
+  }
+
   /** Returns the agent's last message. After a time limit, the files that exist still count. */
   async prompt(text: string): Promise<string> {
-    this.#turns ??= this.#resources.use(await this.#startAgent());
+    assert(this.#turns, 'the agent has started');
     try {
       return await this.#turns.take(text);
     } catch (cause) {
@@ -160,6 +176,10 @@ export class Workplace implements AsyncDisposable {
     // The branch of a plan in review has the file that this plan proposes.
     const merged = planNumber > 1 && steps.length === 0 ? await repository.fetchDefault() : commit;
     this.rulesFile = merged === undefined ? undefined : await repository.read(merged, RULES_FILE);
+    const paths = await repository.paths(commit);
+    this.guides = GUIDES.filter((guide) => paths.includes(guide));
+    const file = readRulesFile(this.rulesFile);
+    if (typeof file !== 'string') this.checks = (await planOf(repository, commit, file, paths)).checks;
   }
 
   async #checkOut(folder: string): Promise<void> {
@@ -197,7 +217,7 @@ export class Workplace implements AsyncDisposable {
     });
   }
 
-  #startAgent(): Promise<Turns> {
+  #startAgent(resume: string | undefined): Promise<Turns> {
     const { env, session, run } = this.#options;
     const { turn_minutes: turnMinutes, task_minutes: taskMinutes } = env.WHOOSH_AGENT_PROFILE.limits;
     return Turns.start(
@@ -208,7 +228,7 @@ export class Workplace implements AsyncDisposable {
         startAgent: (agent) => startAgent(this.#options, agent),
       },
       { turnMinutes, taskMinutes },
-      { state: 'executing' },
+      { state: 'executing', resume },
     );
   }
 }

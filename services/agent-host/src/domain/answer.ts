@@ -1,7 +1,23 @@
 import * as z from 'zod';
 import { proof, text, work } from '@whoosh/contracts';
-import { fencedBlocks } from '@whoosh/stdx';
+import { jsonObjects } from './json-objects.ts';
 import { WrittenPlan } from './written-plan.ts';
+
+const MISTAKES_MAX = 5;
+
+const Answers = z
+  .array(
+    z.object({
+      feedback: z.int().min(1),
+      // People read `declined` as "Not changed", which also fits the answer to a question.
+      answer: z
+        .enum(['fixed', 'declined', 'question', 'answered'])
+        .transform((word) => (word === 'answered' ? 'declined' : word)),
+      text: z.string(),
+    }),
+  )
+  .max(work.WORK_ITEMS_MAX)
+  .default([]);
 
 /** The end of the last message of an executor: one JSON object in a code block. */
 const ExecutorAnswer = z.object({
@@ -12,20 +28,7 @@ const ExecutorAnswer = z.object({
   changed_tests: z.string().trim().min(1).optional().catch(undefined),
   plan: WrittenPlan.optional().catch(undefined),
   kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
-  answers: z
-    .array(
-      z.object({
-        feedback: z.int().min(1),
-        // People read `declined` as "Not changed", which also fits the answer to a question.
-        answer: z
-          .enum(['fixed', 'declined', 'question', 'answered'])
-          .transform((word) => (word === 'answered' ? 'declined' : word)),
-        text: z.string(),
-      }),
-    )
-    .max(work.WORK_ITEMS_MAX)
-    .default([])
-    .catch([]),
+  answers: Answers.catch([]),
 });
 export type ExecutorAnswer = z.infer<typeof ExecutorAnswer>;
 
@@ -63,26 +66,43 @@ export function readReviewerAnswer(message: string): ReviewerAnswer | undefined 
   return lastObject(message, ReviewerAnswer);
 }
 
-/** The last code block that contains a valid object; then the last object without a code block. */
+/** The last code block that contains a valid object; then the last valid object in the text. */
 export function lastObject<Schema extends z.ZodType>(
   message: string,
   schema: Schema,
 ): z.infer<Schema> | undefined {
-  const blocks = fencedBlocks(message).map(({ content }) => content);
-  // Models also open a block in the middle of a line, where Markdown sees none.
-  const [bare = ''] = message.slice(Math.max(0, message.lastIndexOf('\n{'))).split('\n```', 1);
-  const candidates = [...blocks.toReversed(), bare];
-  for (const candidate of candidates) {
-    const read = schema.safeParse(parsed(candidate));
-    if (read.success) return read.data;
+  for (const found of jsonObjects(message)) {
+    const read = 'value' in found ? schema.safeParse(found.value) : undefined;
+    if (read?.success === true) return read.data;
   }
   return undefined;
 }
 
-function parsed(candidate: string): unknown {
-  try {
-    return JSON.parse(candidate);
-  } catch {
-    return undefined;
-  }
+/** What is wrong with the result in a message, by field. Empty when it is valid. */
+export function findMistakes(message: string, schema: z.ZodType): string[] {
+  if (lastObject(message, schema) !== undefined) return [];
+  const [found] = jsonObjects(message);
+  if (found === undefined) return ['The message has no JSON object.'];
+  if ('error' in found) return [`The object is no valid JSON: ${found.error}`];
+  const issues = schema.safeParse(found.value).error?.issues ?? [];
+  return issues
+    .slice(0, MISTAKES_MAX)
+    .map(({ path, message: error }) => `\`${z.core.toDotPath(path)}\`: ${error}`);
+}
+
+/** Tells an agent the mistakes of its result, with a valid one. Empty without mistakes. */
+export function mistakesPrompt(mistakes: readonly string[], example: string): string {
+  if (mistakes.length === 0) return '';
+  return `\n\nWhat is wrong:\n\n${mistakes.map((text) => `- ${text}`).join('\n')}\n\nAn example of the form: ${example}`;
+}
+
+export function executorMistakes(message: string): string {
+  const mistakes = findMistakes(message, ExecutorAnswer.extend({ answers: Answers }));
+  return mistakesPrompt(mistakes, '{"outcome": "done", "title": "…", "summary": "…"}');
+}
+
+export function reviewerMistakes(message: string): string {
+  const finding = '{"path": "src/pay.ts", "line": 12, "blocking": true, "text": "…"}';
+  const example = `{"outcome": "changes_requested", "summary": "…", "findings": [${finding}]}`;
+  return mistakesPrompt(findMistakes(message, ReviewerAnswer), example);
 }

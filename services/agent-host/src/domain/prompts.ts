@@ -43,6 +43,20 @@ End with one message that has only this JSON object in a code block:
 - "answer": the task is a question, and asks for no change. "summary" is your answer from the code. Change nothing.
 - "no_change": nothing has to change. "summary" is the reason.`;
 
+const HOW_TO_WORK = `# How to work
+
+1. List the acceptance criteria of the task for yourself.
+2. Read the code that matters, until you know where the change belongs.
+3. Make the smallest change that fulfils all criteria.
+4. Add a test that fails without your change, if the repository has tests.
+5. Run the tests and checks of the repository.
+6. Verify each criterion again. Then write the result.`;
+
+/** The same for each task. It comes first, because providers cache the beginning of a prompt. */
+const STANDING = [RULES, PROOF, RESULT];
+
+export const END_WITH_RESULT = 'Begin now. End with the JSON object that the section "Result" describes.';
+
 /** Why a round of an executor begins, apart from the task, and the rules for it. */
 export interface Reasons {
   readonly surroundings: Surroundings;
@@ -72,13 +86,19 @@ export function isReview({ outcome }: Pick<work.RoundRecord, 'outcome'>): boolea
   return outcome === 'approved' || outcome === 'changes_requested';
 }
 
+function introduction(task: work.TaskWork): string {
+  return `You are a software engineer. You work alone on one issue of the repository ${task.repository}. The current folder is its checkout.`;
+}
+
 function orderPrompt(
   task: work.TaskWork,
   last: work.RoundRecord | undefined,
   { surroundings, template, hasCommits, proposals, feedback, files }: Reasons,
 ): string {
   return [
-    `You are a software engineer. You work alone on one issue of the repository ${task.repository}. The current folder is its checkout.`,
+    introduction(task),
+    ...STANDING,
+    HOW_TO_WORK,
     orderOf(task, files),
     ...projectPrompt(task),
     ...earlierReviewItemsPrompt(task.feedback, feedback),
@@ -89,21 +109,11 @@ function orderPrompt(
         ]
       : []),
     ...reviewItemsOf(feedback),
-    `# How to work
-
-1. List the acceptance criteria of the task for yourself.
-2. Read the code that matters, until you know where the change belongs.
-3. Make the smallest change that fulfils all criteria.
-4. Add a test that fails without your change, if the repository has tests.
-5. Run the tests and checks of the repository.
-6. Verify each criterion again. Then write the result.`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     rulesPrompt(task, surroundings),
-    PROOF,
-    RULES,
-    RESULT,
     ...(task.rounds.some(({ outcome }) => outcome === 'done') ? [DESCRIPTION] : []),
     ...(template === undefined ? [] : [templatePrompt(template)]),
+    END_WITH_RESULT,
   ].join('\n\n');
 }
 
@@ -148,7 +158,9 @@ function correctionPrompt(
   findings: readonly work.Finding[],
 ): string {
   return [
-    `You are a software engineer. You continue your work on one issue of the repository ${task.repository}. The current folder is a checkout of your branch. Its pull request exists already.`,
+    introduction(task),
+    ...STANDING,
+    'You continue your work on this issue. The checkout has your branch, and its pull request exists already.',
     orderOf(task, files),
     ...projectPrompt(task),
     ...earlierReviewItemsPrompt(task.feedback, feedback),
@@ -162,11 +174,9 @@ function correctionPrompt(
     feedbackPrompt(feedback),
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     rulesPrompt(task, surroundings),
-    PROOF,
-    RULES,
-    RESULT,
     DESCRIPTION,
     ...(template === undefined ? [] : [templatePrompt(template)]),
+    END_WITH_RESULT,
   ].join('\n\n');
 }
 

@@ -1,13 +1,15 @@
 import { type proof, work } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
 import { outcomesPrompt } from './acceptance-prompts.ts';
 import { diffPrompt } from './diff-prompt.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
 import { projectPrompt } from './project-prompt.ts';
-import { findingOf, orderOf, RULES } from './prompts.ts';
+import { END_WITH_RESULT, findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { onlyReadingPrompt } from './request-prompts.ts';
+import { checksBlock } from './rules-prompt.ts';
 
 const SUMMARY_CHARACTERS_MAX = 8_000;
 const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
@@ -42,6 +44,8 @@ export interface ReviewSubject {
   readonly proposals: readonly string[];
   /** What the checkout or its environment lacks. */
   readonly notices: readonly string[];
+  /** Those that WHOOSH has recognised, or that the repository declares. */
+  readonly checks?: readonly Check[];
   /** The last review of this pull request, when there is one. */
   readonly earlier: work.RoundRecord | undefined;
   /** The checkout has the base branch, because the code of the pull request must not run here. */
@@ -62,14 +66,25 @@ export function reviewPrompt({
   onlyReads = false,
   answeredFeedback = 0,
   notices,
+  checks = [],
 }: ReviewSubject): string {
   const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
   const wishes = task.feedback.filter(({ number }) => number <= answeredFeedback);
   return [
-    `You are a reviewer of the repository ${task.repository}. ${introduction(task, onlyReads ? to : undefined)}`,
+    `You are a reviewer of the repository ${task.repository}.`,
+    RULES,
+    RESULT,
+    `# How to review
+
+1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
+2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
+3. A finding is blocking only if the task is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
+4. Write nothing about style, names or formatting.`,
+    `# This review\n\n${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
     ...projectPrompt(task, true),
     ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
+    ...(checks.length === 0 ? [] : [`# The checks of this repository\n\n${checksBlock(checks)}`]),
     ...earlierReviewItemsPrompt(wishes, []),
     ...declinedWishes(wishes, task.rounds),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${diffPrompt(diff, from, to)}`,
@@ -82,14 +97,7 @@ export function reviewPrompt({
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(result === undefined ? [] : hostResults(result, to)),
     ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
-    `# How to review
-
-1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
-2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
-3. A finding is blocking only if the task is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
-4. Write nothing about style, names or formatting.`,
-    RULES,
-    RESULT,
+    END_WITH_RESULT,
   ].join('\n\n');
 }
 

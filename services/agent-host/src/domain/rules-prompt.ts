@@ -29,7 +29,6 @@ export function rulesPrompt(
   place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH begins each merge of its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
-  const commands = limited(plan.checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX);
   return [
     '# This checkout',
     place,
@@ -49,7 +48,7 @@ export function rulesPrompt(
     '# Rules of this repository',
     plan.checks.length === 0
       ? 'The repository defines no checks. Run the tests that it has.'
-      : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n\`\`\`sh\n${commands}\n\`\`\``,
+      : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n${checksBlock(plan.checks)}`,
     ...(task.project === undefined ? [] : testsPrompt(task.project)),
     [
       `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}.`,
@@ -77,6 +76,10 @@ function preparationOf({ install, setup, services, env }: EnvironmentPlan): stri
       : [`WHOOSH starts these services for you: ${listOf(services.map(({ name }) => name))}.`]),
     ...(names.length === 0 ? [] : [`These variables are set: ${listOf(names)}.`]),
   ];
+}
+
+export function checksBlock(checks: readonly Check[]): string {
+  return `\`\`\`sh\n${limited(checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``;
 }
 
 function commandOf({ name, run }: Check): string {

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type ExecutorAnswer, readExecutorAnswer } from '../domain/answer.ts';
+import { type ExecutorAnswer, executorMistakes, readExecutorAnswer } from '../domain/answer.ts';
 import { incompletePrompt } from '../domain/follow-ups.ts';
 import { noResult } from '../domain/no-result.ts';
 import { explainReviewItems } from '../domain/review-items.ts';
@@ -72,7 +72,8 @@ export class Conversation {
     )
       return first;
     // Without the model, the agent cannot complete its result.
-    const last = this.#turns.refusal === undefined ? await this.#turn(incompletePrompt(unanswered())) : '';
+    const request = incompletePrompt(unanswered()) + executorMistakes(message);
+    const last = this.#turns.refusal === undefined ? await this.#turn(request) : '';
     const answer = this.#read(last) ?? first;
     if (answer === undefined) throw this.#turns.failure(noResult(last.trim() || message.trim()));
     this.unanswered.push(...unanswered());

@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { type ReviewerAnswer, readReviewerAnswer } from '../domain/answer.ts';
+import { type ReviewerAnswer, readReviewerAnswer, reviewerMistakes } from '../domain/answer.ts';
 import { cutDiffNotices } from '../domain/diff-prompt.ts';
 import { type ReviewResult } from '../domain/fit-submission.ts';
 import { VERDICT_PROMPT } from '../domain/follow-ups.ts';
@@ -31,11 +31,14 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     proposals,
     earlier,
     onlyReads,
+    checks: prepared.read.plan.checks,
     answeredFeedback: round.answeredFeedback,
     notices: [...missing, ...failedStepNotices(steps)],
   });
+  const message = await turns.take(prompt);
   const answer =
-    readReviewerAnswer(await turns.take(prompt)) ?? readReviewerAnswer(await turns.take(VERDICT_PROMPT));
+    readReviewerAnswer(message) ??
+    readReviewerAnswer(await turns.take(VERDICT_PROMPT + reviewerMistakes(message)));
   if (answer === undefined) throw turns.failure('The reviewer gave no verdict.');
   return {
     outcome: verdictOf(answer),

@@ -26,10 +26,12 @@ export interface CouncilOrder extends z.infer<typeof Facts> {
 
 /** Undefined when the prompt is not for a member of a council. */
 export function readCouncilOrder(prompt: string): CouncilOrder | undefined {
-  const facts = /<council-([0-9a-f]+)>\n([\s\S]*?)\n<\/council-\1>/.exec(prompt);
   const order = /<order-([0-9a-f]+)>\n# ([^\n]*)\n\n([\s\S]*?)\n<\/order-\1>/.exec(prompt);
+  if (order === null || !prompt.startsWith('You are a member of a council')) return undefined;
   // The text of an issue can quote these marks.
-  if (facts === null || order === null || order.index < facts.index) return undefined;
+  const rest = prompt.slice(order.index + order[0].length);
+  const facts = /<council-([0-9a-f]+)>\n([\s\S]*?)\n<\/council-\1>/.exec(rest);
+  if (facts === null) return undefined;
   const [, , title = '', body = ''] = order;
   return { ...Facts.parse(JSON.parse(facts[2] ?? '')), brief: readBrief(title, body) };
 }

@@ -1,5 +1,6 @@
 import { type councils } from '@whoosh/contracts';
-import { FILE_NAMES, planFiles } from '@whoosh/repository-rules/plans';
+import { type Documents, FILE_NAMES, planFiles, readPlan } from '@whoosh/repository-rules/plans';
+import { canonicalJson } from '@whoosh/stdx';
 
 export type ArtifactKind = councils.ArtifactView['kind'];
 
@@ -9,6 +10,18 @@ export const AUTHORS: ReadonlyMap<string, readonly ArtifactKind[]> = new Map([
   ['eng-lead', ['seminal_decision_record', 'scaffold_plan']],
   ['qa-lead', ['gate_tests']],
 ]);
+
+export function authorOf(kind: ArtifactKind): string {
+  return [...AUTHORS].find(([, kinds]) => kinds.includes(kind))?.[0] ?? '';
+}
+
+/** The documents of other authors that build on what has changed. */
+export function affectedKinds(before: Documents, after: Documents): ArtifactKind[] {
+  const criteriaOf = ({ kickoff_manifest }: Documents) =>
+    canonicalJson(readPlan({ kickoff_manifest }).plan.criteria);
+  if (criteriaOf(before) !== criteriaOf(after)) return ['scaffold_plan', 'gate_tests'];
+  return before.seminal_decision_record === after.seminal_decision_record ? [] : ['gate_tests'];
+}
 
 const MEDIA_TYPES: Readonly<Record<string, string>> = {
   json: 'application/json',

@@ -32,8 +32,11 @@ const promptWith = (roles: councils.CouncilWithRoles['roles'], more: Partial<Cou
     files: 'empty',
     hasRulesFile: false,
     isListOnly: false,
+    guides: [],
+    checks: [],
+    toJudge: undefined,
     ...more,
-  });
+  }).join('\n\n');
 
 test.each([false, true])('the examples form a valid plan, with a .whoosh.yaml: %s', (hasRulesFile) => {
   const facts = { folder: INPUT.folder, hasRulesFile, isListOnly: false };
@@ -83,17 +86,17 @@ test('the author of new files is not asked to answer a point again', () => {
   expect(prompt).not.toMatch(/Answer each point|"point": /);
 });
 
-test('a member reads its own role before the brief', () => {
+test('a member reads only its own role', () => {
   const prompt = promptWith({
     'qa-lead': { description: 'You test.', system_prompt: 'Doubt.\n', expertise: ['gates', 'limits'] },
     'eng-lead': { system_prompt: 'Build.' },
   });
   expect(prompt).toContain(
-    '# Your role\n\nYou test.\n\nDoubt.\n\nYour expertise: gates, limits.\n\n# The council',
+    'of this council.\n\nYou test.\n\nDoubt.\n\nYour expertise: gates, limits.\n\n# The council',
   );
   expect(prompt).not.toContain('Build.');
 });
 
 test('a council service of an earlier version sends no roles', () => {
-  expect(promptWith(undefined)).not.toContain('# Your role');
+  expect(promptWith(undefined)).toContain('of this council.\n\n# The council');
 });

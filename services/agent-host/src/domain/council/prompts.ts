@@ -1,7 +1,10 @@
 import { type briefs, councils } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
 import { type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
+import { mistakesPrompt } from '../answer.ts';
 import { limited, marked } from '../marked.ts';
 import { preferencesSection } from '../preferences-prompt.ts';
+import { checksBlock } from '../rules-prompt.ts';
 import { type Assignment } from './assignment.ts';
 import { type ArtifactKind, AUTHORS, fileOf } from './documents.ts';
 import { formatOf, type FormatFacts } from './formats.ts';
@@ -25,6 +28,18 @@ export interface CouncilPrompt extends Omit<FormatFacts, 'folder'> {
   /** The documents of the present plan that a revision or an amendment has changed so far. */
   readonly changed: readonly ArtifactKind[];
   readonly files: 'read' | 'empty' | 'unreadable';
+  /** The files with instructions for agents that the repository has, such as `AGENTS.md`. */
+  readonly guides: readonly string[];
+  readonly checks: readonly Check[];
+  /** The documents of others that an author votes on in its turn. Undefined when it does not vote, as in the first proposal. */
+  readonly toJudge: readonly ArtifactKind[] | undefined;
+}
+
+/** What a session of the member's agent has read. */
+export interface Told {
+  readonly sections: ReadonlySet<string>;
+  /** The documents that differ from those at the end of its last turn. */
+  readonly changed: readonly ArtifactKind[];
 }
 
 const FILES: Readonly<Record<CouncilPrompt['files'], string>> = {
@@ -33,23 +48,59 @@ const FILES: Readonly<Record<CouncilPrompt['files'], string>> = {
   unreadable: 'Its repository could not be read.',
 };
 
-/** The prompt for one turn. It has everything, because each turn has a new agent. */
-export function councilPrompt(prompt: CouncilPrompt): string {
-  const { council, role, input, files } = prompt;
+/**
+ * The prompt for one turn, in sections. What all members and turns share comes first, because providers cache the beginning of a prompt. A
+ * session that goes on gets only the sections that it has not read, and its task.
+ */
+export function councilPrompt(prompt: CouncilPrompt, told?: Told): string[] {
+  const { council, role, input, assignment } = prompt;
   const seat = [...council.core_agents, ...council.optional_agents].find((one) => one.role === role);
   const { title, body } = input.brief;
+  const unread = (sections: string[]) => sections.filter((text) => told?.sections.has(text) !== true);
+  const formats = (isWriting(assignment) ? assignment.kinds : []).map(
+    (kind) =>
+      `# The form of \`${fileOf(input.folder, kind)}\`\n\n${formatOf(kind, { ...prompt, folder: input.folder })}`,
+  );
   return [
-    `You are the ${seat?.name ?? role} of a council that plans the project ${council.project_name}. ${FILES[files]} A person reviews the plan, and coding agents build it.`,
-    ...roleSection(council.roles?.[role]),
+    ...(told === undefined ? [] : [nextTurn(told, input.folder)]),
+    ...unread([
+      'You are a member of a council that plans a project. A person reviews the plan, and coding agents build it.',
+      RULES,
+      repositorySection(prompt),
+      `# The brief\n\n${marked('order', `# ${title}\n\n${limited(body, BRIEF_CHARACTERS_MAX)}`)}`,
+      ...wishesOf(input),
+      roleSection(seat?.name ?? role, council.roles?.[role]),
+      ...formats,
+    ]),
     `# The council\n\nThese facts are for programs. The sections below say what to do.\n\n${marked('council', JSON.stringify(factsOf(prompt)))}`,
-    `# The brief\n\n${marked('order', `# ${title}\n\n${limited(body, BRIEF_CHARACTERS_MAX)}`)}`,
-    ...wishesOf(input),
-    ...reviewItemsSection(prompt.points),
-    ...situation(prompt),
-    ...answersSection(prompt),
-    isWriting(prompt.assignment) ? writingTask(prompt) : judgingTask(prompt),
-    RULES,
-  ].join('\n\n');
+    ...unread([...reviewItemsSection(prompt.points), ...situation(prompt), ...answersSection(prompt)]),
+    isWriting(assignment) ? writingTask(prompt) : judgingTask(prompt),
+  ];
+}
+
+function nextTurn({ changed }: Told, folder: string): string {
+  const news =
+    changed.length === 0
+      ? 'No document has changed.'
+      : `Read again what has changed: ${namesOf(changed, folder)}.`;
+  return `This is your next turn in the council. The current folder is a new checkout with the present plan. ${news} What you were told still holds, unless a section below replaces it.`;
+}
+
+function namesOf(kinds: readonly ArtifactKind[], folder: string): string {
+  const nameOf = (kind: ArtifactKind) =>
+    `\`${fileOf(folder, kind).slice(folder.length + 1)}\`${kind === 'gate_tests' ? ' or its files' : ''}`;
+  return kinds.map(nameOf).join(', ');
+}
+
+function repositorySection({ council, files, guides, checks }: CouncilPrompt): string {
+  return paragraphs(
+    `# The project ${council.project_name}`,
+    FILES[files],
+    guides.length > 0 &&
+      `Read ${guides.map((name) => `\`${name}\``).join(' and ')} first. The plan must follow the conventions there.`,
+    checks.length > 0 &&
+      `These checks run after each step, so the plan and the files of its tests must pass them:\n\n${checksBlock(checks)}`,
+  );
 }
 
 export function isWriting({ phase }: Assignment): boolean {
@@ -63,10 +114,13 @@ export function mayAsk({ assignment, role, input }: Pick<CouncilPrompt, 'assignm
 }
 
 /** What the role files say about this member. */
-function roleSection({ description, system_prompt, expertise = [] }: councils.RoleAgent = {}): string[] {
+function roleSection(
+  name: string,
+  { description, system_prompt, expertise = [] }: councils.RoleAgent = {},
+): string {
   const about = expertise.length === 0 ? undefined : `Your expertise: ${expertise.join(', ')}.`;
   const texts = [description, system_prompt, about].flatMap((text) => text?.trim() || []);
-  return texts.length === 0 ? [] : [`# Your role\n\n${texts.join('\n\n')}`];
+  return paragraphs('# Your role', `You are the ${name} of this council.`, ...texts);
 }
 
 /** Scripted agents read these keys, so they stay. */
@@ -93,6 +147,7 @@ function factsOf(prompt: CouncilPrompt): object {
     })),
     plan_number: input.plan_number,
     has_rules_file: prompt.hasRulesFile,
+    to_judge: prompt.toJudge,
     may_ask: mayAsk(prompt),
     question: input.question,
     steps: input.steps,
@@ -108,17 +163,13 @@ function wishesOf({ question, comments }: briefs.PlanningInput): string[] {
 }
 
 function situation({ input: { plan_number: planNumber, steps, folder }, changed }: CouncilPrompt): string[] {
-  const names = changed.map(
-    (kind) =>
-      `\`${fileOf(folder, kind).slice(folder.length + 1)}\`${kind === 'gate_tests' ? ' or its files' : ''}`,
-  );
   const lines = [
     planNumber > 1 &&
       "The plan exists, and people may have edited it. This council changes only what the points require, and keeps people's edits and all ids.",
     planNumber > 1 &&
-      (names.length === 0
+      (changed.length === 0
         ? 'So far it has changed nothing.'
-        : `So far it has changed only ${names.join(', ')}: see \`git diff\`.`),
+        : `So far it has changed only ${namesOf(changed, folder)}: see \`git diff\`.`),
     steps.length > 0 &&
       'The plan is being built: see `steps` above. Merged steps stay as they are, so further work needs a new step. Replace a failed step by one with a new id and a description that avoids its failure.',
   ].filter(Boolean);
@@ -144,7 +195,7 @@ const json = (...keys: (string | false)[]) => `\`\`\`json\n{ ${keys.filter(Boole
 const paragraphs = (...texts: (string | false)[]) => texts.filter(Boolean).join('\n\n');
 
 function writingTask(prompt: CouncilPrompt): string {
-  const { assignment, input, points, council } = prompt;
+  const { assignment, input, points, council, toJudge } = prompt;
   const { phase, kinds } = assignment;
   const { folder } = input;
   const exists = input.plan_number > 1 || council.artifacts.some(({ kind }) => kinds.includes(kind));
@@ -157,23 +208,28 @@ function writingTask(prompt: CouncilPrompt): string {
       !isFirst && `Read the other documents in \`${folder}\` first, and agree with them.`,
       exists
         ? 'Your files exist. Change them only where a point, an answer or another document requires it.'
-        : 'Write:',
+        : `Write ${kinds.map((kind) => `\`${fileOf(folder, kind)}\``).join(' and ')}.`,
     ]
       .filter(Boolean)
       .join(' '),
     phase === 'propose' &&
       assignment.round > 1 &&
       'The council has rejected them. Its votes are final for this version, so a file can pass only after a change.',
-    ...kinds.map((kind) => `\`${fileOf(folder, kind)}\`: ${formatOf(kind, { ...prompt, folder })}`),
     problemsOf(prompt),
     open !== undefined &&
-      'Answer each point that concerns your files with "changed", "declined" or "answered" (it asks only for information). Leave out one that needs a change only in the files of another author, or whose answer says it all.',
+      'Answer each point that concerns your files with "changed" or "declined". Answer a question with "answered", whichever file it is about, and change nothing for it. Leave out a point that needs a change only in the files of another author, or whose answer says it all.',
+    (open !== undefined || toJudge !== undefined) &&
+      `If a document of another author must change, name it in "needs_change", and say why in "summary". Each one costs its author a turn. The others are: ${councils.ARTIFACT_KINDS.filter((kind) => !kinds.includes(kind)).join(', ')}.`,
+    toJudge !== undefined &&
+      `Vote on each document that you change${toJudge.length === 0 ? '' : `, and on the changes in ${toJudge.join(', ')}`}. Vote "no" only for a defect that leads to a wrong result, with its cure as "reason".`,
     mayAsk(prompt) &&
       'If the brief leaves open one thing that decides the design, you may ask the person, once. Write your file as if your proposal holds, and do not list it as an assumption or an open question. Otherwise leave "question" out.',
     'End with:',
     json(
       `"summary": "${exists ? 'What you changed, or why not.' : 'What the others must know, in two sentences.'}"`,
       open !== undefined && reviewItemsExample(open.point),
+      (open !== undefined || toJudge !== undefined) && '"needs_change": []',
+      toJudge !== undefined && votesExample(toJudge[0] ?? kinds[0]),
       mayAsk(prompt) && '"question": { "text": "…?", "proposal": "…" }',
     ),
   );
@@ -195,12 +251,14 @@ function judgingTask(prompt: CouncilPrompt): string {
     problemsOf(prompt),
     open !== undefined &&
       'For a point without answers, vote "no" on the document that must change. If none must change, answer it with "answered" or "declined".',
-    `End with one vote for each of ${kinds.join(', ')}:`,
-    json(
-      `"votes": [{ "artifact": "${kinds[0] ?? 'scaffold_plan'}", "vote": "yes", "reason": "" }]`,
-      open !== undefined && reviewItemsExample(open.point, 'answered'),
-    ),
+    input.plan_number > 1 && 'If an unchanged document must change too, add a "no" on it.',
+    kinds.length === 0 ? 'End with:' : `End with one vote for each of ${kinds.join(', ')}:`,
+    json(votesExample(kinds[0]), open !== undefined && reviewItemsExample(open.point, 'answered')),
   );
+}
+
+function votesExample(kind: ArtifactKind = 'scaffold_plan'): string {
+  return `"votes": [{ "artifact": "${kind}", "vote": "yes", "reason": "" }]`;
 }
 
 function problemsOf({ problems, assignment, input }: CouncilPrompt): string | false {
@@ -230,18 +288,21 @@ export interface Lacking {
   readonly doubts?: readonly Problem[];
   readonly points?: readonly number[];
   readonly votes?: readonly ArtifactKind[];
+  /** In the JSON object of its last message. */
+  readonly mistakes?: readonly string[];
 }
 
 /** A further prompt in the same turn. Undefined when nothing is lacking. */
 export function followUpPrompt(lacking: Lacking, folder: string): string | undefined {
-  const { problems = [], doubts = [], points = [], votes = [] } = lacking;
+  const { problems = [], doubts = [], points = [], votes = [], mistakes = [] } = lacking;
   const request = paragraphs(
     problems.length > 0 && `Solve these problems:\n\n${listOf(problems, folder)}`,
     doubts.length > 0 &&
       `Check these findings. Repair what is wrong, and say why the rest is right:\n\n${listOf(doubts, folder)}`,
     points.length > 0 &&
-      `These points have no answer yet: ${points.join(', ')}. Answer them in "points", as in ${reviewItemsExample(points[0] ?? 1)}.`,
+      `These points have no answer yet: ${points.join(', ')}. Answer them in "points", as in ${reviewItemsExample(points[0] ?? 1)}, unless another document must change for them.`,
     votes.length > 0 && `Your answer has no valid vote on ${votes.join(', ')}.`,
+    mistakesPrompt(mistakes, `{ ${votesExample(votes[0])}, ${reviewItemsExample(points[0] ?? 1)} }`).trim(),
   );
   return request === '' ? undefined : `${request}\n\nThen end with the JSON object again.`;
 }

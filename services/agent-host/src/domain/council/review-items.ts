@@ -1,8 +1,7 @@
 /** Which member works on which point of a person. */
 import { type briefs, type councils } from '@whoosh/contracts';
-import { type Documents, FILE_NAMES, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
-import { type Assignment } from './assignment.ts';
-import { type ArtifactKind, AUTHORS } from './documents.ts';
+import { FILE_NAMES, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
+import { type ArtifactKind, authorOf, AUTHORS } from './documents.ts';
 
 export interface AnsweredReviewItem extends briefs.Point {
   readonly answers: readonly (Omit<councils.PointAnswer, 'point'> & { readonly role: string })[];
@@ -20,53 +19,42 @@ export function withAnswers(
   }));
 }
 
-/** The author of the file that a comment on a line belongs to. */
-function ownerOf({ path }: briefs.Point, folder: string): string | undefined {
-  if (path === '.whoosh.yaml') return 'eng-lead';
+/** The first of these words in a comment decides. */
+const TOPICS: readonly (readonly [string, RegExp])[] = [
+  ['product-manager', /\b(manifest|criteri(on|a)|requirements?|scope|assum\w+|open questions?)\b/i],
+  ['eng-lead', /\b(steps?|scaffold|design|decisions?|architecture|environment)\b/i],
+  ['qa-lead', /\b(tests?|acceptance)\b(?! criteri)/i],
+];
+const NEW_REQUIREMENT = /\b(also|support|feature|C\d+)\b/i;
+
+/** The author who gets a point first. Without a file this is a guess, and a wrong one costs a turn: that author passes the point on. */
+export function addresseeOf({ kind, path, body }: briefs.Point, folder: string): string {
+  if (kind === 'changed_brief') return 'product-manager';
+  if (kind === 'failed_step' || path === '.whoosh.yaml') return 'eng-lead';
   if (path?.startsWith(`${folder}/${TESTS_FOLDER}/`)) return 'qa-lead';
-  const isFileOf = (kind: ArtifactKind) => FILE_NAMES[kind].some((name) => path === `${folder}/${name}`);
-  return [...AUTHORS].find(([, kinds]) => kinds.some(isFileOf))?.[0];
+  const isFileOf = (one: ArtifactKind) => FILE_NAMES[one].some((name) => path === `${folder}/${name}`);
+  const [owner] = [...AUTHORS].find(([, kinds]) => kinds.some(isFileOf)) ?? [];
+  const [named] = TOPICS.map(([role, words]) => ({ role, at: body.search(words) }))
+    .filter(({ at }) => at >= 0)
+    .toSorted((a, b) => a.at - b.at);
+  return owner ?? named?.role ?? (NEW_REQUIREMENT.test(body) ? 'product-manager' : 'eng-lead');
 }
 
-/**
- * The numbers of the points that this member must answer in its turn. An author may leave a point to a later one. The product manager answers
- * what arrives after the authors' turns.
- */
+/** The numbers of the points that this member must answer or pass on. A member passes them on by naming the documents that must change. */
 export function owedReviewItems(
-  points: readonly AnsweredReviewItem[],
-  {
-    role,
-    phase,
-    folder,
-  }: { readonly role: string; readonly phase: Assignment['phase']; readonly folder: string },
+  points: readonly briefs.Point[],
+  answers: readonly councils.Answer[],
+  { role, folder }: { readonly role: string; readonly folder: string },
 ): number[] {
-  const isOwed = (point: AnsweredReviewItem) => {
-    if (phase === 'propose') return role === 'qa-lead' || ownerOf(point, folder) === role;
-    return phase === 'revise' || (phase === 'critique' && role === 'product-manager');
-  };
-  return points.filter((point) => point.answers.length === 0 && isOwed(point)).map(({ point }) => point);
-}
-
-/** The documents that an author builds on. */
-const READS: Readonly<Record<string, readonly ArtifactKind[]>> = {
-  'eng-lead': ['kickoff_manifest'],
-  'qa-lead': ['kickoff_manifest', 'seminal_decision_record'],
-};
-
-/** Whether an author of a revision or an amendment needs its coding agent. In doubt it does. */
-export function isConcerned(
-  role: string,
-  points: readonly AnsweredReviewItem[],
-  {
-    folder,
-    present,
-    newest,
-  }: { readonly folder: string; readonly present: Documents; readonly newest: Documents },
-): boolean {
-  const concerns = (point: AnsweredReviewItem) => {
-    if (role === 'qa-lead' && point.answers.length === 0) return true;
-    if (point.kind === 'failed_step') return role !== 'product-manager';
-    return (ownerOf(point, folder) ?? role) === role;
-  };
-  return points.some(concerns) || (READS[role] ?? []).some((kind) => present[kind] !== newest[kind]);
+  const holdersOf = (point: briefs.Point) =>
+    answers.reduce(
+      (holders, { role: giver, objects_to: kinds = [] }) =>
+        holders.includes(giver) && kinds.length > 0
+          ? [...holders.filter((one) => one !== giver), ...kinds.map(authorOf)]
+          : holders,
+      [addresseeOf(point, folder)],
+    );
+  return withAnswers(points, answers)
+    .filter((point) => point.answers.length === 0 && holdersOf(point).includes(role))
+    .map(({ point }) => point);
 }

@@ -1,0 +1,29 @@
+import { councils } from '@whoosh/contracts';
+import { type Documents } from '@whoosh/repository-rules/plans';
+import { councilPrompt, type CouncilPrompt } from '../domain/council/prompts.ts';
+import { type Workplace } from './workplace.ts';
+
+/** What a turn needs from its checkout and its coding agent. */
+export type Place = Pick<Workplace, keyof Workplace>;
+
+/** The session of a member's coding agent. No process runs between two turns, so the agent loads the session again, if it can. */
+export class MemberSession {
+  #id: string | undefined;
+  #sections = new Set<string>();
+  #documents: Documents = {};
+
+  /** Gives the first prompt of a turn, and returns the agent's message. */
+  async begin(place: Place, prompt: CouncilPrompt, documents: Documents): Promise<string> {
+    const isResumed = await place.start(this.#id);
+    const changed = councils.ARTIFACT_KINDS.filter((kind) => documents[kind] !== this.#documents[kind]);
+    const sections = councilPrompt(prompt, isResumed ? { sections: this.#sections, changed } : undefined);
+    this.#sections = new Set([...(isResumed ? this.#sections : []), ...sections]);
+    return await place.prompt(sections.join('\n\n'));
+  }
+
+  /** @param documents as the agent has left them */
+  end(place: Place, documents: Documents): void {
+    this.#id = place.sessionId;
+    this.#documents = documents;
+  }
+}
