@@ -7,17 +7,36 @@ import { A, B, CRITERIA } from '../projects/two-steps.ts';
 test('a project gets the change that a review of its plan requests, and is done after its steps and its trial', async () => {
   await using whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPTED_AGENT });
   const project = await ScriptedProject.create(whoosh, 'revised');
-  await project.open({ criteria: { C1: CRITERIA.C1 }, steps: [A] });
+  await project.open({ criteria: { C1: CRITERIA.C1 }, steps: [A], objects: true });
   const plan = (await project.inStage('plan_in_review')).plan!.number;
-  expect(await project.turns()).toHaveLength(6);
+  let counted = 0;
+  const newTurns = async () => {
+    const kinds = (await project.turns()).slice(counted).map(({ kind }) => kind);
+    counted += kinds.length;
+    return kinds;
+  };
+  const withObjection = await newTurns();
+  expect(withObjection).toHaveLength(9);
+  expect(withObjection).toContain('eng-lead/revise');
   const first = await project.pull(plan);
   expect(first.body).toContain('A shell is installed.');
 
+  await project.say(plan, 'Why a shell?');
+  await project.said(plan, /left the plan unchanged[^]*The script says so/);
+  expect(await newTurns()).toEqual(['eng-lead/propose']);
+  expect((await project.pull(plan)).head.sha).toBe(first.head.sha);
+
   await project.setScript({ criteria: CRITERIA, steps: [A, { ...B, depends_on: ['a'] }] });
-  const review = { event: 'REQUEST_CHANGES', body: 'Please also write the file b.txt.' };
+  const review = { event: 'REQUEST_CHANGES', body: 'Add a step that writes the file b.txt.' };
   await project.repository.api('POST', `/pulls/${plan}/reviews`, review);
   await project.said(plan, /The plan follows it now/);
-  expect((await project.turns())[6]?.prompt).toContain(review.body);
+  expect((await project.turns())[counted]?.prompt).toContain(review.body);
+  // The eng-lead passes the point on, and the new criterion gives the other authors a turn.
+  const revisers = ['product-manager', 'eng-lead', 'qa-lead'].map((role) => `${role}/revise`);
+  expect(await newTurns()).toEqual(['eng-lead/propose', ...revisers, 'eng-lead/vote']);
+  const reviews = await project.said(project.issue, /need_plan_review_3/);
+  expect(reviews.filter((body) => body.includes('need_plan_review_'))).toHaveLength(2);
+  expect(await project.said(plan, /plan_answers_3/)).toHaveLength(2);
   expect((await project.pull(plan)).head.sha).not.toBe(first.head.sha);
 
   await project.mergePlan();

@@ -35,24 +35,41 @@ describe.concurrent('a project', { timeout: 900_000 }, () => {
     expect(criteriaOf(repaired)['C1']).toBe('passed');
   });
 
-  test('resolves a conflict of parallel steps and closes a gap, with two merges by a person', async () => {
+  test('resolves a conflict of parallel steps and closes a gap, with one amendment and five comments on its brief', async () => {
     const project = await ScriptedProject.create(whoosh, 'parallel');
     // In the turn for the conflict, the same command removes the markers and keeps both lines.
     const add = (id: string) =>
       `${project.hold('both')}; { grep -x '[ab]' all.txt || true; echo ${id}; } | sort -u > new; mv new all.txt`;
-    await project.open(
-      {
-        criteria: { C1: 'grep -qx a all.txt', C2: 'grep -qx b all.txt' },
-        steps: [A, B].map((step) => ({ ...step, sh: add(step.id) })),
-        gap: { unless: 'test -e usage.txt', sh: 'echo usage > usage.txt' },
-      },
-      { hasProjectBranch: true },
-    );
+    const script = {
+      criteria: { C1: 'grep -qx a all.txt', C2: 'grep -qx b all.txt' },
+      steps: [
+        ...[A, B].map((step) => ({ ...step, sh: add(step.id) })),
+        { id: 'c', depends_on: ['a'], criteria: [], sh: 'echo old > c.txt' },
+      ],
+      gap: { unless: 'test -e usage.txt', sh: 'echo usage > usage.txt' },
+    };
+    const councilTurns = async () =>
+      (await project.turns()).map(({ kind }) => kind).filter((kind) => kind.includes('/'));
+    await project.open(script, { hasProjectBranch: true });
     await project.mergePlan();
+    expect(await councilTurns()).toHaveLength(6);
     await project.when(
       'both are in work',
       ({ steps }) => steps.filter(({ status }) => status === 'in_work').length === 2,
     );
+    await project.setScript({
+      ...script,
+      steps: script.steps.with(2, { ...script.steps[2]!, sh: 'echo new > c.txt' }),
+    });
+    await project.say(project.issue, '@whoosh let the third step write "new"');
+    const { amendment, proposed } = await project.when(
+      'an amendment',
+      (brief) => brief.amendment?.state === 'open',
+    );
+    expect((await councilTurns()).slice(6)).toEqual(['eng-lead/propose', 'qa-lead/critique']);
+    expect(proposed?.changes).toEqual(['**Changed step** Build c (its description)']);
+    await project.merge(amendment!.number);
+    await project.when('the amendment is merged', (brief) => brief.amendment === null);
     await project.release('both');
 
     const { result, steps, stage } = await project.when(
@@ -60,15 +77,22 @@ describe.concurrent('a project', { timeout: 900_000 }, () => {
       (brief) => brief.result?.state === 'open',
     );
     expect(stage).toBe('needs_you');
-    expect(steps.map(({ kind }) => kind)).toEqual(['planned', 'planned', 'trial', 'gap', 'trial']);
+    expect(steps.map(({ kind }) => kind)).toEqual(['planned', 'planned', 'planned', 'trial', 'gap', 'trial']);
     expect((await project.turns()).some(({ prompt }) => /conflict[^]*all\.txt/i.test(prompt))).toBe(true);
     await expect(project.fileOnMain('all.txt')).rejects.toThrow('all.txt');
     await project.merge(result!.number);
     await project.inStage('done');
     expect(await project.fileOnMain('all.txt')).toBe('a\nb');
+    expect(await project.fileOnMain('c.txt')).toBe('new');
+    expect((await project.said(project.issue, /brief_done/)).length).toBeLessThanOrEqual(5);
     // Gitea's list does not say who has merged.
     const pulls = await Promise.all((await project.pulls()).map(({ number }) => project.pull(number)));
     const mergers = pulls.map(({ base, merged_by: by }) => `${base.ref === 'main'} ${by?.login}`);
-    expect(mergers.toSorted()).toEqual([...Array(3).fill('false operator'), 'true dev', 'true dev']);
+    expect(mergers.toSorted()).toEqual([
+      'false dev',
+      ...Array(4).fill('false operator'),
+      'true dev',
+      'true dev',
+    ]);
   });
 });

@@ -51,8 +51,16 @@ test('comments and the reply to its question reach the council, and a review of 
   expect(await on.said(2, 'The answers of the council')).toContain('The store is SQLite.');
   const first = await on.pull(2);
   expect(first.body).toMatch(
-    /^## Assumptions[^]*outvoted: Too few steps\.[^]*\$0\.50[^]*Web, please\.[^]*make check/,
+    /Web, please\.[^]*## Assumptions[^]*outvoted: Too few steps\.[^]*make check[^]*\$0\.50[^]*You merge one/,
   );
+  expect((await on.brief()).proposed).toMatchObject({
+    pull_request: 2,
+    steps: [{ title: 'Build shorten' }, { title: 'Build expand' }],
+    open_questions: ['Do links expire?'],
+    rules_file: expect.stringContaining('make check'),
+  });
+  await dev.addLabels(REPO, 1, [briefs.PROJECT_BRANCH_LABEL]);
+  await until(async () => (await on.pull(2)).body.includes('WHOOSH merges each ready step'));
   const documents = [
     'gate-tests.yaml',
     'kickoff-manifest.json',
@@ -69,7 +77,7 @@ test('comments and the reply to its question reach the council, and a review of 
 
   const comments = [{ path: `${FOLDER}/scaffold-plan.yaml`, new_position: 1, body: 'Why one file?' }];
   await dev.review(REPO, 2, { event: 'REQUEST_CHANGES', body: '@whoosh count instead of expand', comments });
-  await on.said(2, 'has begun a revision** for 2 points');
+  await until(async () => (await on.task()).plan_request !== undefined);
   const { council_id: firstCouncil } = await on.council.form();
   expect(await on.input()).toMatchObject({
     plan_number: 2,
@@ -87,6 +95,9 @@ test('comments and the reply to its question reach the council, and a review of 
   expect(reply).toMatch(/count instead of expand[^]*It counts now\.[^]*Why one file\?\s+\*\*Unanswered/);
   const revised = await on.pull(2);
   expect(reply).toContain(revised.head.sha);
+  expect((await dev.comments(REPO, 2)).at(-1)?.body).toMatch(
+    /:plan_started_2 -->\s+<!-- \S+:plan_answers_2 -->$/,
+  );
   expect(revised.body).toContain('2. Build count');
   expect(revised.body).not.toMatch(/expand|Too few steps/);
   expect(await on.files(first.head.ref)).toEqual([

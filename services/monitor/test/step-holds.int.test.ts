@@ -52,6 +52,7 @@ async function openPart(resources: AsyncDisposableStack) {
     ...service,
     ...options.settings,
     forge,
+    installation: INSTALLATION,
     comments: wireComments(service, { forge, installation: INSTALLATION, isEnabled: false }),
     access: new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false }),
     taskType: taskType([followTask]),

@@ -39,6 +39,7 @@ export function briefText(brief: Brief, options: TableOptions): string {
     `${brief.repository}#${brief.number}  ${brief.title}`,
     head,
     list('For you', brief.needs),
+    brief.proposed === undefined ? '' : proposedText(brief.proposed),
     stepTable(brief.steps, options),
     brief.criteria.map(withEvidence).join('\n'),
     list('Open', brief.open),
@@ -88,6 +89,37 @@ function endOfPlan(
   if (!isHeld || status !== 'completed' || pull) return undefined;
   const read = `The council's plan is ready. Read it with \`whoosh councils read ${issue}\`.`;
   return { isSuccess: true, text: paragraphs([read, list('For you', summary.needs)]) };
+}
+
+/** An amendment has only its changes, because the steps of the project follow. */
+function proposedText(plan: briefs.ProposedPlan): string {
+  const { changes, steps, criteria, commands, rules_file: rules, pull_request: number } = plan;
+  const lines = (title: string, texts: readonly string[]) =>
+    texts.length === 0 ? '' : `${title}:\n${texts.join('\n').replaceAll(/^/gm, '  ')}`;
+  const whole = [
+    lines(`#${number} will build`, plan.summary === null ? [] : [plan.summary]),
+    lines(
+      'Steps',
+      steps.map(
+        ({ step, title, depends_on: after }) =>
+          `${step}  ${title}${after.length === 0 ? '' : ` (after ${after.join(', ')})`}`,
+      ),
+    ),
+    lines(
+      'Criteria',
+      criteria.map(({ id, text }) => `${id}  ${text}`),
+    ),
+    lines('Assumptions', plan.assumptions),
+    lines('Out of scope', plan.out_of_scope),
+    lines(
+      'Commands that the merge allows',
+      [commands, rules && `# .whoosh.yaml\n${rules.trim()}`].flatMap((text) => text || []),
+    ),
+  ];
+  return paragraphs([
+    ...(changes === undefined ? whole : [list(`#${number} changes`, changes)]),
+    withoutMarkup(plan.on_merge),
+  ]);
 }
 
 function resultText(brief: Brief): string {

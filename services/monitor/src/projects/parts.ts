@@ -5,7 +5,10 @@ import { type Shared } from '../tasks/shared.ts';
 import { type DueBrief } from './store.ts';
 
 /** What the wiring of every part gets. */
-export interface PartNeeds extends Pick<Shared, 'forge' | 'access' | 'comments' | 'taskType' | 'tokens'> {
+export interface PartNeeds extends Pick<
+  Shared,
+  'forge' | 'access' | 'comments' | 'taskType' | 'tokens' | 'installation'
+> {
   /** Off by `WHOOSH_COUNCIL_CREATE_ISSUES=false`. */
   readonly createsIssues: boolean;
   /** Reads an issue, and brings its task up to date. */

@@ -40,6 +40,7 @@ export interface PlanningFacts extends PartFacts {
   readonly question: briefs.Question | null;
   readonly pullRequest: tasks.PullRequestView | null;
   readonly amendment: tasks.PullRequestView | null;
+  readonly proposed?: briefs.ProposedPlan | undefined;
   readonly merged: MergedPlan | null;
   /** A person has changed the brief or asked for an amendment, and no council has had a result for it. */
   readonly lacksChange?: boolean;

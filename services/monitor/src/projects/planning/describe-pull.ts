@@ -1,15 +1,16 @@
 /** Opens a pull request of the plan, and keeps its text true for the files that its branch has. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type PullRequest } from '@whoosh/forge';
-import { readPlan } from '@whoosh/repository-rules/plans';
+import { readPlan, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { eitherOf, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
 import { type OwnParts, ensurePullRequest } from '../../pull-requests/ensure-pull-request.ts';
 import { readBriefText } from '../brief-text.ts';
 import { readDocuments } from '../read-target-plan.ts';
 import { findPlan } from '../store.ts';
+import { type Amended } from './domain/amendment-changes.ts';
 import { type Concerns, type PlanPull } from './domain/planning.ts';
-import { problemLines, pullText } from './domain/pull-text.ts';
+import { problemLines, proposedPlan, pullText } from './domain/pull-text.ts';
 import { invalidText } from './domain/replies.ts';
 import { readCosts } from './read-costs.ts';
 import { readProgress } from './read-progress.ts';
@@ -21,11 +22,17 @@ interface Description {
   readonly title: string;
   readonly body: string;
   readonly concerns: Concerns;
+  readonly proposed: PlanPull['proposed'];
 }
 
 /** Changes whenever the text must be written again. */
-export function describedState({ isLive }: Run, commit: string, baseBranch: string): string {
-  return `${commit} ${baseBranch} ${isLive}`;
+export function describedState(run: Run, commit: string, baseBranch: string): string {
+  return `${commit} ${baseBranch} ${describedBrief(run)}`;
+}
+
+/** The part of {@link describedState} that changes without a hint for the pull request. */
+export function describedBrief({ mergesSteps, isLive }: Run): string {
+  return `${mergesSteps ? 'queue' : 'person'} ${isLive}`;
 }
 
 /**
@@ -40,7 +47,12 @@ export async function openPull(
 ): Promise<PlanPull> {
   const { branch, baseBranch } = content;
   const isAmendment = run.record.state.pulls.length > 0;
-  const { concerns, ...text } = await describe(run, content, known?.headCommit ?? branch, isAmendment);
+  const { concerns, proposed, ...text } = await describe(
+    run,
+    content,
+    known?.headCommit ?? branch,
+    isAmendment,
+  );
   const pull =
     known ??
     (await ensurePullRequest(run.remote, { base: baseBranch, head: branch }, { ...text, isDraft: false }));
@@ -49,6 +61,7 @@ export async function openPull(
     view: pullRequestView({ pull, checks: { state: 'none', failed: [], reported: [] } }),
     closedAt: pull.closedAt,
     concerns,
+    proposed,
     described: describedState(run, pull.headCommit, baseBranch),
     text: eitherOf(pull.body),
   };
@@ -77,7 +90,7 @@ export async function describeAgain(
   const { record, remote } = run;
   const { number } = pull;
   const isAmendment = record.state.pulls[0]?.view.number !== number;
-  const { body, concerns } = await describe(run, stored, commit, isAmendment);
+  const { body, concerns, proposed } = await describe(run, stored, commit, isAmendment);
   let { text } = stored;
   if (!isOwn(text, pull.body)) {
     const heading =
@@ -92,7 +105,13 @@ export async function describeAgain(
   }
   if (concerns.problems.length > 0 && concerns.problems.join() !== stored.concerns.problems.join())
     await reply(run, number, `plan_invalid_${commit}`, invalidText(commit, concerns.problems));
-  const described = { ...stored, text, concerns, described: describedState(run, commit, stored.baseBranch) };
+  const described = {
+    ...stored,
+    text,
+    concerns,
+    proposed,
+    described: describedState(run, commit, stored.baseBranch),
+  };
   await record.change({ pulls: record.withPull(described) });
   return described;
 }
@@ -109,14 +128,7 @@ async function describe(run: Run, content: Content, ref: string, isAmendment: bo
   ]);
   const { plan, problems: found } = readPlan(documents);
   const problems = problemLines(plan, found);
-  const amends = isAmendment
-    ? {
-        steps: (await findPlan(db, due)).plan?.steps ?? plan.steps,
-        built: (await readProgress(db, due)).flatMap(({ id, status }) =>
-          status === 'merged' || status === 'unchanged' ? id : [],
-        ),
-      }
-    : undefined;
+  const amends = isAmendment ? await readAmended(run, content, ref) : undefined;
   const facts = {
     issue: due.issue,
     title,
@@ -128,9 +140,37 @@ async function describe(run: Run, content: Content, ref: string, isAmendment: bo
     question,
     cost,
     amends,
+    rules: { head, base },
+    createsIssues,
+    mergesSteps: run.mergesSteps,
+    isWithdrawn: !run.isLive,
   };
   return {
-    ...pullText({ ...facts, rules: { head, base }, createsIssues, isWithdrawn: !run.isLive }),
+    ...pullText(facts),
+    proposed: proposedPlan(facts),
     concerns: { openQuestions: plan.openQuestions, problems },
   };
+}
+
+async function readAmended(run: Run, { baseBranch, planPath }: Content, ref: string): Promise<Amended> {
+  const {
+    db,
+    due,
+    folder,
+    remote: { branches },
+  } = run;
+  const before =
+    (await findPlan(db, due)).plan ??
+    readPlan(await readDocuments(run, { folder, planPath }, baseBranch)).plan;
+  const built = (await readProgress(db, due)).flatMap(({ id, status }) =>
+    status === 'merged' || status === 'unchanged' ? id : [],
+  );
+  const refs = [baseBranch, ref];
+  const paths = await Promise.all(refs.map((at) => branches.listFiles(`${folder}/${TESTS_FOLDER}`, at)));
+  const testFiles: string[] = [];
+  for (const path of new Set(paths.flat())) {
+    const [old, now] = await Promise.all(refs.map((at) => branches.findFile(path, at)));
+    if (old !== now) testFiles.push(path.slice(folder.length + 1));
+  }
+  return { before, built, testFiles };
 }

@@ -26,6 +26,7 @@ export async function followPull(run: Run, before: PlanPull): Promise<PullReques
     baseBranch: pull?.baseBranch ?? before.baseBranch,
     closedAt: pull?.closedAt ?? null,
     ...mergerOf(pull),
+    ...(view.state === 'merged' && { proposed: undefined }),
     timesClosed: before.timesClosed + Number(isOpen(before) && view.state === 'closed'),
   };
   const { kickoff } = run;

@@ -5,10 +5,10 @@ import { presentBranch } from '../../pull-requests/find-own-pull.ts';
 import { findProjectBranch } from '../branch/store.ts';
 import { type FurtherCouncil, isOpen, nextCouncil, type PlanPull, withUnplanned } from './domain/planning.ts';
 import { reviewItemsForCouncil } from './domain/review-item.ts';
-import { conflictText, failedText, INTERRUPTED, notStartedText, startedText } from './domain/replies.ts';
+import { conflictText, failedText, INTERRUPTED, notStartedText } from './domain/replies.ts';
 import { publishAmendment, publishRevision } from './publish-result.ts';
 import { findCouncil, readResult } from './read-council.ts';
-import { reply, type Run } from './run.ts';
+import { reply, replyForCouncil, type Run } from './run.ts';
 import { listOpenReviewItems, settleReviewItems } from './store.ts';
 
 /** A council service of an earlier version ignores the request. */
@@ -41,7 +41,6 @@ export async function startCouncil(run: Run): Promise<void> {
   const planNumber = state.planNumber + 1;
   const request = { plan_number: planNumber, kind: next.type };
   const number = pull?.view.number ?? null;
-  if (number !== null) await reply(run, number, `plan_started_${planNumber}`, startedText(fresh.length));
   await record.change({
     council: { request, requestedAt: clock.now(), pull: number, branch, commit, afterPoint: state.lastPoint },
     planNumber,
@@ -108,22 +107,13 @@ async function publish(run: Run, running: FurtherCouncil, councilId: string): Pr
     : publishRevision(run, completed, pull));
   if (obstacle === undefined) return undefined;
   if ('ended' in obstacle) return interrupt(run, running, obstacle.ended);
-  await reply(
-    run,
-    running.pull,
-    `plan_answers_${running.request.plan_number}`,
-    conflictText(obstacle.conflicts),
-  );
+  await replyForCouncil(run, running.pull, conflictText(obstacle.conflicts));
   await record.change({ council: null, lastPoint: running.afterPoint });
   return undefined;
 }
 
 /** @param why Markdown */
-async function fail(
-  run: Run,
-  { pull, request, afterPoint }: FurtherCouncil,
-  why: string,
-): Promise<undefined> {
+async function fail(run: Run, { pull, afterPoint }: FurtherCouncil, why: string): Promise<undefined> {
   const { db, due, record } = run;
   const { state } = record;
   const points = (await listOpenReviewItems(db, due)).filter(
@@ -133,23 +123,18 @@ async function fail(
   const reason = `The council failed: ${why.replace(/\.$/, '')}.`;
   const unplanned = withUnplanned(state, points, { reason, isRevision });
   // On the brief, the need says the same.
-  if (isRevision || unplanned === null)
-    await reply(run, pull, `plan_answers_${request.plan_number}`, failedText(why, isRevision));
+  if (isRevision || unplanned === null) await replyForCouncil(run, pull, failedText(why, isRevision));
   await record.change({ council: null, unplanned });
   return undefined;
 }
 
 /** The pull request was merged or closed during its revision. */
-async function interrupt(
-  run: Run,
-  { request, afterPoint }: FurtherCouncil,
-  { view }: PlanPull,
-): Promise<undefined> {
+async function interrupt(run: Run, { afterPoint }: FurtherCouncil, { view }: PlanPull): Promise<undefined> {
   const { clock, db, due, record } = run;
   const { pulls, lastPoint } = record.state;
   const way =
     view.state === 'merged' ? 'merged' : pulls[0]?.view.number === view.number ? 'closed' : 'dropped';
-  await reply(run, view.number, `plan_answers_${request.plan_number}`, INTERRUPTED[way]);
+  await replyForCouncil(run, view.number, INTERRUPTED[way]);
   const open = await listOpenReviewItems(db, due);
   const dropped = open.filter(({ point, number }) => point <= lastPoint || number === view.number);
   await (way === 'dropped'

@@ -32,6 +32,8 @@ import {
   saveQuestion,
   type StoredPlanning,
 } from './store.ts';
+import { readBranch } from '../branch/store.ts';
+import { describedBrief } from './describe-pull.ts';
 
 /** Without a hint, each regular reconciliation reads the issue and the pull requests. */
 const READ_INTERVAL_MS = OPEN_INTERVAL_MS - 10_000;
@@ -52,6 +54,7 @@ export async function planBrief(deps: PlanningDeps, context: BriefContext): Prom
           planFolder(due.issue, (await readBriefText(db, due)).title, due.attempt),
         )));
   const record = new PlanningRecord(db, due, stored.state);
+  const { label, branch } = await readBranch(db, due);
   const run: Run = {
     ...deps,
     ...context,
@@ -60,6 +63,7 @@ export async function planBrief(deps: PlanningDeps, context: BriefContext): Prom
     folder,
     question: stored.question,
     isLive: isLive(task, due),
+    mergesSteps: label?.state === 'granted' && branch?.state !== 'merged',
   };
   await ensureFirstPull(run);
   const further = await withoutStoppingSteps(run, () => moveOn(run, stored));
@@ -101,7 +105,7 @@ async function readChanges(run: Run, { unread, reviewItemsSince }: StoredPlannin
   const numbers = readsAll || due.issue in unread ? [due.issue] : [];
   for (const pull of record.state.pulls) {
     const { number, state } = pull.view;
-    const isOutdated = isOpen(pull) && !pull.described.endsWith(` ${run.isLive}`);
+    const isOutdated = isOpen(pull) && !pull.described.endsWith(` ${describedBrief(run)}`);
     if (!(number in unread) && !isOutdated && !(readsAll && state !== 'merged')) continue;
     if ((await followPull(run, pull)) !== undefined) numbers.push(number);
   }
@@ -191,6 +195,7 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
   const work = ({ revision: 'revises', amendment: 'amends', first: 'writes' } as const)[
     state.council?.request.kind ?? 'first'
   ];
+  const open = state.pulls.findLast(isOpen);
   const waiting = first !== undefined && isOpen(first) ? 'in_review' : 'halted';
   return {
     state: merged !== null ? 'merged' : isRunning ? 'council' : waiting,
@@ -205,6 +210,7 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
     question: question && questionView(question),
     pullRequest: first?.view ?? null,
     amendment: amendments.findLast(isOpen)?.view ?? null,
+    proposed: run.isLive && open?.proposed ? { ...open.proposed, pull_request: open.view.number } : undefined,
     merged,
     lacksChange: state.unplanned !== null,
     hasFailed: run.isLive && state.failure !== null,

@@ -45,7 +45,14 @@ export async function publishRevision(
     await remote.branches.commit(stored.branch, { ...commit, message, basedOn: tip });
     tip = (await remote.branches.findCommit(stored.branch)) ?? tip;
   }
-  stored = { ...stored, planPath, objections: council.objections, planNumber: council.request.plan_number };
+  // Only a new version asks for a new review, and ends the objections of optional members who have no seat in this council.
+  const isNew = changed.length > 0;
+  const standing = isNew ? [] : stored.objections.filter(({ isVote }) => !isVote);
+  const objections = [
+    ...council.objections,
+    ...standing.filter(({ role }) => council.objections.every((one) => one.role !== role)),
+  ];
+  stored = { ...stored, planPath, objections, ...(isNew && { planNumber: council.request.plan_number }) };
   if (isOpen(stored)) stored = await describeAgain(run, stored, pull, tip);
   return conclude(
     run,

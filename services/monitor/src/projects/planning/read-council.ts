@@ -6,7 +6,7 @@ import { type Objection } from './domain/planning.ts';
 import { type OpenReviewItem } from './domain/review-item.ts';
 import { answersText, lastAnswers, type Outcome } from './domain/replies.ts';
 import { followedReviewItems } from './domain/accepted-comments.ts';
-import { reply, type Run } from './run.ts';
+import { replyForCouncil, type Run } from './run.ts';
 import { listOpenReviewItems } from './store.ts';
 
 /** Newer councils than the wanted one belong to later attempts, and then it is not needed. */
@@ -74,14 +74,9 @@ export async function writeAnswers(
   if (open.length === 0) return { answered: [], followed: [] };
   const answers = lastAnswers((await bus.call(councils.listAnswers, { council_id: councilId })).items);
   const answered = open.filter(({ point }) => answers.some((answer) => answer.point === point));
-  const { lastPoint, planNumber } = record.state;
+  const { lastPoint } = record.state;
   const shown = open.filter((point) => answered.includes(point) || point.point <= lastPoint);
   if (shown.length > 0)
-    await reply(
-      run,
-      number,
-      `plan_answers_${planNumber}`,
-      maskSecrets(answersText(outcome, shown, answers), tokens()),
-    );
+    await replyForCouncil(run, number, maskSecrets(answersText(outcome, shown, answers), tokens()));
   return { answered, followed: followedReviewItems(answers) };
 }

@@ -1,3 +1,4 @@
+import { marker } from '../../base/domain/marker.ts';
 import { type Service } from '../../base/service.ts';
 import { type CommentTopic } from '../../tasks/domain/status-comment.ts';
 import { type Task } from '../../tasks/domain/task.ts';
@@ -13,6 +14,8 @@ export type PlanningDeps = Pick<Service, 'bus' | 'db' | 'clock' | 'log' | 'newId
 export interface Run extends PlanningDeps, BriefContext {
   readonly record: PlanningRecord;
   readonly isLive: boolean;
+  /** The label for a project branch counts. */
+  readonly mergesSteps: boolean;
   kickoff: Kickoff | undefined;
   folder: string;
   question: StoredQuestion | null;
@@ -39,6 +42,18 @@ export async function reply(
     body,
     ...(number !== null && number !== due.issue && { pullRequest: number }),
   });
+}
+
+/** The one comment with the result of the newest council. Earlier releases also announced a revision, so it has that marker too. */
+export async function replyForCouncil(run: Run, number: number | null, body: string): Promise<void> {
+  const { planNumber, council } = run.record.state;
+  const started = marker(run.installation, run.due.attempt, `plan_started_${planNumber}`);
+  await reply(
+    run,
+    number,
+    `plan_answers_${planNumber}`,
+    council?.pull == null ? body : `${body}\n\n${started}`,
+  );
 }
 
 /** Whether the first council is over, and no pull request will follow. */

@@ -15,6 +15,7 @@ import { Councils } from './council.tsx';
 import { Criteria } from './criteria.tsx';
 import { projectName } from './progress.ts';
 import { ProjectFigures } from './project-figures.tsx';
+import { ProposedPlan } from './proposed-plan.tsx';
 import { StepGraph } from './step-graph.tsx';
 
 const PARENT = { name: 'Projects', href: addressOf('projects') };
@@ -68,6 +69,7 @@ export function ProjectPage({ live, id }: { live: LiveData; id: string }) {
           </p>
         )}
         <Needs brief={brief} />
+        {brief.proposed && <ProposedPlan plan={brief.proposed} />}
         <ProjectFigures brief={brief} />
         {brief.steps.length > 0 && <StepGraph steps={brief.steps} />}
         <div class="project-columns">

@@ -76,5 +76,7 @@ export function activityText(
     cause == null || (council?.is_wait_short ?? saysShortWait(cause))
       ? ''
       : `, and waits for ${cause.replaceAll('_', ' ')}`;
-  return `the council ${phase === 'critique' || phase === 'vote' ? 'reviews' : task} the plan${waiting}`;
+  const late = council?.timed_out?.join(' and ') ?? '';
+  const lost = late === '' ? '' : `. It has lost a turn, because ${late} gave no result in time`;
+  return `the council ${phase === 'critique' || phase === 'vote' ? 'reviews' : task} the plan${waiting}${lost}`;
 }

@@ -1,5 +1,6 @@
+import { councilView } from '@whoosh/contracts/testing';
 import { expect, test } from 'vitest';
-import { pullNeeds } from './needs.ts';
+import { activityText, pullNeeds } from './needs.ts';
 import {
   AUTOMATIC_AMENDMENTS_MAX,
   nextCouncil,
@@ -104,4 +105,12 @@ test.each<[string, OpenReviewItem, boolean, boolean]>([
   const earlier = { ...NO_PLANNING, unplanned: { point: 0, reason: '' } };
   expect(withUnplanned(NO_PLANNING, [point], failed) !== null).toBe(lacks);
   expect(withUnplanned(earlier, [point], failed)).toEqual({ point: 1, reason: 'It failed.' });
+});
+
+test('the status names a member that has lost a turn', () => {
+  const council = { ...councilView(), status: 'active' as const, timed_out: ['eng-lead'] };
+  expect(activityText(council, 'writes', false)).toContain(
+    'lost a turn, because eng-lead gave no result in time',
+  );
+  expect(activityText({ ...council, timed_out: [] }, 'writes', false)).not.toContain('lost');
 });

@@ -39,6 +39,8 @@ export interface PlanPull {
   readonly planPath: string | null;
   readonly objections: readonly Objection[];
   readonly concerns: Concerns;
+  /** While it is open. */
+  readonly proposed?: Omit<briefs.ProposedPlan, 'pull_request'> | undefined;
   /** The points that its councils have answered and not declined. */
   readonly followed?: readonly number[];
   /** Names the state that its text describes. */

@@ -1,7 +1,7 @@
 import { type Plan } from '@whoosh/repository-rules/plans';
 import { expect, test } from 'vitest';
 import { type CostFacts, estimateText } from './estimate.ts';
-import { type PullFacts, pullText } from './pull-text.ts';
+import { proposedPlan, type PullFacts, pullText } from './pull-text.ts';
 import { answersText } from './replies.ts';
 
 const step = { description: '', dependsOn: [], criteria: [] };
@@ -39,17 +39,19 @@ const facts: PullFacts = {
   rules: { head: 'checks: [make]\n', base: undefined },
   amends: undefined,
   createsIssues: true,
+  mergesSteps: false,
   isWithdrawn: false,
 };
 
-test('the text begins with what is uncertain, and names the steps, the criteria and the commands', () => {
+test('the text has the graph of the steps, the criteria, what is uncertain, and the commands', () => {
   const { title, body } = pullText(facts);
   expect(title).toBe('Plan for Übersicht');
   expect(body).toMatch(
-    /^## Assumptions\n\n- Files are UTF-8\.\n\n## Open questions\n\n- Is a dash a word\?\n\n## Dissent/,
+    /^## Steps[^]*## Assumptions\n\n- Files are UTF-8\.\n\n## Open questions\n\n- Is a dash a word\?\n\n## Dissent/,
   );
   for (const part of [
-    '- The qa-lead voted against the scaffold plan, and was outvoted: Too few steps.\n- The sec-lead objects to the plan: No limit.\n\n## Estimated cost',
+    '- The qa-lead voted against the scaffold plan, and was outvoted: Too few steps.\n- The sec-lead objects to the plan: No limit.\n\n## Commands',
+    '```mermaid\nflowchart LR\ns1["1: Write main .py"]\ns2["2: Count"]\ns1 --> s2\n```',
     '1. Write `__main__.py`\n2. Count (after 1; serves `C1`, `C2`)',
     '- `C2` It looks good. (**only a person can judge this**)\n- `C3` It is fast. (**has no test**)',
     '```sh\n# C1\nsh count.sh\n```',
@@ -83,20 +85,43 @@ test('a reply is no assumption, and the person reads what is out of scope', () =
     plan: { ...plan, summary: 'It counts.', outOfScope: ['PDF'] },
   });
   expect(body).toMatch(
-    /^## Assumptions\n\n- Files[^]*## Summary\n\n- It counts\.\n\n## Your decision[^#]*The reply: Yes\.\n\n## Out of scope\n\n- PDF/,
+    /^## What will be built\n\n- It counts\.\n\n## Your decision[^#]*The reply: Yes\.\n\n## Out of scope\n\n- PDF/,
   );
 });
 
-test('an amendment marks its changes, and estimates only what is not built', () => {
-  const steps = [
-    plan.steps[0]!,
-    { ...plan.steps[1]!, title: 'Old' },
-    { ...step, id: 'c', title: 'Paint it' },
+test('with the label for a project branch, the text says that WHOOSH merges the steps', () => {
+  const { body } = pullText({ ...facts, mergesSteps: true });
+  expect(body).toContain('WHOOSH merges each ready step');
+  expect(body).not.toContain('You merge one pull request');
+});
+
+test('an amendment begins with its changes, folds the plan, and estimates only what is not built', () => {
+  const before = {
+    ...plan,
+    steps: [plan.steps[0]!, { ...plan.steps[1]!, title: 'Old' }, { ...step, id: 'c', title: 'Paint it' }],
+    criteria: plan.criteria.slice(0, 2),
+    tests: [{ criterion: 'C1', run: 'sh old.sh' }],
+  };
+  const amends = { before, built: ['a'], testFiles: ['acceptance/count.sh'] };
+  const amended = { ...facts, amends, rules: { head: 'a', base: 'a' } };
+  const changes = [
+    '**New command** for `C1`: `sh count.sh`',
+    '**Removed command** for `C1`: `sh old.sh`',
+    '**Changed file of the tests** `acceptance/count.sh`',
+    '**Changed step** Count (its title)',
+    '**Removed step** Paint it',
+    '**New criterion** `C3` It is fast.',
   ];
-  const { body } = pullText({ ...facts, amends: { steps, built: ['a'] } });
-  expect(body).toMatch(
-    /\$1\.50\*\* for 1 step\.[^]*\(already built\)\n2\. Count \(\*\*changed\*\*[^]*no longer has:\n\n- Paint it/,
-  );
+  const [open, folded] = pullText(amended).body.split('<details>');
+  expect(open).toMatch(/^## What changes\n[^]*\$1\.50\*\* for 1 step\./);
+  expect(open).toContain(changes.join('\n- '));
+  expect(open).not.toMatch(/__main__|It counts|UTF-8/);
+  expect(folded).toContain('(already built)');
+  expect(proposedPlan(amended)).toMatchObject({
+    changes,
+    rules_file: null,
+    steps: [{ depends_on: [] }, { depends_on: [1] }],
+  });
 });
 
 test('texts of agents close no issue, notify nobody, and hide nothing', () => {
@@ -115,6 +140,11 @@ test('texts of agents close no issue, notify nobody, and hide nothing', () => {
       ...facts,
       title: bad,
       plan: { ...plan, assumptions: [bad], steps: [{ ...step, id: 'a', title: bad }] },
+    }).body,
+    pullText({
+      ...facts,
+      plan: { ...plan, assumptions: [bad], steps: [plan.steps[0]!, { ...plan.steps[1]!, title: bad }] },
+      amends: { before: plan, built: [], testFiles: [] },
     }).body,
     answersText(
       { type: 'unchanged' },

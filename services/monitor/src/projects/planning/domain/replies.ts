@@ -61,10 +61,6 @@ function quote({ author, kind, body, path, line }: OpenReviewItem): string {
   return `> ${who}${place}: ${sanitizeLine(own, QUOTE_CHARACTERS_MAX)}`;
 }
 
-export function startedText(points: number): string {
-  return `**The council has begun a revision** for ${points === 1 ? '1 point' : `${points} points`}. It answers here when it has finished.`;
-}
-
 /** @param reason Markdown */
 export function failedText(reason: string, isRevision: boolean): string {
   const wayOn = isRevision

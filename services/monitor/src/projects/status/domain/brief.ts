@@ -128,6 +128,7 @@ export function describeBrief(
     question: planning.question,
     plan: planning.pullRequest,
     amendment: planning.amendment,
+    ...(planning.proposed && { proposed: planning.proposed }),
     project_branch: target?.isProjectBranch === true ? target.branch : null,
     result: build?.finish.result ?? null,
     milestone_url: build?.steps.milestoneUrl ?? null,

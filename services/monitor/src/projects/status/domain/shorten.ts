@@ -22,7 +22,9 @@ export function fit<Result>(bytesMax: number, make: (cut: Cut) => Result): Resul
 
 export function shortenView(view: briefs.BriefView, bytesMax: number): briefs.BriefView {
   if (bytesOf(view) <= bytesMax) return view;
-  const short = { ...view, is_shortened: true };
+  // A part of a plan would mislead the person who judges it.
+  const { proposed: _, ...rest } = view;
+  const short = { ...rest, is_shortened: true };
   const fitting = fit(bytesMax, (cut) => ({
     ...short,
     needs: view.needs.map(cut),
