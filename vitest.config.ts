@@ -72,12 +72,8 @@ export default defineConfig({
         test: {
           name: 'agents',
           ...native,
-          include: ['{packages,services}/*/test/**/*.agent.test.ts', 'test/agents/*.agent.test.ts'],
-          // One downloads the tools of twelve ecosystems. The other repeats faster tests with all real parts.
-          exclude: [
-            ...exclude,
-            ...(process.env['TEST_SUITE'] === 'quick' ? ['**/{ecosystems,plans}.agent.test.ts'] : []),
-          ],
+          include: ['{packages,services}/*/test/**/*.agent.test.ts'],
+          exclude,
           setupFiles,
           testTimeout: 600_000,
           maxWorkers: 2,

@@ -44,6 +44,6 @@ test.each([
 test('outside of a sandbox, a program of the container can do what the test of the own image forbids', async () => {
   const [agent = ''] = await scaledContainers(stack);
   const script =
-    'cat /run/secrets/agent_token /proc/1/environ >/dev/null && kill -0 1 && touch /work/planted && echo yes';
+    'cat /run/secrets/agent_token /proc/1/environ >/dev/null && kill -0 1 && touch "$WHOOSH_WORK_DIR/planted" && echo yes';
   expect(await dockerCommand(stack.docker, ['exec', agent, 'sh', '-c', script])).toBe('yes');
 });

@@ -5,6 +5,7 @@ import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/reposito
 import { expect, test } from 'vitest';
 import { AUTHORS } from './council/documents.ts';
 import { councilPrompt, type CouncilPrompt } from './council/prompts.ts';
+import { checksOf, planPrompt, reproducePrompt } from './plan-prompts.ts';
 import { executorPrompt } from './prompts.ts';
 import { rulesOf } from './repository-rules.ts';
 import { reviewPrompt } from './review-prompt.ts';
@@ -99,10 +100,14 @@ const revision = member('eng-lead', {
 });
 const resumed = text(critic, { sections: new Set(councilPrompt(member('qa-lead'))), changed: [] });
 
+const material = { files: [], feedback: [], checkout: checksOf(plan) };
+
 /** With the budget in characters. About four make a token. */
 const PROMPTS: readonly (readonly [string, string, number])[] = [
   ['executor', executor(), 4_500],
   ['reviewer', reviewer(), 3_000],
+  ['plan', planPrompt(taskOf('Round the prices'), material), 3_000],
+  ['reproduce', reproducePrompt(taskOf('Prices are not rounded'), material), 3_000],
   ['council-product-manager', text(member('product-manager')), 3_200],
   ['council-eng-lead', text(member('eng-lead')), 4_000],
   ['council-qa-lead', text(member('qa-lead')), 3_200],
@@ -120,7 +125,7 @@ test.each(PROMPTS.filter(([, prompt]) => prompt !== resumed))(
   'the prompt %s names the guide and the checks',
   (_, prompt) => {
     expect(prompt).toContain('AGENTS.md');
-    expect(prompt).toContain('make test');
+    expect(prompt).toMatch(/make (--keep-going )?test/);
   },
 );
 

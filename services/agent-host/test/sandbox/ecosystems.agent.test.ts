@@ -1,4 +1,4 @@
-/** Ordinary repositories work in the sandbox, with their real tools and registries. `make test-agents` runs this file. */
+/** Ordinary repositories work in the sandbox, with their real tools and registries. `make test` takes npm, as it takes pi among the agents. */
 import { execFileSync } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
@@ -140,7 +140,10 @@ async function play(files: Record<string, string>, turn = ':', env: Record<strin
   return await until(() => gateway.results[0], { timeoutMs: ROUND_MS_MAX, describe: () => host.log() });
 }
 
-test.each(Object.entries(REPOSITORIES))('%s passes its check', async (_, { files, turn, check }) => {
+const isSample = process.env['TEST_SUITE'] === 'quick';
+const chosen = Object.entries(REPOSITORIES).filter(([name]) => !isSample || name === 'npm');
+
+test.each(chosen)('%s passes its check', async (_, { files, turn, check }) => {
   const result = await play(files, turn);
   expect(result).toMatchObject({ outcome: 'done' });
   expect(result.checks.filter(({ status }) => status !== 'passed')).toEqual([]);
@@ -174,7 +177,8 @@ test('npm installs a dependency from an allowed git server', async () => {
   expect(result).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
 });
 
-test('Chromium takes a screenshot of a page that the agent serves', async () => {
+// `make test` installs no browser.
+test.skipIf(isSample)('Chromium takes a screenshot of a page that the agent serves', async () => {
   const flags = '--no-sandbox --disable-gpu --disable-background-networking --disable-component-update';
   const turn = `python3 -m http.server 8000 --bind 127.0.0.1 >/dev/null 2>&1 &
 curl -s --retry 20 --retry-connrefused --retry-delay 1 http://127.0.0.1:8000/ &&

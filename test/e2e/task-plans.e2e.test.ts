@@ -1,4 +1,4 @@
-/** Plans and reproductions in a whole run: a real Gitea, pi in its sandbox, and the test provider. `make test-agents` runs this file. */
+/** Plans and reproductions in a whole run: a real Gitea, pi in its sandbox, and the test provider. */
 import { delimiter } from 'node:path';
 import { installCodingAgent, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
