@@ -191,6 +191,7 @@ test('sends a message to the agent, stops the work, and finds no problem', async
     code: 0,
     out: expect.stringContaining('Stored for the agent'),
   });
+  expect((await whoosh(['task', 'plan', `#${number}`])).errors).toMatch(/stop (it|the work) first/i);
   expect(await whoosh(['task', 'stop', `#${number}`])).toMatchObject({ code: 0 });
   expect((await whoosh(['task', 'follow', String(number)])).code).toBe(1);
   expect((await whoosh([...reply, 'Hello?'])).errors).toContain('The task is cancelled');

@@ -189,6 +189,10 @@ export interface SandboxHealth {
   readonly is_on: boolean;
   readonly memory_mib_max: number;
   readonly processes_max: number;
+  /** `WHOOSH_AGENT_EGRESS`. */
+  readonly egress?: string;
+  /** The operator's paths and ports. */
+  readonly added?: readonly string[];
 }
 
 const RepositoryRight = z.object({ id: z.string(), full_name: z.string(), may_write: z.boolean() });

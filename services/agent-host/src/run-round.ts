@@ -34,14 +34,12 @@ import { roundReport } from './work/round-report.ts';
 import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
 import { openSandboxes } from './work/open-sandboxes.ts';
-import { refusalsSince } from './sandbox/sandboxes.ts';
+import { sandboxNotices } from './work/sandbox-notices.ts';
 import { planRound } from './work/planner.ts';
 import { reproduceRound } from './work/reproducer.ts';
 
 /** After the stop signal, unfinished work is still pushed. The orchestrator kills the process after 6 s. */
 const SAVE_WITHIN_MS = 4_000;
-/** The result names this many hosts that a sandbox could not reach. */
-const REFUSALS_MAX = 3;
 
 /** The agent of a round, with the tokens for its task. */
 export type WorkSession = Pick<AgentSession, 'agentId' | 'role' | 'taskId' | 'rest' | 'token' | 'modelToken'>;
@@ -164,8 +162,7 @@ async function workOf(
   const done = await open()
     .then(chooseWork(task))
     .catch((cause: unknown) => failedResult(reason(cause)));
-  const refused = refusalsSince(0)?.slice(0, REFUSALS_MAX) ?? [];
-  const result = { ...done, notices: [...(done.notices ?? []), ...refused] };
+  const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done)] };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
   return ({ rest, taskId }, common, rejection) => {

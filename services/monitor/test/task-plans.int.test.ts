@@ -84,6 +84,10 @@ test('with `plan: always`, the label asks for a plan, and then for the work', as
   expect(await issues.started(1)).toMatchObject({ asks_for: 'plan' });
   await on.submit(planned('Retry twice.'));
   await issues.untilSaid(1, '**Plan** by');
+  await on.team({ status: 'working', round: 1 });
+  await issues.untilSaid(1, 'works on this issue');
+  await on.team({ status: 'in_review', round: 1 });
+  await issues.untilSaid(1, 'has worked on this issue');
   await on.dev.removeLabel(REPO, 1, 'bzzz-task');
   await on.dev.addLabels(REPO, 1, ['bzzz-task']);
   expect(await issues.started(1, 2)).toMatchObject({ goal: 'change' });

@@ -110,6 +110,8 @@ await runService({
       is_on: env.WHOOSH_SANDBOX === 'on',
       memory_mib_max: sandboxMemoryMib(env.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
       processes_max: env.WHOOSH_SANDBOX_PROCESSES_MAX,
+      egress: env.WHOOSH_AGENT_EGRESS ?? 'packages',
+      added: [...env.WHOOSH_SANDBOX_PATHS, ...env.WHOOSH_SANDBOX_PORTS.map((port) => `port ${port}`)],
     };
     const health = healthReporter({ bus, db, relay, inbox, runtime, profiles, sandbox });
     bus.serveDiscovery({

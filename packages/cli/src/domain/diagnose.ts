@@ -292,12 +292,14 @@ function sandboxFinding(sandbox: gateway.SandboxHealth | undefined): Finding[] {
   if (sandbox === undefined) return [];
   const check = 'sandbox';
   const limits = `${sandbox.memory_mib_max} MiB of memory and ${sandbox.processes_max} processes, measured each second`;
+  const { egress = 'unknown', added = [] } = sandbox;
+  const more = added.join(', ') || 'what WHOOSH_SANDBOX_PATHS and WHOOSH_SANDBOX_PORTS add';
   return [
     sandbox.is_on
       ? {
           check,
           state: 'ok',
-          text: `on: a task gets only its own files, programs and added paths. Its sandbox ends above ${limits}. Processor time has no limit`,
+          text: `on: a task gets only its own files, programs, and ${more}. Its network is "${egress}" (WHOOSH_AGENT_EGRESS). Its sandbox ends above ${limits}. Processor time has no limit`,
         }
       : {
           check,

@@ -1,2 +1,2 @@
 export { type AddressPolicy, allowedTarget, ForbiddenAddressError } from './allowed-target.ts';
-export { isNetwork, type Network, parseNetwork } from './network.ts';
+export { isAllowedAddress, isNetwork, type Network, parseNetwork } from './network.ts';

@@ -391,12 +391,13 @@ class Executor {
   }
 
   async #comparePlan(head: string): Promise<ExecutorResult['plan_differences']> {
-    const { plan } = this.#task;
+    const { plan, reproduction } = this.#task;
     if (plan === undefined) return undefined;
     const changes = await this.#round.git.repository.changes(await this.#prepared.branch.origin(head), head);
     return planDifferences(
       plan,
       changes.map(({ path }) => path),
+      reproduction?.diff,
     );
   }
 

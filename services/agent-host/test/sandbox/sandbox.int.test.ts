@@ -124,6 +124,7 @@ describe.skipIf(bubblewrap === undefined)('the sandbox', () => {
     expect(result).toMatchObject({
       outcome: 'failed',
       summary: expect.stringContaining(`can raise ${name}`),
+      notices: [expect.stringContaining('WHOOSH_SANDBOX_PATHS')],
     });
   });
 

@@ -22,6 +22,10 @@ const CHECK_OUTCOMES = sql<CheckOutcome[]>`(
   from jsonb_array_elements(checks) as item
 )`;
 
+const DELIVERED = sql<
+  'plan' | 'reproduction' | null
+>`case when plan is not null then 'plan' when reproduction is not null then 'reproduction' end`;
+
 /** Reads the newest rows of each kind. Only the monitor writes the columns that are cast here. */
 export async function readRecord(db: Connection, id: string): Promise<TaskRecord> {
   const [attempts, results, feedback, changes] = await Promise.all([
@@ -36,6 +40,7 @@ export async function readRecord(db: Connection, id: string): Promise<TaskRecord
     db
       .selectFrom('task_results')
       .select(['id', 'attempt', 'submitted_at', 'outcome', 'head', 'agent', CHECK_OUTCOMES.as('checks')])
+      .select(DELIVERED.as('delivered'))
       .select(sql<string>`left(summary, ${CHARACTERS_MAX})`.as('summary'))
       .where('task_id', '=', id)
       .orderBy('id', 'desc')

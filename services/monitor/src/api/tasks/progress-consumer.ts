@@ -5,7 +5,6 @@ import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox
 import { correctSeatComment } from '../../conversation/domain/seat-comment.ts';
 import { lostRoundComment, teamComment } from '../../conversation/domain/team-comment.ts';
 import { forRequest } from '../../pull-requests/requests/domain/request-text.ts';
-import { opensNoPullRequest } from '../../tasks/domain/request.ts';
 import { personOf } from '../../tasks/domain/requester.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
 import { stateReason } from '../../tasks/domain/task-state.ts';
@@ -169,11 +168,9 @@ async function apply(
       const isCurrent = input.attempt === task.attempt && task.number !== null;
       // Also after the end of its attempt, no comment may go on saying that the task is queued, or that an agent works.
       if (team !== undefined && team.queued === undefined) {
-        const isWithdrawn = isCurrent && team.status === 'cancelled' && !opensNoPullRequest(task.work);
-        const hasEnded = teamStateOf(team).feedback === null && !isWithdrawn;
         const key = { taskId, attempt: team.attempt };
         const written = (await comments.listIn(unit, key)).get('team');
-        await comments.ensureIn(unit, key, correctSeatComment(written?.notice, hasEnded));
+        await comments.ensureIn(unit, key, correctSeatComment(written?.notice, teamStateOf(team).isIdle));
       }
       if (isCurrent && !isKnown)
         await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));

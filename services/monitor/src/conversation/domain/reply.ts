@@ -19,6 +19,7 @@ export function whyNoAgent(
   if (pull?.state === 'merged') return `Its pull request #${pull.number} is merged.`;
   if (!isOpenForWork({ issueState, status, work }))
     return 'Its issue is closed. Reopen it to start a new attempt, and mention @whoosh if it has no label.';
+  if (status === 'cancelled' && work?.result?.outcome === 'failed') return `The work has failed. ${RESTART}`;
   if (isFinal(status)) return `The task is ${status}. ${RESTART}`;
   if (work === null || kind !== 'work')
     return 'Its work has not started. Comment on the issue, and the agent gets it at the start.';

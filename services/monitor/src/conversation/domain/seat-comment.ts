@@ -6,13 +6,10 @@ import { type StatusComment, NO_LONGER_QUEUED, type Notice } from '../../tasks/d
 /** What the comment is written on. */
 export type Subject = 'issue' | 'pull request';
 
-/** For a team that is not queued. After the end of the team, the comment no longer says that an agent works. */
-export function correctSeatComment(
-  written: Notice | undefined,
-  hasEnded: boolean,
-): StatusComment | undefined {
+/** For a team that is not queued. While it is idle, the comment does not say that an agent works. */
+export function correctSeatComment(written: Notice | undefined, isIdle: boolean): StatusComment | undefined {
   if (written?.code === 'queued') return NO_LONGER_QUEUED;
-  return hasEnded && written?.code === 'seated' ? { topic: 'team', body: written.afterwards } : undefined;
+  return isIdle && written?.code === 'seated' ? { topic: 'team', body: written.afterwards } : undefined;
 }
 
 /**

@@ -27,6 +27,11 @@ test.each<[Partial<Task>, string?]>([
   [{ state: 'needs_you', pull_request: { ...PULL, state: 'draft', draft_reason: 'CI fails' } }, 'Not ready'],
   [{ state: 'needs_you', result: result('question'), pull_request: PULL }, 'Question'],
   [{ state: 'needs_you', result: result('no_change') }, 'Nothing to change'],
+  [{ state: 'needs_you', result: { ...result('no_change'), has_plan: true } }, 'Plan to review'],
+  [
+    { state: 'needs_you', result: { ...result('no_change'), reproduction: 'not_reproduced' } },
+    'Not reproduced',
+  ],
   [{ state: 'needs_you', stuck: 'Pull requests are off.', pull_request: PULL }, 'Stuck'],
   [{ state: 'failed' }, 'Failed'],
   [{ state: 'failed', issue_state: 'closed' }],

@@ -89,6 +89,9 @@ function resultNeed(task: Task): Need | undefined {
   // A draft without a reason becomes ready by itself.
   if (state !== 'needs_you') return undefined;
   const link = task.url === null ? undefined : { text: 'Open the issue', href: task.url };
+  // The details of the task have the plan, or the test with its verdict.
+  if (result?.has_plan === true) return { urgency: 'review', kind: 'Plan to review', link };
+  if (result?.reproduction !== undefined) return { urgency: 'review', kind: 'Not reproduced', link };
   const advice = 'Close the issue if you agree.';
   return { urgency: 'review', kind: 'Nothing to change', icon: 'dash', reason, advice, link };
 }

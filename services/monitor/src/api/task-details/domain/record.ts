@@ -23,6 +23,7 @@ export interface ResultRecord {
   readonly agent: string;
   readonly summary: string;
   readonly checks: readonly CheckOutcome[];
+  readonly delivered?: 'plan' | 'reproduction' | null;
 }
 
 export interface FeedbackRecord extends Pick<work.Feedback, 'number' | 'kind' | 'author' | 'body' | 'path'> {

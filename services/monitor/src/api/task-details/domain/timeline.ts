@@ -18,6 +18,12 @@ const TRIGGER_EVENTS = {
   review_request: 'asked WHOOSH for a review',
 } as const;
 
+const ANSWERS = {
+  plan: 'wrote a plan',
+  reproduction: 'wrote a test for the report',
+  nothing: 'finished without a change',
+} as const;
+
 export function timelineOf(
   task: Task,
   record: TaskRecord,
@@ -61,8 +67,10 @@ function attemptEntry({ step }: Task, { attempt, at, request, requester }: Attem
   }
   const { name: by, role, isRetry } = requester;
   if (isRetry) return { ...base, by, text: `${by} started attempt ${attempt} in WHOOSH.` };
-  const triggerEvent =
+  const forWork =
     role === undefined ? TRIGGER_EVENTS[request?.gesture ?? 'label'] : 'asked for this work in WHOOSH';
+  const triggerEvent =
+    request?.asks_for && request.gesture === 'mention' ? `asked for a ${request.asks_for}` : forWork;
   const effect = attempt === 1 ? '' : `, which started attempt ${attempt}`;
   return { ...base, by, text: `${by} ${triggerEvent}${effect}.`, body: request?.comment?.body };
 }
@@ -93,7 +101,7 @@ function resultEntries(task: Task, result: ResultRecord, earlier: readonly Resul
     case 'question':
       return [{ ...base, kind: 'question', text: `${agent} asked a question.` }];
     case 'no_change':
-      return [{ ...base, kind: 'answer', text: `${agent} finished without a change.` }];
+      return [{ ...base, kind: 'answer', text: `${agent} ${ANSWERS[result.delivered ?? 'nothing']}.` }];
     case 'failed':
       return [{ ...base, kind: 'failed', tone: 'bad', text: `The work of ${agent} failed.` }];
     case 'done': {

@@ -5,8 +5,7 @@ import { sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { costText } from '../../domain/cost-text.ts';
 
-const NEXT =
-  'Reply to revise the plan. To start the work, comment `@whoosh go` or set the label `bzzz-task`.';
+const NEXT = 'Reply to revise the plan. To start the work, comment `@whoosh go`.';
 const TOO_LARGE =
   '**This is too large for one pull request.** Comment `@whoosh brief` to turn the issue into a Design Brief, whose council divides it into steps.';
 

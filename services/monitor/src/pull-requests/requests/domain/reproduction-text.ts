@@ -2,7 +2,7 @@
 import { type reproduction } from '@whoosh/contracts';
 import { code } from '../../../base/domain/markdown.ts';
 import { codeBlock, codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
-import { CELL, foldedSection, names } from '../../domain/inline-text.ts';
+import { CELL, names } from '../../domain/inline-text.ts';
 
 type Reproduction = reproduction.Reproduction;
 
@@ -10,15 +10,14 @@ export function reproductionText(
   found: Reproduction,
   { agent, summary }: { readonly agent: string; readonly summary: string },
 ): string {
-  const { verdict, failure, diff, note, bisection } = found;
-  const test = diff && codeBlock(diff, 'diff');
+  const { failure, diff, note, bisection } = found;
   return [
     verdictLine(found),
     note && sanitizeLine(note, Infinity),
     failure && codeBlock(failure),
     bisection && bisectionLine(bisection),
     `${code(agent)} says:\n\n${sanitizeMarkdown(summary)}`,
-    test && (verdict === 'reproduced' ? `The test:\n\n${test}` : foldedSection('The test', test)),
+    diff && `The test:\n\n${codeBlock(diff, 'diff')}`,
   ]
     .filter(Boolean)
     .join('\n\n');
