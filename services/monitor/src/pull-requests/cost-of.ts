@@ -15,7 +15,7 @@ export async function costOf({ bus, log }: Pick<Service, 'bus' | 'log'>, taskId:
   }
 }
 
-/** Of the newest merged tasks of a repository that have a cost, in US dollars. */
+/** What the newest merged tasks of a repository have cost, in US dollars. Tasks without a known cost are left out. */
 export async function earlierCosts(
   deps: Pick<Service, 'bus' | 'db' | 'log'>,
   repositoryId: string,
