@@ -90,6 +90,7 @@ const LEFT_OUT = new Set(['cursor', 'before_epoch']);
 const BODIES: Readonly<Record<string, object>> = {
   createIssue: { kind: 'work', title: 'Unwanted' },
   replyToTask: { body: 'Unwanted' },
+  runCommand: { number: 2, command: 'plan' },
   setTeamStatus: { status: 'cancelled', reason: 'Unwanted' },
 };
 
