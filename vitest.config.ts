@@ -146,8 +146,8 @@ export default defineConfig({
           setupFiles,
           testTimeout: 240_000,
           hookTimeout: 240_000,
-          // Most of a run is waiting for beats: two at a time fit on two cores.
-          maxWorkers: 2,
+          // Most of a run is waiting for beats: three at a time fit on two cores.
+          maxWorkers: 3,
           isolate: false,
         },
       },

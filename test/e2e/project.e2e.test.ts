@@ -26,7 +26,8 @@ test('a project gets the change that a review of its plan requests, and is done 
   expect(await newTurns()).toEqual(['eng-lead/propose']);
   expect((await project.pull(plan)).head.sha).toBe(first.head.sha);
 
-  await project.setScript({ criteria: CRITERIA, steps: [A, { ...B, depends_on: ['a'] }] });
+  const revised = { criteria: CRITERIA, steps: [A, { ...B, depends_on: ['a'] }] };
+  await project.setScript(revised);
   const review = { event: 'REQUEST_CHANGES', body: 'Add a step that writes the file b.txt.' };
   await project.repository.api('POST', `/pulls/${plan}/reviews`, review);
   await project.said(plan, /The plan follows it now/);
@@ -38,6 +39,13 @@ test('a project gets the change that a review of its plan requests, and is done 
   expect(reviews.filter((body) => body.includes('need_plan_review_'))).toHaveLength(2);
   expect(await project.said(plan, /plan_answers_3/)).toHaveLength(2);
   expect((await project.pull(plan)).head.sha).not.toBe(first.head.sha);
+
+  // No word of this comment names the manifest, so the eng-lead gets it first.
+  await project.setScript({ ...revised, assumption: 'It runs in dash.' });
+  await project.say(plan, 'We have only dash.');
+  await project.said(project.issue, /need_plan_review_4/);
+  expect(await newTurns()).toEqual(['eng-lead/propose', 'product-manager/revise']);
+  expect((await project.pull(plan)).body).toContain('It runs in dash.');
 
   await project.mergePlan();
   const done = await project.mergeStepsUntil('done', ({ stage }) => stage === 'done');

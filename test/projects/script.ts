@@ -14,6 +14,7 @@ export interface Script {
   readonly steps: readonly ScriptStep[];
   readonly question?: { readonly text: string; readonly proposal: string };
   /** In its critique, the qa-lead objects to the steps, and the eng-lead revises them. */
+  readonly assumption?: string;
   readonly objects?: boolean;
   /** The trial reports this gap while the command `unless` fails. */
   readonly gap?: { readonly unless: string; readonly sh: string };

@@ -55,7 +55,7 @@ function workInCouncil(council: Council): object {
   const documents: Readonly<Record<string, unknown>> = {
     kickoff_manifest: {
       criteria: ids.map((id) => ({ id, text: `The product does ${id}.` })),
-      assumptions: ['A shell is installed.'],
+      assumptions: [script.assumption ?? 'A shell is installed.'],
     },
     seminal_decision_record: 'Each step writes its own file.',
     scaffold_plan: {
@@ -76,8 +76,11 @@ function workInCouncil(council: Council): object {
   if (
     !kinds.includes('kickoff_manifest') &&
     readFileSync(files['kickoff_manifest'] ?? '', 'utf8').trim() !== textOf('kickoff_manifest')
-  )
-    return { summary: 'A criterion is missing.', needs_change: ['kickoff_manifest'] };
+  ) {
+    write(files['kickoff_manifest'] ?? '', textOf('kickoff_manifest'));
+    const draft = { artifact: 'kickoff_manifest', vote: 'yes' };
+    return { summary: 'The manifest must change.', needs_change: [draft.artifact], votes: [draft] };
+  }
   for (const one of kinds) write(files[one] ?? '', textOf(one));
   if (kinds.includes('gate_tests'))
     for (const [id, command] of Object.entries(script.criteria))

@@ -267,6 +267,9 @@ export const getArtifact = call('council', 'council.artifact', {
   errors: ['not_found'],
   description: 'One version with its content',
 });
+export const DRAFT_CHARACTERS_MAX = 64_000;
+export const Draft = z.object({ kind: z.enum(ARTIFACT_KINDS), content: text(DRAFT_CHARACTERS_MAX).min(1) });
+export type Draft = z.infer<typeof Draft>;
 export const Answer = z.object({
   round: z.int().min(1),
   phase: z.enum(ANSWER_PHASES),
@@ -276,6 +279,7 @@ export const Answer = z.object({
   has_objection: z.boolean().optional(),
   objects_to: z.array(z.enum(ARTIFACT_KINDS)).optional(),
   points: z.array(PointAnswer).optional(),
+  draft: Draft.optional(),
   answered_at: Timestamp,
 });
 export type Answer = z.infer<typeof Answer>;
@@ -299,6 +303,9 @@ export const answer = keyedCall('council', 'council.answer', {
         'The artifacts that the objection is about. Missing: those that it has voted no on, or else all. In propose and revise: those whose authors must have a turn',
       ),
     points: z.array(PointAnswer).max(POINTS_MAX).optional().describe('Answers to the points of people'),
+    draft: Draft.optional().describe(
+      "In propose of round 1: another author's artifact as the member would have it. If that author adds this content, it has the member's vote",
+    ),
   }),
   reply: CouncilView,
   errors: ['not_found', 'permission_denied', 'failed_precondition'],

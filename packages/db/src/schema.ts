@@ -259,6 +259,7 @@ export interface CouncilAnswers {
   agent_id: string;
   answered_at: Timestamp;
   council_id: string;
+  draft: Json | null;
   has_objection: boolean | null;
   id: string;
   objects_to: Json | null;

@@ -37,7 +37,9 @@ export function createCouncilType(metrics: CouncilMetrics): CouncilType {
     toView: councilView,
     toHistory: (input) => {
       if (input.kind === 'artifact') return { ...input, content: undefined };
-      return input.kind === 'answer' ? { ...input, text: undefined, points: undefined } : input;
+      return input.kind === 'answer'
+        ? { ...input, text: undefined, points: undefined, draft: undefined }
+        : input;
     },
     onTransition: (transition) => metrics.changed(transition as CouncilTransition),
   };

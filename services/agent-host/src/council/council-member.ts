@@ -13,6 +13,7 @@ import {
   unjudgedVersions,
 } from '../domain/council/assignment.ts';
 import { type ArtifactKind, artifactOf, authorOf } from '../domain/council/documents.ts';
+import { hasDrafterVote } from '../domain/council/drafts.ts';
 import { phaseAnswer, type Vote } from '../domain/council/member-answer.ts';
 import { mayAsk } from '../domain/council/prompts.ts';
 import { owedReviewItems } from '../domain/council/review-items.ts';
@@ -137,7 +138,9 @@ export class CouncilMember {
     if (assignment.phase !== 'critique' || input.plan_number === 1)
       return { turn, isNeeded: needsAgent(turn), early: [] };
     const versions = unjudgedVersions(council, role);
-    const kinds = versions.filter(({ id }) => !this.#early.has(id)).map(({ kind }) => kind);
+    const kinds = versions
+      .filter((one) => !this.#early.has(one.id) && !hasDrafterVote(one, answers))
+      .map(({ kind }) => kind);
     // A point that was passed on gets the turn of its author in the phase revise.
     const isAsked = answers.some(({ objects_to: named = [] }) =>
       named.some((kind) => authorOf(kind) === role),
@@ -196,13 +199,17 @@ export class CouncilMember {
     const { phase, round } = assignment;
     if (phase === 'vote') return;
     const { text, ...more } = phaseAnswer(phase, result, input.points);
-    const answer = (fields: object) =>
-      this.#unlessLate(() => rest.answer(councilId, { round, phase, text, ...fields }));
-    // A council service or a gateway of an earlier version rejects the other fields.
-    await answer(council.turn === undefined ? {} : more).catch((cause: unknown) => {
-      if (!(cause instanceof RestError) || cause.code !== 'invalid_argument') throw cause;
-      return answer({});
-    });
+    const answer = async ([fields, ...older]: readonly object[]): Promise<unknown> =>
+      await this.#unlessLate(() => rest.answer(councilId, { round, phase, text, ...fields })).catch(
+        (cause: unknown) => {
+          if (cause instanceof RestError && cause.code === 'invalid_argument' && older.length > 0)
+            return answer(older);
+          throw cause;
+        },
+      );
+    // A council service or a gateway of an earlier version rejects the fields that it does not know.
+    const withoutDraft = result.draft ? [{ ...more, draft: undefined }] : [];
+    await answer(council.turn === undefined ? [{}] : [more, ...withoutDraft, {}]);
   }
 
   async #addArtifact(

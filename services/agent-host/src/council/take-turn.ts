@@ -3,6 +3,7 @@ import { councils } from '@whoosh/contracts';
 import { type Documents, type Problem } from '@whoosh/repository-rules/plans';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { unjudgedVersions } from '../domain/council/assignment.ts';
+import { draftsFor, mayDraft } from '../domain/council/drafts.ts';
 import { affectedKinds, type ArtifactKind } from '../domain/council/documents.ts';
 import {
   fitText,
@@ -39,7 +40,7 @@ interface Opened extends CouncilPrompt {
   readonly place: Place;
   readonly session: MemberSession;
   readonly context: PlanContext;
-  /** What the checkout has at the beginning of the turn. */
+  /** What the checkout has at the beginning of the turn, apart from the drafts. */
   readonly newest: Documents;
   /** The points that need an answer in this turn. */
   readonly owed: readonly number[];
@@ -50,7 +51,8 @@ export async function takeTurn(place: Place, session: MemberSession, turn: Turn)
   const { folder, steps } = input;
   const present = input.plan_number > 1 ? (await readWrittenPlan(place.checkout, folder)).documents : {};
   const newest = { ...present, ...artifacts };
-  await writePlan(place.checkout, folder, newest);
+  const drafts = isWriting(assignment) ? draftsFor(role, answers) : {};
+  await writePlan(place.checkout, folder, { ...newest, ...drafts });
   const context = { folder, present, steps };
   const points = withAnswers(input.points, answers);
   const votesToo = isWriting(assignment) && (input.plan_number > 1 || assignment.phase === 'revise');
@@ -64,6 +66,7 @@ export async function takeTurn(place: Place, session: MemberSession, turn: Turn)
     toJudge: votesToo ? ofOthers : undefined,
     context,
     newest,
+    drafts,
     points,
     owed: assignment.phase === 'vote' ? [] : owedReviewItems(points, answers, { role, folder }),
     problems: findProblems(newest, context),
@@ -94,7 +97,7 @@ function mayKeep({ assignment, answers, owed, problems, context, newest }: Opene
 async function write(turn: Opened): Promise<TurnResult> {
   const { place, session, context, assignment, toJudge } = turn;
   const { kinds } = assignment;
-  let message = await session.begin(place, turn, turn.newest);
+  let message = await session.begin(place, turn, { ...turn.newest, ...turn.drafts });
   let answer = readMemberAnswer(message);
   const told = new Set<string>();
   for (let repairs = 0; ; repairs += 1) {
@@ -128,8 +131,12 @@ async function write(turn: Opened): Promise<TurnResult> {
       // In the phase propose, the later authors see the changes by themselves.
       const affected = assignment.phase === 'revise' ? affectedKinds(turn.newest, all) : [];
       session.end(place, all);
+      const draft = await readDraft(turn, all, answer);
       return {
         ...answer,
+        ...(draft && { draft }),
+        // Only the author says that its document has changed.
+        points: answer.points.filter((one) => !draft || changed.length > 0 || one.answer !== 'changed'),
         text: `${answer.text}${note}`,
         votes: withDefects(votes, findProblems(all, context)),
         needsChange: [...asked, ...affected],
@@ -140,6 +147,24 @@ async function write(turn: Opened): Promise<TurnResult> {
     message = await place.prompt(request);
     answer = mergeAnswers(answer, readMemberAnswer(message));
   }
+}
+
+/** The first document of another author that the member has changed, asked for and voted for. */
+async function readDraft(
+  turn: Opened,
+  all: Documents,
+  answer: MemberAnswer,
+): Promise<councils.Draft | undefined> {
+  const { place, context, assignment, input } = turn;
+  const kind = answer.needsChange?.find(
+    (one) =>
+      !assignment.kinds.includes(one) &&
+      answer.votes.some(({ artifact, vote }) => artifact === one && vote === 'yes'),
+  );
+  if (kind === undefined || !mayDraft(assignment, input.plan_number)) return undefined;
+  const content = (await readWrittenPlan(place.checkout, context.folder, [kind])).documents[kind];
+  const isValid = !findProblems({ ...all, [kind]: content }, context).some((one) => one.kind === kind);
+  return isValid && content !== all[kind] ? councils.Draft.safeParse({ kind, content }).data : undefined;
 }
 
 async function readOwn({ place, context, assignment: { kinds } }: Opened) {

@@ -8,6 +8,7 @@ import { councilPrompt, type CouncilPrompt } from './council/prompts.ts';
 import { checksOf, planPrompt, reproducePrompt } from './plan-prompts.ts';
 import { executorPrompt } from './prompts.ts';
 import { rulesOf } from './repository-rules.ts';
+import { answerPrompt, fixPrompt } from './request-prompts.ts';
 import { reviewPrompt } from './review-prompt.ts';
 
 const ID = '0199a000-0000-7000-8000-000000000001';
@@ -31,9 +32,19 @@ function taskOf(title: string): work.TaskWork {
   };
 }
 
+const rules = rulesOf(file, { turn_minutes: 30, task_minutes: 240 });
+const surroundings = { rules, plan, problems: [], pushWarning: undefined };
+const nothing = { proposals: [], feedback: [], files: [] };
+
+function answerer(title: string): string {
+  return answerPrompt(taskOf(title), { ...nothing, change: undefined, onlyReads: false, missing: [] });
+}
+
+function fixer(title = 'Round the prices'): string {
+  return fixPrompt(taskOf(title), { from: 'a1', to: 'b2', diff: '' }, { ...nothing, surroundings });
+}
+
 function executor(title = 'Round the prices'): string {
-  const rules = rulesOf(file, { turn_minutes: 30, task_minutes: 240 });
-  const surroundings = { rules, plan, problems: [], pushWarning: undefined };
   return executorPrompt(taskOf(title), {
     surroundings,
     template: undefined,
@@ -106,6 +117,7 @@ const material = { files: [], feedback: [], checkout: checksOf(plan) };
 const PROMPTS: readonly (readonly [string, string, number])[] = [
   ['executor', executor(), 4_500],
   ['reviewer', reviewer(), 3_000],
+  ['fix', fixer(), 4_000],
   ['plan', planPrompt(taskOf('Round the prices'), material), 3_000],
   ['reproduce', reproducePrompt(taskOf('Prices are not rounded'), material), 3_000],
   ['council-product-manager', text(member('product-manager')), 3_200],
@@ -113,7 +125,7 @@ const PROMPTS: readonly (readonly [string, string, number])[] = [
   ['council-qa-lead', text(member('qa-lead')), 3_200],
   ['council-critique', text(critic), 3_000],
   ['council-critique-in-session', resumed, 2_100],
-  ['council-revision', text(revision), 5_400],
+  ['council-revision', text(revision), 5_500],
 ];
 
 test.each(PROMPTS)('the prompt %s is as stored, and within its budget', async (name, prompt, budget) => {
@@ -132,6 +144,8 @@ test.each(PROMPTS.filter(([, prompt]) => prompt !== resumed))(
 test.each([
   ['two executors', executor('A'), executor('B'), ['# Rules\n', '# Proof', '# Result', '# How to work']],
   ['two reviewers', reviewer('A'), reviewer('B'), ['# Rules\n', '# Result', '# How to review']],
+  ['two fixers', fixer('A'), fixer('B'), ['# Rules\n', '# Result', '# How to work']],
+  ['two answers', answerer('A'), answerer('B'), ['# Rules\n', '# Result', '# How to answer']],
   ['two members', text(member('eng-lead')), text(critic), ['# Rules\n', 'make test', 'The brief.']],
 ])('the prompts of %s begin with what they share', (_, one, other, parts) => {
   const shared = one.slice(

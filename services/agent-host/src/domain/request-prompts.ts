@@ -1,9 +1,10 @@
-/** The prompts for a question, and for work on a person's pull request. */
+/** The prompts for a question, and for work on a person's pull request. What all tasks share comes first, for the provider's cache. */
 import { type work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
 import { diffPrompt } from './diff-prompt.ts';
 import {
   earlierResult,
+  END_WITH_RESULT,
   feedbackPrompt,
   isReview,
   orderOf,
@@ -50,13 +51,7 @@ export function answerPrompt(
       ? onlyReadingPrompt(task.base_branch, change.to)
       : `The current folder is a checkout of ${change === undefined ? task.base_branch : 'the pull request'}. Its dependencies are not installed.`;
   return [
-    `You are a software engineer. You answer a question about the code of the repository ${task.repository}. ${checkout}`,
-    orderOf(task, files),
-    ...earlierReviewItemsPrompt(task.feedback, feedback),
-    ...(change === undefined ? [] : [changePrompt(change)]),
-    ...earlierResult(task.rounds.at(-1)),
-    ...reviewItemsOf(feedback),
-    ...missing,
+    'You are a software engineer. You answer a question about the code of a repository.',
     `# How to answer
 
 1. Read the code that matters. Answer from what you have read, and name the files and lines.
@@ -64,6 +59,14 @@ export function answerPrompt(
 3. Change no file: WHOOSH posts your answer as a comment, and pushes nothing. If the task wants a change, describe it.`,
     RULES,
     resultPrompt({ outcome: 'answer', summary: 'The answer, in Markdown.' }, [QUESTION]),
+    `The repository is ${task.repository}. ${checkout}`,
+    orderOf(task, files),
+    ...earlierReviewItemsPrompt(task.feedback, feedback),
+    ...(change === undefined ? [] : [changePrompt(change)]),
+    ...earlierResult(task.rounds.at(-1)),
+    ...reviewItemsOf(feedback),
+    ...missing,
+    END_WITH_RESULT,
   ].join('\n\n');
 }
 
@@ -86,20 +89,12 @@ export function fixPrompt(
     : 'WHOOSH pushes nothing: it shows your change to the author as a diff in a comment.';
   const place = `It is a clone with the pull request, which goes into ${task.base_branch}. ${delivery} Do not merge origin/${task.base_branch}, unless the task asks for it. \`git fetch\` works, and \`git push\` does not.`;
   return [
-    `You are a software engineer. You help with a person's pull request of the repository ${task.repository}. The current folder is its checkout. Change only what the task asks for. A request that says no more than "fix" means the open findings of the reviews among the comments, first the blocking ones.`,
-    orderOf(task, files),
-    ...earlierReviewItemsPrompt(task.feedback, feedback),
-    changePrompt(change),
-    ...earlierResult(last),
-    ...(last === undefined || isPushed ? [] : ['The current folder has none of the changes of that agent.']),
-    ...(isPushed && feedback.length > 0 ? [feedbackPrompt(feedback)] : reviewItemsOf(feedback)),
+    `You are a software engineer. You help with a person's pull request. The current folder is its checkout. Change only what the task asks for. A request that says no more than "fix" means the open findings of the reviews among the comments, first the blocking ones.`,
     `# How to work
 
 1. Read the code that matters, and make the smallest change that fulfils the task.
 2. For a defect, add a test that fails without your change, if the repository has tests.
 3. Run the tests and checks of the repository. Then write the result.`,
-    ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
-    rulesPrompt(task, surroundings, place),
     RULES,
     resultPrompt(
       {
@@ -115,6 +110,16 @@ export function fixPrompt(
         '"no_change": nothing has to change. "summary" is the reason.',
       ],
     ),
+    `The repository is ${task.repository}.`,
+    orderOf(task, files),
+    ...earlierReviewItemsPrompt(task.feedback, feedback),
+    changePrompt(change),
+    ...earlierResult(last),
+    ...(last === undefined || isPushed ? [] : ['The current folder has none of the changes of that agent.']),
+    ...(isPushed && feedback.length > 0 ? [feedbackPrompt(feedback)] : reviewItemsOf(feedback)),
+    ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
+    rulesPrompt(task, surroundings, place),
+    END_WITH_RESULT,
   ].join('\n\n');
 }
 

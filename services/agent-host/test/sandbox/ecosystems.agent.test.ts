@@ -36,8 +36,18 @@ const JUNIT = {
 };
 const C_PROGRAM = { '.gitignore': 'build\na\n', 'a.c': 'int main(void) { return 0; }\n' };
 
-/** Each has a dependency from its registry. `turn` is what the agent runs. */
-const REPOSITORIES: Record<string, { files: Record<string, string>; turn?: string; check: RegExp }> = {
+const CHROMIUM = `${process.env['CHROMIUM_BIN'] ?? 'chromium-headless-shell'} --no-sandbox --disable-gpu --disable-background-networking --disable-component-update`;
+
+interface Repository {
+  files: Record<string, string>;
+  /** What the agent runs. */
+  turn?: string;
+  check: RegExp;
+  screenshots?: string[];
+}
+
+/** Most have a dependency from their registry. */
+const REPOSITORIES: Record<string, Repository> = {
   npm: { files: nodeProject({}), check: /npm/ },
   pnpm: { files: nodeProject({ packageManager: 'pnpm@10.18.0' }), check: /pnpm/ },
   yarn: { files: nodeProject({ packageManager: 'yarn@1.22.22' }), check: /yarn/ },
@@ -115,6 +125,14 @@ checks: [psql postgres -c 'select 1']
     turn: `psql postgres -c 'select 1'`,
     check: /psql/,
   },
+  'a page that the agent opens in Chromium': {
+    files: { 'index.html': '<h1>Hello</h1>\n', '.whoosh.yaml': 'checks: [grep Hello index.html]\n' },
+    turn: `python3 -m http.server 8000 --bind 127.0.0.1 >/dev/null 2>&1 &
+curl -s --retry 20 --retry-connrefused --retry-delay 1 http://127.0.0.1:8000/ &&
+${CHROMIUM} --screenshot="$TMPDIR/screenshots/page.png" http://127.0.0.1:8000/`,
+    check: /grep/,
+    screenshots: ['page.png'],
+  },
 };
 
 async function play(files: Record<string, string>, turn = ':', env: Record<string, string> = {}) {
@@ -143,11 +161,12 @@ async function play(files: Record<string, string>, turn = ':', env: Record<strin
 const isSample = process.env['TEST_SUITE'] === 'quick';
 const chosen = Object.entries(REPOSITORIES).filter(([name]) => !isSample || name === 'npm');
 
-test.each(chosen)('%s passes its check', async (_, { files, turn, check }) => {
+test.each(chosen)('%s passes its check', async (_, { files, turn, check, screenshots = [] }) => {
   const result = await play(files, turn);
   expect(result).toMatchObject({ outcome: 'done' });
   expect(result.checks.filter(({ status }) => status !== 'passed')).toEqual([]);
   expect(result.checks.map(({ name }) => name).join()).toMatch(check);
+  expect(result.screenshots?.map(({ name }) => name) ?? []).toEqual(screenshots);
 });
 
 test('npm installs a dependency from an allowed git server', async () => {
@@ -175,14 +194,4 @@ test('npm installs a dependency from an allowed git server', async () => {
   };
   const result = await play(files, ':', { WHOOSH_AGENT_EGRESS_ALLOW: `127.0.0.1:${port}` });
   expect(result).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
-});
-
-// `make test` installs no browser.
-test.skipIf(isSample)('Chromium takes a screenshot of a page that the agent serves', async () => {
-  const flags = '--no-sandbox --disable-gpu --disable-background-networking --disable-component-update';
-  const turn = `python3 -m http.server 8000 --bind 127.0.0.1 >/dev/null 2>&1 &
-curl -s --retry 20 --retry-connrefused --retry-delay 1 http://127.0.0.1:8000/ &&
-${process.env['CHROMIUM_BIN'] ?? 'chromium-headless-shell'} ${flags} --screenshot="$TMPDIR/screenshots/page.png" http://127.0.0.1:8000/`;
-  const result = await play({ 'index.html': '<h1>Hello</h1>\n' }, turn);
-  expect(result.screenshots?.map(({ name }) => name)).toEqual(['page.png']);
 });

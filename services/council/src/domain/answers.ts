@@ -51,6 +51,7 @@ export function addAnswer(council: Council, input: InputOf<'answer'>): CouncilSt
     hasObjection,
     objectsTo: namedKinds(council, role, input),
     points: [...kept, ...points],
+    ...(input.draft && { draft: input.draft }),
   };
   const answers = [...council.answers.filter((one) => one !== earlier), answer];
   const patch = { answers, ...(isRewrite && { question: closedQuestion(council) }) };

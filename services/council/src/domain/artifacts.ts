@@ -1,5 +1,6 @@
 /** Who may add which artifact, and when. */
 import { ucxlAddress } from '@whoosh/contracts';
+import { drafterVotes } from './carried-votes.ts';
 import {
   type Artifact,
   type ArtifactKind,
@@ -10,6 +11,7 @@ import {
   seatHeldBy,
   seatOf,
   VERSIONS_MAX,
+  withVotes,
 } from './council.ts';
 import { type CoreRole } from './core-seats.ts';
 import { type InputOf } from './input.ts';
@@ -80,7 +82,10 @@ export function addArtifact(council: Council, input: InputOf<'artifact'>): Counc
     // The clocks of two replicas can differ.
     castAt: Math.min(vote.castAt, council.createdAt - 1),
   }));
-  const votes = [...council.votes, ...carried];
+  const votes = withVotes(
+    { ...council, votes: [...council.votes, ...carried] },
+    drafterVotes(council, artifact),
+  );
   return accepted(transition(council, 'artifact_added', { artifacts, votes }, { at, reason }));
 }
 

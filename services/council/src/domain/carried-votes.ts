@@ -1,7 +1,7 @@
-/** A further council keeps the votes on a document that nobody has changed. */
+/** The votes that a new version has at once: those of an earlier council on the same document, and that of a member who has drafted it. */
 import { planFiles } from '@whoosh/repository-rules/plans';
 import { canonicalJson } from '@whoosh/stdx';
-import { type ArtifactKind, type Vote } from './council.ts';
+import { type Artifact, type ArtifactKind, type Council, seatHeldBy, type Vote } from './council.ts';
 
 export type CarriedVote = Omit<Vote, 'artifactId'>;
 
@@ -14,4 +14,13 @@ export function isSameDocument(kind: ArtifactKind, one: string, other: string): 
       ),
     );
   return filesOf(one) === filesOf(other);
+}
+
+export function drafterVotes(council: Council, version: Artifact): Vote[] {
+  const { id: artifactId, kind, content, authorRole, createdAt: castAt } = version;
+  return council.answers.flatMap(({ draft, role, agentId }): Vote[] => {
+    const mayVote = role !== authorRole && seatHeldBy(council, agentId)?.required === true;
+    const isSame = draft?.kind === kind && isSameDocument(kind, draft.content, content ?? '');
+    return mayVote && isSame ? [{ artifactId, role, agentId, vote: 'yes', reason: null, castAt }] : [];
+  });
 }

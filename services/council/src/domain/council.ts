@@ -81,6 +81,7 @@ export interface Answer {
   readonly hasObjection: boolean | null;
   readonly objectsTo: readonly ArtifactKind[];
   readonly points: readonly councils.PointAnswer[];
+  readonly draft?: councils.Draft;
 }
 
 /** The question of the brief. It is `answered` from the reply until the first author has written again. */

@@ -108,6 +108,7 @@ export type CouncilInput =
       readonly text?: string;
       /** Left out in the history, like the text. */
       readonly points?: readonly councils.PointAnswer[] | undefined;
+      readonly draft?: councils.Draft | undefined;
       readonly hasObjection?: boolean | undefined;
       readonly objectsTo?: readonly ArtifactKind[] | undefined;
       /** The first beat of the present bar. */

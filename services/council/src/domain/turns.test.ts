@@ -303,3 +303,18 @@ describe('the question', () => {
     expect(turn(after({ ...written, planNumber: 2 }, news('answered'), news('answered')))).toEqual(['eng']);
   });
 });
+
+test.for([
+  { content: '# Use SQLite\n', voters: ['product-manager'] },
+  { content: '# Use PostgreSQL\n', voters: [] },
+])('a draft is a vote only for the same document: $content', ({ content, voters }) => {
+  const kind = 'seminal_decision_record';
+  const draft = { kind, content: '# Use SQLite' } as const;
+  const council = after(
+    active(),
+    ALL_ARTIFACTS[0]!,
+    done('pm', 'propose', { hasObjection: true, objectsTo: [kind], draft }),
+    version(kind, 'eng', { content }),
+  );
+  expect(council.votes.map(({ role }) => role)).toEqual(voters);
+});

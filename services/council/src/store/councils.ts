@@ -272,6 +272,7 @@ function answerRow(councilId: string, answer: Answer) {
     has_objection: answer.hasObjection,
     objects_to: JSON.stringify(answer.objectsTo),
     points: JSON.stringify(answer.points),
+    draft: answer.draft === undefined ? null : JSON.stringify(answer.draft),
     answered_at: new Date(answer.answeredAt),
   };
 }

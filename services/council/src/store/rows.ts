@@ -213,6 +213,7 @@ function answerFrom(row: AnswerRow): Answer {
     hasObjection: row.has_objection,
     objectsTo: (row.objects_to ?? []) as Artifact['kind'][],
     points: (row.points ?? []) as unknown as Answer['points'],
+    ...(row.draft !== null && { draft: row.draft as councils.Draft }),
   };
 }
 

@@ -73,7 +73,7 @@ export function artifactView(council: Council, artifact: Artifact): councils.Art
 }
 
 export function answerView(answer: Answer): councils.Answer {
-  const { round, phase, role, text, hasObjection, objectsTo, points } = answer;
+  const { round, phase, role, text, hasObjection, objectsTo, points, draft } = answer;
   return {
     round,
     phase,
@@ -83,6 +83,7 @@ export function answerView(answer: Answer): councils.Answer {
     ...(hasObjection !== null && { has_objection: hasObjection }),
     ...(objectsTo.length > 0 && { objects_to: [...objectsTo] }),
     ...(points.length > 0 && { points: [...points] }),
+    ...(draft && { draft }),
     answered_at: isoTime(answer.answeredAt),
   };
 }

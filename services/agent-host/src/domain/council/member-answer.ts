@@ -101,12 +101,13 @@ const NO_OBJECTION = 'No objection.';
 export interface PhaseResult extends MemberAnswer {
   /** The member has not read the plan in this phase, so it has nothing against it. */
   readonly isPass?: true;
+  readonly draft?: councils.Draft;
 }
 
 /** The fields of `council.answer`. A critique without votes objects to all documents, because nobody knows what its text says. */
 export function phaseAnswer(
   phase: councils.Answer['phase'],
-  { text, votes, points, needsChange = [], isPass }: PhaseResult,
+  { text, votes, points, needsChange = [], isPass, draft }: PhaseResult,
   known: readonly Pick<briefs.Point, 'point'>[],
 ) {
   const answered = points.filter(({ point }) => known.some((one) => one.point === point));
@@ -119,6 +120,7 @@ export function phaseAnswer(
       text: fit(text),
       has_objection: asks,
       ...(asks && { objects_to: [...new Set(needsChange)] }),
+      ...(draft && { draft }),
     };
   }
   if (votes.length === 0) return { ...common, text: fit(text), has_objection: isPass !== true };

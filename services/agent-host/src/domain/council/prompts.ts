@@ -1,12 +1,13 @@
 import { type briefs, councils } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
-import { type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
+import { type Documents, type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { mistakesPrompt } from '../answer.ts';
 import { limited, marked } from '../marked.ts';
 import { preferencesSection } from '../preferences-prompt.ts';
 import { checksBlock } from '../rules-prompt.ts';
 import { type Assignment } from './assignment.ts';
 import { type ArtifactKind, AUTHORS, fileOf } from './documents.ts';
+import { mayDraft } from './drafts.ts';
 import { formatOf, type FormatFacts } from './formats.ts';
 import { reviewItemsExample, reviewItemsSection } from './review-items-prompt.ts';
 import { type AnsweredReviewItem } from './review-items.ts';
@@ -27,6 +28,8 @@ export interface CouncilPrompt extends Omit<FormatFacts, 'folder'> {
   readonly problems: readonly Problem[];
   /** The documents of the present plan that a revision or an amendment has changed so far. */
   readonly changed: readonly ArtifactKind[];
+  /** What other members have written into the files of this author. */
+  readonly drafts?: Documents;
   readonly files: 'read' | 'empty' | 'unreadable';
   /** The files with instructions for agents that the repository has, such as `AGENTS.md`. */
   readonly guides: readonly string[];
@@ -200,6 +203,7 @@ function writingTask(prompt: CouncilPrompt): string {
   const { folder } = input;
   const exists = input.plan_number > 1 || council.artifacts.some(({ kind }) => kinds.includes(kind));
   const isFirst = kinds.includes('kickoff_manifest');
+  const drafted = kinds.filter((kind) => prompt.drafts?.[kind] !== undefined);
   // New files have nothing to change for a point that is answered.
   const open = points.find(({ answers }) => answers.length === 0) ?? (exists ? points[0] : undefined);
   return paragraphs(
@@ -215,11 +219,16 @@ function writingTask(prompt: CouncilPrompt): string {
     phase === 'propose' &&
       assignment.round > 1 &&
       'The council has rejected them. Its votes are final for this version, so a file can pass only after a change.',
+    drafted.length > 0 &&
+      `Another member has already changed ${namesOf(drafted, folder)} for the points: see \`git diff\`. If the change is right, keep it word for word, and answer the point with "changed". Otherwise correct or undo it.`,
     problemsOf(prompt),
     open !== undefined &&
       'Answer each point that concerns your files with "changed" or "declined". Answer a question with "answered", whichever file it is about, and change nothing for it. Leave out a point that needs a change only in the files of another author, or whose answer says it all.',
     (open !== undefined || toJudge !== undefined) &&
       `If a document of another author must change, name it in "needs_change", and say why in "summary". Each one costs its author a turn. The others are: ${councils.ARTIFACT_KINDS.filter((kind) => !kinds.includes(kind)).join(', ')}.`,
+    open !== undefined &&
+      mayDraft(assignment, input.plan_number) &&
+      'If a point concerns one such document, also make the change in its file. Its author then only checks it.',
     toJudge !== undefined &&
       `Vote on each document that you change${toJudge.length === 0 ? '' : `, and on the changes in ${toJudge.join(', ')}`}. Vote "no" only for a defect that leads to a wrong result, with its cure as "reason".`,
     mayAsk(prompt) &&

@@ -27,7 +27,7 @@ const TOPICS: readonly (readonly [string, RegExp])[] = [
 ];
 const NEW_REQUIREMENT = /\b(also|support|feature|C\d+)\b/i;
 
-/** The author who gets a point first. Without a file this is a guess, and a wrong one costs a turn: that author passes the point on. */
+/** The author who gets a point first. Without a file this is a guess. A wrong author passes the point on, with a draft. */
 export function addresseeOf({ kind, path, body }: briefs.Point, folder: string): string {
   if (kind === 'changed_brief') return 'product-manager';
   if (kind === 'failed_step' || path === '.whoosh.yaml') return 'eng-lead';

@@ -1,0 +1,1 @@
+ALTER TABLE council_answers DROP COLUMN draft;
