@@ -19,6 +19,9 @@ const native = {
   execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
 };
 
+/** Much of a run is waiting, so three files at a time fill two cores. Projects that run together need the same number. */
+const WORKERS_WITH_SERVERS = 3;
+
 export default defineConfig({
   test: {
     projects: [
@@ -63,8 +66,7 @@ export default defineConfig({
           setupFiles,
           testTimeout: 120_000,
           hookTimeout: 120_000,
-          // Most of a run is waiting: three at a time fit on two cores.
-          maxWorkers: 3,
+          maxWorkers: WORKERS_WITH_SERVERS,
           isolate: false,
         },
       },
@@ -76,7 +78,7 @@ export default defineConfig({
           exclude,
           setupFiles,
           testTimeout: 600_000,
-          maxWorkers: 2,
+          maxWorkers: WORKERS_WITH_SERVERS,
         },
       },
       {
@@ -146,8 +148,7 @@ export default defineConfig({
           setupFiles,
           testTimeout: 240_000,
           hookTimeout: 240_000,
-          // Most of a run is waiting for beats: three at a time fit on two cores.
-          maxWorkers: 3,
+          maxWorkers: WORKERS_WITH_SERVERS,
           isolate: false,
         },
       },

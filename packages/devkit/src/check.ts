@@ -24,15 +24,16 @@ const projects = names.filter((name) => name !== 'checks');
 const results = await Promise.all([names.includes('checks') ? runChecks() : [], runProjects()]);
 process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 
+/** The projects with servers share the workers of one run, so that no core is idle while the last long file of a project ends. */
 async function runProjects(): Promise<StepResult[]> {
   const done: StepResult[] = [];
-  for (const name of projects) {
-    if (signal.aborted) break;
-    if (!WITHOUT_SERVERS.has(name)) process.env['NATS_SERVER_BIN'] = await natsServerBinary();
-    if (name === 'integration' || name === 'e2e') await provideGitLfs(console.log);
-    done.push(await runTests(name, { signal, files }));
-  }
-  return done;
+  const withServers = projects.filter((name) => !WITHOUT_SERVERS.has(name));
+  for (const name of projects.filter((one) => WITHOUT_SERVERS.has(one)))
+    if (!signal.aborted) done.push(await runTests(name, { signal, files }));
+  if (withServers.length === 0 || signal.aborted) return done;
+  process.env['NATS_SERVER_BIN'] = await natsServerBinary();
+  if (withServers.some((name) => name !== 'agents')) await provideGitLfs(console.log);
+  return [...done, await runTests(withServers.join('+'), { signal, files })];
 }
 
 /** They run beside the tests and take the time that these leave, so that no test waits for a processor. */

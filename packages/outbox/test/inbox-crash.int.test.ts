@@ -3,14 +3,14 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { transaction } from '@whoosh/db';
-import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { bundledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { sql } from 'kysely';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ensureInboxConsumer, READER_GROUP } from '../src/inbox/inbox-consumer.ts';
 import { inboxEvent, type InboxMessage, LeaseLostError } from '../src/index.ts';
 import { InboxEnvironment, TASKS } from './inbox-environment.ts';
 
-const PROCESS = fileURLToPath(new URL('./inbox-process.ts', import.meta.url));
+const PROCESS = await bundledProgram(fileURLToPath(new URL('./inbox-process.ts', import.meta.url)));
 
 let environment: InboxEnvironment;
 const children = new Set<ChildProcess>();

@@ -3,7 +3,7 @@
  * `PEOPLE_SEEDS=100` plays more seeds. The agent host is played here, and its own test with real git is `people.int.test.ts` there.
  */
 import { sha256Hex } from '@whoosh/stdx';
-import { ON_GITEA, until } from '@whoosh/testkit';
+import { crashPoints, ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { ACTS, type Model, possibleActs, PREFIX, reopen, type World } from './people-model.ts';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
@@ -14,7 +14,7 @@ const LONG = { timeout: 240_000 };
 
 test.for(SEEDS)('no act of a person is undone, with the seed %i', LONG, (seed) => play(seed, 25));
 
-test.for([1, 2])(
+test.for(crashPoints([1, 2], 1))(
   'no act of a person is undone in a real Gitea, with the seed %i',
   { ...LONG, ...ON_GITEA },
   (seed) => play(seed, 4),

@@ -49,9 +49,10 @@ export interface StepResult {
 
 /** The closing summary: one line per step, and the verdict as the last. */
 export function summaryOf(results: readonly StepResult[]): string {
+  const width = Math.max(12, ...results.map(({ name }) => name.length));
   const lines = results.map(
     ({ name, passed, seconds, note }) =>
-      `  ${passed ? 'ok    ' : 'FAILED'}  ${name.padEnd(12)} ${seconds.toFixed(1).padStart(6)} s  ${note}`,
+      `  ${passed ? 'ok    ' : 'FAILED'}  ${name.padEnd(width)} ${seconds.toFixed(1).padStart(6)} s  ${note}`,
   );
   const failed = results.filter(({ passed }) => !passed).map(({ name }) => name);
   const verdict = failed.length === 0 ? 'All passed.' : `Failed: ${failed.join(', ')}.`;

@@ -15,7 +15,7 @@ export interface TestOptions extends StepOptions {
   readonly config?: string;
 }
 
-/** Runs a project of vitest. A failed file is repeated once, alone. If it passes then, it is reported as flaky. */
+/** Runs a project of vitest, or several as in `e2e+integration`. A failed file is repeated once, alone. If it passes then, it is reported as flaky. */
 export async function runTests(project: string, options: TestOptions = {}): Promise<StepResult> {
   const first = await runVitest(project, options, options.files ?? []);
   let { step, report } = first;
@@ -63,8 +63,9 @@ async function runVitest(
   const file = join(folder.path, 'report.json');
   const flags = ['--reporter=default', `--reporter=${REPORTER}`];
   if (options.config !== undefined) flags.push(`--config=${options.config}`);
+  const projects = project.split('+').map((name) => `--project=${name}`);
   const step = await runStep(
-    { name: project, command: ['vitest', 'run', '--project', project, ...flags, ...args] },
+    { name: project, command: ['vitest', 'run', ...projects, ...flags, ...args] },
     { ...options, env: { ...options.env, TEST_REPORT_FILE: file } },
   );
   const text = await readFile(file, 'utf8').catch(() => undefined);

@@ -32,7 +32,7 @@ export const CRASH_TESTS: readonly string[] = [
   integration('packages/db', '{connection-pool,transaction-pooler}'),
   integration('packages/outbox', '{inbox,inbox-crash}'),
   integration('services/gateway', '{process,receivers-process}'),
-  integration('services/monitor', 'merge-queue-crash'),
+  integration('services/monitor', '{merge-queue-crash,people-model}'),
   integration('services/orchestrator', '{crash,scaling}'),
   integration('services/pulse', '{brokers,five,lost-log,refused,single,tempo}'),
   integration('services/reverb', 'process'),

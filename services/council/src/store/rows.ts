@@ -1,3 +1,4 @@
+import { type councils } from '@whoosh/contracts';
 import { saysMissingVote } from '@whoosh/contracts/sentences';
 import { assert } from '@whoosh/stdx';
 import { type DB } from '@whoosh/db';
