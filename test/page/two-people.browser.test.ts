@@ -112,7 +112,7 @@ const listViews = () => [
   `#/tasks?q=${MARKER.slice(0, 5)}`,
   '#/insights',
   '#/new',
-  ...['agents', 'deployments', 'backbeat', 'health', 'settings', 'settings/costs'].map(
+  ...['agents', 'deployments', 'upkeep', 'backbeat', 'health', 'settings', 'settings/costs'].map(
     (name) => `#/system/${name}`,
   ),
 ];

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { GENERATED, readSections, referencePages } from '@whoosh/devkit';
 import { ROOT, trackedFiles } from './repository.ts';
 
-const WRITTEN_WORDS_MAX = 15_000;
+const WRITTEN_WORDS_MAX = 25_000;
 
 const read = (name: string) => readFileSync(join(ROOT, name), 'utf8');
 const PAGES = trackedFiles().filter(

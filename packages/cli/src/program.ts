@@ -16,6 +16,7 @@ import { addLanguageModelCommand } from './commands/language-model.ts';
 import { addCouncilCommands, addTeamCommands } from './commands/owners.ts';
 import { addRepositoryCommands } from './commands/repositories.ts';
 import { addStateCommands } from './commands/state.ts';
+import { addUpkeepCommands } from './commands/upkeep.ts';
 import { findConnection } from './connection/connection.ts';
 import { type Context } from './context.ts';
 import { plainText } from './domain/plain-text.ts';
@@ -79,6 +80,7 @@ export function createProgram(terminal: Terminal, addCommands?: (program: Comman
   addRepositoryCommands(program, run);
   addIssueCommands(program, run, 'brief');
   addIssueCommands(program, run, 'work');
+  addUpkeepCommands(program, run);
   addInsightsCommand(program, run);
   addCouncilCommands(program, run);
   addTeamCommands(program, run);

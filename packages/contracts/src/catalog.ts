@@ -22,6 +22,7 @@ import * as taskDetails from './task-details.ts';
 import * as tasks from './tasks.ts';
 import * as teams from './teams.ts';
 import * as transcripts from './transcripts.ts';
+import * as upkeep from './upkeep.ts';
 import * as usage from './usage.ts';
 import * as work from './work.ts';
 import { type CallContract, type EventContract, type MessageContract } from './define.ts';
@@ -39,6 +40,7 @@ const AREAS = [
   proof,
   environments,
   mergeQueue,
+  upkeep,
   briefs,
   councils,
   slurp,

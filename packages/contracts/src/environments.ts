@@ -5,6 +5,7 @@ import { AgentId, ById, Id, Sha256, Timestamp } from './common.ts';
 import { call } from './define.ts';
 import { DeploymentView } from './deployments.ts';
 import { text } from './text.ts';
+import { Breakage, BreakageOrder } from './upkeep.ts';
 import {
   CHECK_NAME_CHARACTERS_MAX,
   CHECK_OUTPUT_CHARACTERS_MAX,
@@ -77,6 +78,7 @@ export const RunReport = z.object({
       'Only for the head of a pull request: the earlier heads that it only merges the base into, or rebases',
     ),
   acceptance: CriterionResults.optional().describe('Only for a head with acceptance tests'),
+  breakage: Breakage.optional().describe('Only for a head with such an order'),
 });
 export type RunReport = z.infer<typeof RunReport>;
 
@@ -171,6 +173,7 @@ export const RunHead = z.object({
   base_branch: z.string().describe('Equal to `branch` for the branch of a project. Then no checks run'),
   earlier_heads: z.array(Commit).optional().describe('Newest first. The commit may be a rebase of them'),
   acceptance: AcceptanceOrder.optional(),
+  breakage: BreakageOrder.optional().describe('Examines the tip of the default branch'),
 });
 export type RunHead = z.infer<typeof RunHead>;
 

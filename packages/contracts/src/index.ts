@@ -50,6 +50,7 @@ export * as deployments from './deployments.ts';
 export * as history from './history.ts';
 export * as publishedEvents from './published-events.ts';
 export * as transcripts from './transcripts.ts';
+export * as upkeep from './upkeep.ts';
 export * as usage from './usage.ts';
 export * as insights from './insights.ts';
 export {

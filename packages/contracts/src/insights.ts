@@ -110,6 +110,10 @@ export const getInsights = call('monitor', 'insights.get', {
     by: z.enum(GROUPINGS).optional().describe('Adds a series to the largest repositories or profiles'),
     repository_id: Id.optional(),
     profile: text(100).min(1).optional().describe('Such as `claude`'),
+    work: z
+      .enum(['requested', 'upkeep'])
+      .optional()
+      .describe('Only what people have asked for, or only upkeep'),
     ...RepositoryFilter,
   }),
   reply: Insights,

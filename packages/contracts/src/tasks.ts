@@ -13,6 +13,7 @@ import {
 import { call, entityEvents, keyedCall } from './define.ts';
 import { BriefSummary, PlanRequest, StepLink } from './project.ts';
 import { text } from './text.ts';
+import { UpkeepRequest } from './upkeep.ts';
 import { Reproduction } from './reproduction.ts';
 
 export const TASK_STATUSES = [
@@ -230,6 +231,7 @@ export const TaskRequest = z.object({
     })
     .optional()
     .describe("Set when the number of the task is that of a person's pull request"),
+  upkeep: UpkeepRequest.optional().describe('Set when WHOOSH has started the work by itself'),
 });
 export type TaskRequest = z.infer<typeof TaskRequest>;
 
@@ -292,6 +294,7 @@ export const TaskView = z.object({
   status: z
     .enum(TASK_STATUSES)
     .describe('The stage of its work. `state` says whether it has failed or needs a person'),
+  upkeep_source: z.string().optional().describe('Set when WHOOSH has started this attempt by itself'),
   state: TaskState.optional(),
   state_reason: z
     .string()

@@ -48,6 +48,11 @@ export const reserveUsage = call('orchestrator', 'usage.reserve', {
     repository: z.string().nullable(),
     brief_id: Id.optional().describe('The task of the brief, for a call of its council or of a step'),
     plan_number: z.int32().min(2).optional().describe('Of a further council. Each has the budget of a task'),
+    upkeep_attempt: z
+      .int32()
+      .min(1)
+      .optional()
+      .describe('Of a task of upkeep. Each has the budget of a task'),
     ...PricedModel,
     tokens: TokenCounts.describe('Estimated'),
   }),

@@ -633,6 +633,7 @@ export interface ModelCalls {
   settled_at: Timestamp | null;
   status: string;
   task_id: string;
+  upkeep_attempt: number | null;
 }
 
 export interface MonitorHistory {
@@ -1113,6 +1114,44 @@ export interface Teams {
   updated_at: Timestamp;
 }
 
+export interface UpkeepRepositories {
+  changed_at: Timestamp | null;
+  due_at: Timestamp | null;
+  failures: Generated<number>;
+  hints: Generated<number>;
+  last_error: string | null;
+  pushes: Generated<number>;
+  pushes_read: Generated<number>;
+  repository_id: string;
+  rules: Json | null;
+  rules_problem: string | null;
+}
+
+export interface UpkeepRuns {
+  cause: string;
+  created_at: Timestamp;
+  ended_at: Timestamp | null;
+  facts: Json;
+  id: string;
+  is_standing: Generated<boolean>;
+  repository_id: string;
+  result: string | null;
+  source: string;
+  step: string;
+}
+
+export interface UpkeepSources {
+  is_requested: Generated<boolean>;
+  may_reopen: Generated<boolean>;
+  memory: Json | null;
+  name: string;
+  pause: string | null;
+  paused_by: string | null;
+  repository_id: string;
+  resumed_at: Timestamp | null;
+  wait: string | null;
+}
+
 export interface WorkingTimes {
   generation: number;
   seat_id: string;
@@ -1198,5 +1237,8 @@ export interface DB {
   team_assignments: TeamAssignments;
   team_roles: TeamRoles;
   teams: Teams;
+  upkeep_repositories: UpkeepRepositories;
+  upkeep_runs: UpkeepRuns;
+  upkeep_sources: UpkeepSources;
   working_times: WorkingTimes;
 }

@@ -8,6 +8,7 @@ const FLOORS: Floors = {
     'monitor.ts',
     'health.ts',
     'api',
+    'upkeep',
     'intake',
     'projects',
     'pull-requests',

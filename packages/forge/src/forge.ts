@@ -194,6 +194,8 @@ export interface NewPullRequest {
 /** Not every server can mark a draft: after `create` and `update`, trust `isDraft` of the result. */
 export interface PullRequests {
   find(number: number): Promise<PullRequest | undefined>;
+  /** The pull request whose merge has made this commit the tip of its base. */
+  findMerged(commit: string): Promise<PullRequest | undefined>;
   /** The pull request that the token's user has opened between these branches, also a closed one. Undefined while that user is unknown. */
   findOwn(base: string, head: string): Promise<PullRequest | undefined>;
   /** Empty for a repository that cannot have any: an empty one, a mirror, or one with pull requests off. */

@@ -49,6 +49,8 @@ export interface Repository {
   /** In an empty repository, this branch does not exist yet. */
   readonly defaultBranch: string;
   readonly isEmpty: boolean;
+  /** A push to any branch moves it. Null when the forge sends no valid time. */
+  readonly changedAt: Instant | null;
   readonly isMirror: boolean;
   readonly isArchived: boolean;
   readonly hasIssues: boolean;

@@ -178,6 +178,7 @@ export function testPeople(isGitea: boolean): void {
     expect((await numbersIn(forge.searchIssues(since), 'pulls')).toSorted((a, b) => a - b)).toEqual([6, 7]);
     await until(async () => (await forge.listPushedRepositories(since))?.includes(id), IN_GITEA);
     expect(await forge.listPushedRepositories(since + 3_600_000)).toEqual([]);
+    expect((await forge.getRepository(id)).changedAt).toBeGreaterThanOrEqual(since);
     expect((await bot.issues.getTimeline(6)).activity[1]).toMatchObject({ type: 'review', body: 'Read.' });
     expect((await bot.issues.getTimeline(7)).activity).toMatchObject([
       { head },
@@ -259,6 +260,8 @@ export function testPeople(isGitea: boolean): void {
       mergeCommit: tip,
       mergedBy: { login: 'dev' },
     });
+    expect((await bot.pulls.findMerged(tip!))?.number).toBe(number);
+    expect(await bot.pulls.findMerged(head)).toBeUndefined();
     expect((await bot.pulls.listFiles(number)).map(({ path }) => path).toSorted()).toEqual([
       'README.md',
       'src/a',

@@ -6,3 +6,5 @@ export * from './plan.ts';
 export { isImageListEntry, isListedImage } from './image-list.ts';
 export { planEnvironment } from './plan-environment.ts';
 export { filesToRead } from './recognise/find-projects.ts';
+export { localTime, nextRun } from './upkeep/schedule.ts';
+export { type Schedule, type UpkeepRules } from './upkeep/upkeep-rules.ts';

@@ -22,18 +22,18 @@ export interface Example {
 
 const NOTHING_BESIDE = { countBackground: () => Promise.resolve(0), stopBackground: () => Promise.resolve() };
 
-/** Runs the checks of a change and its proof, with real git and real commands. `runs` has the titles of all checks that ran. */
-export async function proveChange({ checks: lines, base, change: files, plan, timeoutMs }: Example) {
-  const all = lines.map((run) => ({ name: run, run, isGuessed: false, reports: [] }));
-  await using origin = new TestRepository({ checks: all, ...plan }, base);
-  const commits = { base: origin.main, head: origin.commit(files) };
+export const checksOf = (lines: readonly string[]) =>
+  lines.map((run) => ({ name: run, run, isGuessed: false, reports: [] }));
+
+/** What runs the checks of this repository on its present commits. */
+export async function openRunner(origin: TestRepository, timeoutMs?: number) {
   const config = join(origin.folder, 'gitconfig');
   writeFileSync(config, '[user]\nname = test\nemail = test@example.com\n');
   const runner = new GitRunner({ ...origin.options(), config });
   const repository = await WorkRepository.open(
     join(origin.folder, 'work.git'),
     { url: origin.folder, isPartial: false },
-    { objects: origin.objects } as Mirror,
+    { objects: origin.objects, refs: new Map() } as unknown as Mirror,
     runner,
   );
   const source: CheckoutSource = {
@@ -47,8 +47,25 @@ export async function proveChange({ checks: lines, base, change: files, plan, ti
     restore: () => Promise.resolve([]),
   };
   const options = origin.options({ source, ...(timeoutMs && { timeoutMs }) });
-  await using environment = createEnvironment(options);
+  const environment = createEnvironment(options);
   const checks = createChecks({ ...options, environment, folder: join(origin.folder, 'checks') });
+  const all = origin.plan.checks;
+  return {
+    repository,
+    checks,
+    all,
+    beside: NOTHING_BESIDE,
+    [Symbol.asyncDispose]: () => environment[Symbol.asyncDispose](),
+  };
+}
+
+/** Runs the checks of a change and its proof, with real git and real commands. `runs` has the titles of all checks that ran. */
+export async function proveChange({ checks: lines, base, change: files, plan, timeoutMs }: Example) {
+  const all = checksOf(lines);
+  await using origin = new TestRepository({ checks: all, ...plan }, base);
+  const commits = { base: origin.main, head: origin.commit(files) };
+  await using runner = await openRunner(origin, timeoutMs);
+  const { repository, checks } = runner;
   const { head, results } = await checks.run(commits, NOTHING_BESIDE);
   const change = await readChange(repository, commits, { lines, head, areNew: false });
   const findings = await prove({

@@ -101,6 +101,11 @@ export const MonitorEnv = z.object({
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
   /** Without a reply to the question of a council within this time, its proposal holds. */
   WHOOSH_COUNCIL_QUESTION_WAIT: duration('30m'),
+  /**
+   * on: WHOOSH starts the work that `upkeep` in a repository's .whoosh.yaml asks for, if agents run in the sandbox or in Swarm.
+   * unisolated: also without either.
+   */
+  WHOOSH_UPKEEP: z.enum(['off', 'on', 'unisolated']).default('off'),
   /** A pull request says so when its CI has not started, or has not ended, after this time without a report. */
   WHOOSH_CI_START_TIMEOUT: duration('15m'),
   WHOOSH_CI_RUN_TIMEOUT: duration('3h'),
@@ -185,6 +190,7 @@ export interface MonitorSettings {
   readonly filesMax: number;
   /** Whether the steps of a merged plan become issues. */
   readonly createsIssues: boolean;
+  readonly upkeep?: MonitorEnv['WHOOSH_UPKEEP'] | undefined;
   /** How long a council waits for the reply to its question. */
   readonly questionWaitMs: number;
   /** The address of WHOOSH's page for people, for links in comments. */
@@ -232,6 +238,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     branchPrefix: env.WHOOSH_BRANCH_PREFIX,
     filesMax: env.WHOOSH_PULL_REQUEST_FILES_MAX,
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,
+    upkeep: env.WHOOSH_UPKEEP,
     questionWaitMs: env.WHOOSH_COUNCIL_QUESTION_WAIT,
     publicUrl: env.WHOOSH_PUBLIC_URL,
     signIn: {

@@ -14,6 +14,7 @@ import { followTask, type Projects, stepRules, wireProjects } from './projects/i
 import { type PullRequests, wirePullRequests } from './pull-requests/index.ts';
 import { openRepositories, serveRepositories } from './repositories/index.ts';
 import { wireTasks, repairStates } from './tasks/index.ts';
+import { followUpkeep, type Upkeep, wireUpkeep } from './upkeep/index.ts';
 
 export interface MonitorOptions extends ServiceOptions {
   readonly settings: MonitorSettings;
@@ -60,9 +61,9 @@ export async function wireFloors(
   const tasks = wireTasks(service, {
     ...common,
     installs: settings.installs,
-    followers: [followTask, wakeCheck],
+    followers: [followTask, wakeCheck, followUpkeep],
     onChecked: (repositoryId, commit) => pullRequests.checked(repositoryId, commit),
-    onTested: (repositoryId) => projects.tested(repositoryId),
+    onTested: (repositoryId) => projects.tested(repositoryId).then(() => upkeep.tested(repositoryId)),
   });
   const shared = { ...service, ...common, ...tasks };
   const reconcileNow = (): void => pullRequests.reconcileNow();
@@ -82,6 +83,7 @@ export async function wireFloors(
     questionWaitMs: settings.questionWaitMs,
     recordIssue: async (id, number) => (await started.promise).recordIssue(id, number),
   });
+  const upkeep: Upkeep = wireUpkeep(shared, settings.upkeep);
   const intake = await wireIntake({
     ...shared,
     settings,
@@ -89,7 +91,7 @@ export async function wireFloors(
     outbox,
     webhooks: giteaWebhooks,
     readPullRequest: pullRequests.read,
-    listeners: [pullRequests, projects.listener, insights],
+    listeners: [pullRequests, projects.listener, insights, ...upkeep.listeners],
     isOwnTrigger: projects.isOwnTrigger,
   });
   started.resolve(intake);
@@ -98,6 +100,7 @@ export async function wireFloors(
     forge,
     webhook: settings.webhook,
     checkIntervalMs: settings.checkIntervalMs,
+    onRead: upkeep.repositoryRead,
   });
   const { problems, isRequested } = intake;
   const { councilChanged } = projects;

@@ -32,6 +32,7 @@ export interface MonitorTestOptions {
   readonly questionWaitMs?: number;
   readonly publicUrl?: string;
   readonly signIn?: Partial<MonitorSettings['signIn']>;
+  readonly upkeep?: MonitorSettings['upkeep'];
   readonly filesMax?: number;
   readonly branchPrefix?: string;
   readonly triggers?: Partial<MonitorSettings['triggers']>;
@@ -103,6 +104,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     branchPrefix: addresses.branchPrefix ?? 'whoosh/',
     filesMax: addresses.filesMax ?? 200,
     createsIssues: true,
+    upkeep: addresses.upkeep,
     questionWaitMs: addresses.questionWaitMs ?? 1_800_000,
     publicUrl: addresses.publicUrl,
     signIn: {

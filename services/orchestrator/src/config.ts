@@ -159,6 +159,8 @@ export const Env = z.object({
   WHOOSH_BUDGET_REPOSITORY: budget('100'),
   WHOOSH_BUDGET_DAY: budget('50'),
   WHOOSH_BUDGET_TOTAL: budget('500'),
+  /** What all upkeep may cost in a month. It also counts in the other budgets. */
+  WHOOSH_BUDGET_UPKEEP: budget('20'),
   /**
    * Your own prices of models, which have priority over the list prices: a YAML file in the form of deploy/models.yaml, or its
    * content. For a local server in WHOOSH_OPENAI_BASE_URL, the value is: openai: free.

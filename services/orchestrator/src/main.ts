@@ -84,6 +84,8 @@ await runService({
       cluster,
       runtime: runtime.runtime,
       runtimeReason: runtime.reason,
+      isIsolated:
+        runtime.runtime?.kind === 'swarm' ? !env.WHOOSH_DOCKER_MOUNT_SOCKET : env.WHOOSH_SANDBOX === 'on',
       workFolders:
         runtime.runtime?.kind === 'process'
           ? { directory: workDirectory(env), keptMs: env.WHOOSH_WORK_RETENTION }

@@ -54,6 +54,8 @@ export interface OrchestratorOptions {
   readonly cluster: string;
   /** Undefined: deployments are stored, and start when a runtime is available. */
   readonly runtime: AgentRuntime | undefined;
+  /** Whether the agents of that runtime are in a sandbox or in a container. */
+  readonly isIsolated?: boolean;
   /** Why there is no runtime, for those who want to start agents. */
   readonly runtimeReason?: string | undefined;
   /** Undefined when agents are containers: Docker deletes their files. */
@@ -130,7 +132,16 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   await startAgents({ ...writing, deployments, profiles, tokens, onChanged, stopping: options.stopping });
   const withLastClaim = presence.withLastClaim.bind(presence);
   resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim }));
-  resources.use(startUsage({ ...base, db, retention, usage: options.usage, profiles: options.profiles }));
+  resources.use(
+    startUsage({
+      ...base,
+      db,
+      retention,
+      usage: options.usage,
+      profiles: options.profiles,
+      isIsolated: options.isIsolated,
+    }),
+  );
   bus.serve(
     history.listOrchestratorHistory,
     listHistory({ ...options, service, findEntities: findEntities(db) }),

@@ -10,7 +10,7 @@ import { type Kysely } from 'kysely';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BudgetLimits, fromUsd } from '../src/usage/domain/budgets.ts';
 import { type Settlement, UsageLedger } from '../src/usage/ledger.ts';
-import { readSummary } from '../src/usage/summary.ts';
+import { readSummary, readUpkeepBudget } from '../src/usage/summary.ts';
 import { listTaskCosts } from '../src/usage/task-costs.ts';
 
 const resources = new AsyncDisposableStack();
@@ -142,6 +142,23 @@ test('councils and steps share the budget of their project, and each council has
   expect(budget).toEqual({ spent_usd: 0.00018, reserved_usd: 0, limit_usd: 0.00025, is_used_up: true });
   expect((await read({ project: 260 })).project_budget?.is_used_up).toBe(false);
   expect(await read({}, { task_id: newId() })).not.toHaveProperty('project_budget');
+});
+
+test('upkeep has a monthly budget within the others, and each run of a schedule has that of a task', async () => {
+  const taskId = newId();
+  const limits = { task: 100, upkeep: 250 };
+  const ledger = new UsageLedger(db, limits);
+  for (const upkeepAttempt of [1, 2]) {
+    const call = { ...newCall(taskId, 100), upkeepAttempt };
+    await ledger.reserve(call, NOW);
+    await ledger.settle(call.id, costing(90), NOW);
+  }
+  const third = () => ({ ...newCall(taskId, 80), upkeepAttempt: 3 });
+  await expect(ledger.reserve(third(), NOW)).rejects.toThrow('WHOOSH_BUDGET_UPKEEP');
+  await ledger.reserve(newCall(newId(), 80), NOW);
+  expect(await readUpkeepBudget(db, limits, NOW)).toEqual({ spent_usd: 0.00018, limit_usd: 0.00025 });
+  expect((await summary(limits, taskId)).budgets['repository']?.spent_usd).toBe(0.00018);
+  await ledger.reserve(third(), NOW + HOUR_MS);
 });
 
 test('repeated requests reserve and settle once', async () => {

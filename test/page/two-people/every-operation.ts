@@ -88,6 +88,7 @@ const LEFT_OUT = new Set(['cursor', 'before_epoch']);
 
 /** Valid bodies of the changes that a person may make. All other changes are refused before their body is read. */
 const BODIES: Readonly<Record<string, object>> = {
+  controlUpkeep: { source: 'red-branch', action: 'pause' },
   createIssue: { kind: 'work', title: 'Unwanted' },
   replyToTask: { body: 'Unwanted' },
   runCommand: { number: 2, command: 'plan' },

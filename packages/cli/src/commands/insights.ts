@@ -10,6 +10,7 @@ interface Options {
   readonly by: string;
   readonly repo?: string;
   readonly profile?: string;
+  readonly work?: string;
   readonly definitions?: true;
 }
 
@@ -23,14 +24,16 @@ export function addInsightsCommand(program: Command, run: Run): void {
     .addOption(by.choices(['repository', 'profile', 'day', 'week', 'month']))
     .option('--repo <owner/name>', 'only this repository')
     .option('--profile <name>', 'only this profile')
+    .addOption(new Option('--work <kind>', 'only this kind of work').choices(['requested', 'upkeep']))
     .option('--definitions', 'also print how each figure is computed');
   run<Options>(
     command,
-    async ({ rest, print }, _args, { days, to, by: rows, repo, profile, definitions }) => {
+    async ({ rest, print }, _args, { days, to, by: rows, repo, profile, work, definitions }) => {
       const data = await rest.get<insights.Insights>('/api/v1/insights', {
         days,
         to,
         profile,
+        work,
         interval: rows === 'repository' || rows === 'profile' ? undefined : rows,
         repository_id: repo && (await findRepository(rest, repo)).id,
       });

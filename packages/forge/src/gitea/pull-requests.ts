@@ -154,6 +154,10 @@ export class GiteaPullRequests implements PullRequests {
     return this.#find(`pulls/${number}`);
   }
 
+  findMerged(commit: string): Promise<PullRequest | undefined> {
+    return this.#find(`commits/${encodeURIComponent(commit)}/pull`);
+  }
+
   async findOwn(base: string, head: string): Promise<PullRequest | undefined> {
     const own = await this.#getOwnUser();
     if (own === undefined) return undefined;

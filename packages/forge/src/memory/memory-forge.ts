@@ -192,7 +192,7 @@ export class MemoryForge {
   }
 }
 
-function repositoryView({ facts, roles, branches }: StoredRepository, { login }: User): Repository {
+function repositoryView({ pushedAt, facts, roles, branches }: StoredRepository, { login }: User): Repository {
   const [owner = '', name = ''] = facts.fullName.split('/');
   const rights = { canPush: roles.has(login), canAdminister: roles.get(login) === 'admin' };
   return {
@@ -202,6 +202,7 @@ function repositoryView({ facts, roles, branches }: StoredRepository, { login }:
     name,
     url: `http://forge.invalid/${facts.fullName}`,
     isEmpty: branches.size === 0,
+    changedAt: pushedAt,
   };
 }
 

@@ -129,6 +129,7 @@ export function memoryPulls(context: Context): PullRequests {
   };
   return remote<PullRequests>({
     find: (number) => all().find((pull) => pull.number === number),
+    findMerged: (commit) => all().find(({ mergeCommit }) => mergeCommit === commit),
     findOwn: (base, head) =>
       all().find(
         (pull) => pull.author?.id === context.user.id && pull.baseBranch === base && pull.headBranch === head,

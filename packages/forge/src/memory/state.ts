@@ -50,7 +50,10 @@ export interface StoredStatus {
 }
 
 export interface StoredRepository {
-  facts: Omit<model.Repository, 'canPush' | 'canAdminister' | 'isEmpty' | 'owner' | 'name' | 'url'>;
+  facts: Omit<
+    model.Repository,
+    'canPush' | 'canAdminister' | 'changedAt' | 'isEmpty' | 'owner' | 'name' | 'url'
+  >;
   /** Everybody else can read. */
   readonly roles: Map<string, 'write' | 'admin'>;
   readonly issues: StoredIssue[];

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { text, work } from '@whoosh/contracts';
+import { UpkeepRules } from '../upkeep/upkeep-rules.ts';
 
 const CHECKS_MAX = 50;
 const PATTERNS_MAX = 200;
@@ -153,6 +154,9 @@ export const RulesFile = z
       .enum(['never', 'approved'])
       .optional()
       .describe('`approved`: WHOOSH merges its pull requests after a maintainer has approved them'),
+    upkeep: UpkeepRules.optional().describe(
+      'Work that WHOOSH starts by itself. It counts on the default branch, and no agent can change it',
+    ),
     limits: z
       .strictObject({
         turn_minutes: z.number().positive().optional(),

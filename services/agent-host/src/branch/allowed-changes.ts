@@ -1,8 +1,13 @@
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import { readRulesFile } from '@whoosh/repository-rules';
+import { canonicalJson } from '@whoosh/stdx';
 import { type FileChange, isGitLink } from '../domain/diff.ts';
 import { type Checkout } from '../git/checkout.ts';
 import { filesOutsideLfs } from '../git/lfs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { agentChanges, type LeftOut, type LeftOutReason } from './domain/left-out.ts';
+
+const LINK_MODE = '120000';
 
 export interface ChangeRules {
   readonly repository: WorkRepository;
@@ -26,13 +31,18 @@ export async function allowedTree(
   wanted: string,
   overlay: readonly FileChange[],
 ): Promise<AllowedTree> {
-  const { repository, whyHeldBack } = rules;
+  const { repository } = rules;
   const changes = agentChanges(await repository.changes(reference, wanted), overlay);
+  const isUpkeepChanged = await changesUpkeep(repository, reference, wanted, changes);
+  const whyHeldBack = (path: string): LeftOutReason | undefined =>
+    rules.whyHeldBack(path) ?? (isUpkeepChanged && path === RULES_FILE ? 'upkeep' : undefined);
   const outsideLfs = new Set(await filesOutsideLfs(repository, wanted, changes));
   const leftOut: (LeftOut & FileChange)[] = [];
   const kept: FileChange[] = [];
   for (const change of changes) {
-    const reason = outsideLfs.has(change.path) ? 'lfs' : await reasonAgainst(change, rules);
+    const reason = outsideLfs.has(change.path)
+      ? 'lfs'
+      : (whyHeldBack(change.path) ?? (await linkProblem(change, rules)));
     if (reason === undefined) kept.push(change);
     else leftOut.push({ ...change, reason });
   }
@@ -60,12 +70,27 @@ export async function allowedTree(
   };
 }
 
-async function reasonAgainst(
+/** Through a link, an agent could change the keys in another file. */
+async function changesUpkeep(
+  repository: WorkRepository,
+  reference: string,
+  wanted: string,
+  changes: readonly FileChange[],
+): Promise<boolean> {
+  const change = changes.find(({ path }) => path === RULES_FILE);
+  if (change === undefined) return false;
+  const upkeepOf = async (tree: string): Promise<string> => {
+    const file = readRulesFile(await repository.read(tree, RULES_FILE));
+    return canonicalJson((typeof file === 'string' ? undefined : file.upkeep) ?? null);
+  };
+  return change.after.mode === LINK_MODE || (await upkeepOf(reference)) !== (await upkeepOf(wanted));
+}
+
+async function linkProblem(
   { path, after }: FileChange,
-  { whyHeldBack, checkout }: ChangeRules,
+  { checkout }: ChangeRules,
 ): Promise<LeftOutReason | undefined> {
-  const reason = whyHeldBack(path);
-  if (reason !== undefined || !isGitLink(after)) return reason;
+  if (!isGitLink(after)) return undefined;
   if (!(await checkout.submodules.paths()).includes(path)) return 'link';
   return (await checkout.submodules.isLocalCommit(path, after.id)) ? 'localSubmodule' : undefined;
 }

@@ -12,7 +12,7 @@ import { type Candidate, judgeRepeats, type Result, resultsOf } from './domain/r
 import { commitEdits, type Commits } from './read-change.ts';
 
 /** On each side, with the first one. */
-const RUNS_OF_A_PROOF = 3;
+export const RUNS_OF_A_PROOF = 3;
 /** Each can find further errors: an unused import, or the next missing name. */
 const REDUCTIONS_MAX = 3;
 /** More do not fit into a command, so all tests run. */

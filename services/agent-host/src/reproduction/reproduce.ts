@@ -17,10 +17,10 @@ import { bisect } from './bisect.ts';
 import { judgeCommit, type Judgement, judgeTest, stableTests, type Tests } from './domain/judge.ts';
 
 /** A test that fails in half of its runs fails in all of these in one of 32 cases. */
-const RUNS = 5;
-const RUNS_PER_OLDER_COMMIT = 2;
+export const RUNS = 5;
+export const RUNS_PER_OLDER_COMMIT = 2;
 const SEARCHED_NAMES_MAX = 20;
-const WEAKER =
+export const WEAKER =
   'This evidence is weaker: the runner names no single test here, so WHOOSH compares exit codes.';
 
 export interface TestRunner {
@@ -143,7 +143,7 @@ async function confirmFailure(
 }
 
 /** Runs only these tests. When the runner then misses one, it runs all. */
-async function repeat(
+export async function repeat(
   { checks, all, beside }: TestRunner,
   check: Check,
   commit: string,
@@ -153,7 +153,7 @@ async function repeat(
   const request = {
     commit,
     checks: neededFor(all, [check]),
-    label: `the new test, on ${commit.slice(0, 10)}`,
+    label: `the chosen tests, on ${commit.slice(0, 10)}`,
   };
   const run = async (only?: readonly string[]) =>
     (await checks.runOn({ ...request, repeat: { times, only } }, beside)).repeats;

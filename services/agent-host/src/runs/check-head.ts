@@ -1,6 +1,6 @@
 /**
  * Checks a head of a pull request that no agent has submitted. The rules are those of the base branch, as in a round. On the tip of the base
- * itself, only the acceptance tests run.
+ * itself, only the acceptance tests run, or the search for a breakage.
  */
 import { join } from 'node:path';
 import { environments } from '@whoosh/contracts';
@@ -8,6 +8,7 @@ import { createChecks } from '../checks/checks.ts';
 import { createEnvironment } from '../environment/environment.ts';
 import { trustedInstalls } from '../environment/trusted-installs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
+import { findBreakage } from '../reproduction/find-breakage.ts';
 import { planOfChange, readPlan } from '../work/read-plan.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
@@ -24,6 +25,7 @@ export async function checkHead(
     base_branch: baseBranch,
     acceptance: order,
     earlier_heads: earlier,
+    breakage: wanted,
   }: environments.RunHead,
 ): Promise<RunResult> {
   const { session, commit: base, rules, options } = run;
@@ -41,10 +43,17 @@ export async function checkHead(
   });
   const checks = createChecks({
     ...options,
-    plan: isTip ? { ...plan, checks: [] } : plan,
+    plan: isTip && !wanted ? { ...plan, checks: [] } : plan,
     environment,
     folder: join(folder, 'checks'),
   });
+  if (wanted) {
+    const runner = { repository, checks, all: plan.checks, beside: NO_WORKSPACE };
+    const breakage = await findBreakage(runner, head, wanted);
+    await cache.trim(signal);
+    const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
+    return { outcome, reason: null, report: { ...emptyReport(run), breakage } };
+  }
   const commits = { head, base: await repository.mergeBase(base, head), order };
   const { results, notices, head: tried } = await checks.run(commits, NO_WORKSPACE);
   await cache.trim(signal);

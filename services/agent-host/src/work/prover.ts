@@ -10,6 +10,7 @@ import { proofPrompt } from '../proof/domain/prompt.ts';
 import { type Findings, prove, withoutRuns } from '../proof/prove.ts';
 import { type Commits, readChange } from '../proof/read-change.ts';
 import { findWeakenedReproduction } from '../reproduction/kept-test.ts';
+import { proveRepair } from '../reproduction/prove-repair.ts';
 
 /** Finds the proof for the head of a round, after its checks. */
 export class Prover {
@@ -109,7 +110,9 @@ export class Prover {
         const found = await prove(runner);
         const lost =
           task.reproduction && (await findWeakenedReproduction(runner, task.reproduction, commits.head));
-        return { ...found, weakened: [...(lost ?? []), ...found.weakened] };
+        const { failing } = task.request?.upkeep ?? {};
+        const repaired = failing && (await proveRepair(runner, failing));
+        return { ...(repaired ?? found), weakened: [...(lost ?? []), ...found.weakened] };
       });
     } catch (error) {
       endOfWork(this.#round).throwIfAborted();

@@ -40,7 +40,7 @@ describe('the table of routes', () => {
       ROUTES.flatMap(({ answer }) => (answer.by === 'call' ? [answer.contract.name] : [])),
     );
     const unreached = CALLS.map(({ name }) => name).filter((name) => !reached.has(name));
-    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need lost events, the seats of agents, the preferred profile and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay.
+    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need lost events, the seats of agents, the preferred profile, the conditions of upkeep and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
@@ -72,6 +72,7 @@ describe('the table of routes', () => {
       'status.get',
       'task.attach_screenshot',
       'task.get_preferred_profile',
+      'upkeep.get_conditions',
       'usage.get_price',
       'usage.list_task_costs',
       'usage.reserve',
@@ -115,6 +116,7 @@ describe('the table of routes', () => {
     );
     expect(Object.fromEntries(changes.map(({ operation, limited }) => [operation, limited]))).toEqual({
       createIssue: { write: 'repository' },
+      controlUpkeep: { write: 'repository' },
       runCommand: { write: 'repository' },
       cancelTask: { write: 'task' },
       retryTask: { write: 'task' },

@@ -19,6 +19,7 @@ import { SPAN_ROUTES } from './spans.ts';
 import { TASK_ROUTES } from './tasks.ts';
 import { TEAM_ROUTES } from './teams.ts';
 import { TRANSCRIPT_ROUTES } from './transcripts.ts';
+import { UPKEEP_ROUTES } from './upkeep.ts';
 import { USAGE_ROUTES } from './usage.ts';
 import { type Route } from './route.ts';
 
@@ -36,6 +37,7 @@ export const ROUTES: readonly TaggedRoute[] = [
   ...tagged('repositories', REPOSITORY_ROUTES),
   ...tagged('repositories', RUN_ROUTES),
   ...tagged('repositories', SECRET_ROUTES),
+  ...tagged('repositories', UPKEEP_ROUTES),
   ...tagged('projects', PROJECT_ROUTES),
   ...tagged('tasks', TASK_ROUTES),
   ...tagged('briefs', BRIEF_ROUTES),

@@ -1,5 +1,11 @@
 import { type AdvisoryLock, type HasWork } from '@whoosh/db';
-import { ForgeError, type ForgeRepository, isForgeError, type Label } from '@whoosh/forge';
+import {
+  ForgeError,
+  type ForgeRepository,
+  isForgeError,
+  type Label,
+  type Repository as ForgeView,
+} from '@whoosh/forge';
 import { sql } from 'kysely';
 import { SCHEDULE_INTERVAL_MS, type Service } from '../base/service.ts';
 import { findObstacle } from './domain/obstacle.ts';
@@ -15,6 +21,7 @@ export interface RepositoryCheckerOptions extends WebhookDeps, Pick<Service, 'db
   readonly intervalMs: number;
   /** Ends the tasks of a removed repository. */
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
+  readonly onRead: (id: string, present: ForgeView) => Promise<void>;
 }
 
 /** With two small requests each, this keeps the load on Gitea the same for any number of repositories. */
@@ -80,6 +87,7 @@ export class RepositoryChecker {
     const { id, giteaId } = repository;
     const remote = forge.repository(giteaId);
     const present = await remote.get();
+    await this.#options.onRead(id, present);
     // The scan stores the new names with the repository and its tasks.
     if (!hasSameNames(repository, toGiteaRepository(present)))
       await repositoryStore.requestScan(db, id, clock.now());

@@ -13,7 +13,7 @@ import { repositoryLogs } from './calls/repository-logs.ts';
 import { syncRepository } from './calls/sync-repository.ts';
 import { updateRepository } from './calls/update-repository.ts';
 import { type Repository } from './domain/repository.ts';
-import { RepositoryChecker } from './repository-checker.ts';
+import { RepositoryChecker, type RepositoryCheckerOptions } from './repository-checker.ts';
 import * as repositoryStore from './store.ts';
 import * as syncLogStore from './sync-log-store.ts';
 
@@ -27,6 +27,7 @@ export interface RepositoryIntake {
 
 interface Needs extends RepositoryIntake, Pick<MonitorSettings, 'webhook' | 'checkIntervalMs'> {
   readonly forge: Forge;
+  readonly onRead: RepositoryCheckerOptions['onRead'];
 }
 
 const LOGS_KEPT_MS = 30 * 24 * 3_600_000;

@@ -26,6 +26,7 @@ export interface NewCall extends CalledModel, Charge {
   readonly repository: string | null;
   readonly briefId?: string | undefined;
   readonly planNumber?: number | undefined;
+  readonly upkeepAttempt?: number | undefined;
 }
 
 export interface Settlement {
@@ -90,6 +91,7 @@ export class UsageLedger {
           )`,
           brief_id: call.briefId ?? null,
           plan_number: call.planNumber ?? null,
+          upkeep_attempt: call.upkeepAttempt ?? null,
           provider: call.provider,
           model: call.model,
           endpoint: call.endpoint?.name ?? null,
@@ -233,6 +235,7 @@ interface ReservedCall {
   readonly repository: string | null;
   readonly brief_id: string | null;
   readonly plan_number: number | null;
+  readonly upkeep_attempt: number | null;
   readonly reserved_cost: string;
   readonly reserved_at: Date;
 }
@@ -243,6 +246,7 @@ async function spend(trx: Transaction<DB>, call: ReservedCall, cost: number, at:
     repository: call.repository,
     briefId: call.brief_id,
     planNumber: call.plan_number,
+    upkeepAttempt: call.upkeep_attempt,
   };
   for (const { scope, name } of budgetsOf(subject, call.reserved_at.getTime())) {
     await trx

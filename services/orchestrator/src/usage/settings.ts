@@ -14,7 +14,10 @@ export const budget = (byDefault: string) =>
 
 /** The variables of the budgets, as the schema of the service reads them. Undefined: no limit. */
 type UsageEnv = Readonly<
-  Record<`WHOOSH_BUDGET_${'TASK' | 'PROJECT' | 'REPOSITORY' | 'DAY' | 'TOTAL'}`, number | undefined>
+  Record<
+    `WHOOSH_BUDGET_${'TASK' | 'PROJECT' | 'REPOSITORY' | 'UPKEEP' | 'DAY' | 'TOTAL'}`,
+    number | undefined
+  >
 > & { readonly WHOOSH_MODEL_PRICES: string };
 
 export interface UsageSettings {
@@ -27,6 +30,7 @@ export function usageSettings(env: UsageEnv): UsageSettings {
     limits: {
       total: env.WHOOSH_BUDGET_TOTAL,
       day: env.WHOOSH_BUDGET_DAY,
+      upkeep: env.WHOOSH_BUDGET_UPKEEP,
       repository: env.WHOOSH_BUDGET_REPOSITORY,
       project: env.WHOOSH_BUDGET_PROJECT,
       task: env.WHOOSH_BUDGET_TASK,

@@ -1,6 +1,6 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
-import { CallError, usage } from '@whoosh/contracts';
+import { CallError, upkeep, usage } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { pause, supervise } from '@whoosh/lifecycle';
 import { RETENTION_DEFAULT, type Retention } from '@whoosh/outbox';
@@ -14,7 +14,7 @@ import { type Settlement, UsageLedger } from './ledger.ts';
 import { UsageMetrics } from './metrics.ts';
 import { priceWarnings } from './price-warnings.ts';
 import { type UsageSettings } from './settings.ts';
-import { readSummary } from './summary.ts';
+import { readSummary, readUpkeepBudget } from './summary.ts';
 import { listTaskCosts } from './task-costs.ts';
 import { ownersInMonitor } from './visible-budgets.ts';
 
@@ -31,6 +31,8 @@ export interface UsageOptions {
   readonly usage: UsageSettings;
   readonly profiles: readonly AgentProfile[];
   readonly retention?: Retention | undefined;
+  /** Whether agents run in a sandbox or in a container. */
+  readonly isIsolated?: boolean | undefined;
 }
 
 /** Serves the budgets of model calls. */
@@ -43,6 +45,7 @@ export function startUsage({
   usage: settings,
   profiles,
   retention,
+  isIsolated = false,
 }: UsageOptions): AsyncDisposable {
   const { limits, prices } = settings;
   const metrics = new UsageMetrics(registry);
@@ -55,7 +58,15 @@ export function startUsage({
     const now = clock.now();
     const charge = chargeOf(prices, call, { tokens }, now);
     const isNew = await ledger.reserve(
-      { ...call, ...charge, taskId, briefId, planNumber, agentId: principal.id },
+      {
+        ...call,
+        ...charge,
+        taskId,
+        briefId,
+        planNumber,
+        upkeepAttempt: call.upkeep_attempt,
+        agentId: principal.id,
+      },
       now,
     );
     return { reserved_usd: toUsd(charge.cost), is_repeated: !isNew };
@@ -76,6 +87,10 @@ export function startUsage({
   bus.serve(usage.usageSummary, async (filter) =>
     readSummary(db, limits, filter, clock.now(), ownersInMonitor(bus)),
   );
+  bus.serve(upkeep.getConditions, async () => ({
+    is_isolated: isIsolated,
+    budget: await readUpkeepBudget(db, limits, clock.now()),
+  }));
 
   const { historyMs } = retention ?? RETENTION_DEFAULT;
   bus.serve(usage.listTaskCosts, (request) => listTaskCosts(db, request, { now: clock.now(), historyMs }));

@@ -1,6 +1,6 @@
-import { LIST_ITEMS_MAX, type ReplyOf, type RequestOf, usage } from '@whoosh/contracts';
+import { LIST_ITEMS_MAX, type ReplyOf, type RequestOf, type upkeep, usage } from '@whoosh/contracts';
 import { type DB, isInRepositories } from '@whoosh/db';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, isoTime } from '@whoosh/stdx';
 import { type Kysely, type RawBuilder, sql } from 'kysely';
 import { type BudgetLimits, toUsd, type Budget } from './domain/budgets.ts';
 import { priceAdvice } from './domain/price-overrides.ts';
@@ -141,7 +141,21 @@ async function readBudgets(
     const needed = Number(spent) + Number(reserved) + Math.max(1, Number(refused));
     // Released clients know no scope `project`.
     if (scope === 'project') project = { ...amounts, is_used_up: needed > (limit ?? Infinity) };
-    else views.push({ scope, period, ...amounts });
+    else if (scope !== 'upkeep') views.push({ scope, period, ...amounts });
   }
   return { budgets: views, ...(project && { project_budget: project }) };
+}
+
+export async function readUpkeepBudget(
+  db: Kysely<DB>,
+  { upkeep: limit }: BudgetLimits,
+  now: Instant,
+): Promise<NonNullable<upkeep.Overview['budget']>> {
+  const row = await db
+    .selectFrom('model_budgets')
+    .select('spent')
+    .where('scope', '=', 'upkeep')
+    .where('name', '=', isoTime(now).slice(0, 7))
+    .executeTakeFirst();
+  return { spent_usd: toUsd(row?.spent ?? 0), limit_usd: limit === undefined ? null : toUsd(limit) };
 }

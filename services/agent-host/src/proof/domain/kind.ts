@@ -22,11 +22,14 @@ export interface Claim {
 /** @param claims those of this round, oldest first. The agent cannot take back that its change is a fix */
 export function kindOf(
   change: Change,
-  { title, labels = [], rounds }: Pick<work.TaskWork, 'title' | 'labels' | 'rounds'>,
+  { title, labels = [], rounds, request }: Pick<work.TaskWork, 'title' | 'labels' | 'rounds' | 'request'>,
   claims: readonly Claim[],
 ): Kind {
   const known = (kind: proofs.Proof['kind']): Kind => ({ kind, is_kind_claimed: false });
-  const isBug = labels.some((label) => BUG_LABEL.test(label)) || BUG_TITLE.test(title);
+  const isBug =
+    request?.upkeep?.failing !== undefined ||
+    labels.some((label) => BUG_LABEL.test(label)) ||
+    BUG_TITLE.test(title);
   const all = [...rounds.map((round) => ({ title: round.title, kind: round.proof?.kind })), ...claims];
   const isClaimedFix = all.some((claim) => claim.kind === 'fix' || BUG_TITLE.test(claim.title ?? ''));
   const hasCode = change.product.some(

@@ -1,5 +1,14 @@
-import { environments, type ReplyOf, type RequestOf, work } from '@whoosh/contracts';
-import { beginningOf, endOf, fitChecks, fitList } from '../../domain/fit-submission.ts';
+import {
+  environments,
+  proof,
+  type ReplyOf,
+  reproduction,
+  type RequestOf,
+  type upkeep,
+  work,
+} from '@whoosh/contracts';
+import { beginningOf, endOf, fitChecks, fitList, publishable } from '../../domain/fit-submission.ts';
+import { storedName } from '../../reproduction/domain/failures.ts';
 
 export type RunResult = Omit<RequestOf<typeof environments.submitRun>, 'id'>;
 
@@ -51,6 +60,21 @@ function fitReport(report: environments.RunReport): environments.RunReport {
       ...(isTooLong ? ['The proposed `.whoosh.yaml` is too long to be offered.'] : []),
       ...report.notices,
     ]),
+    ...(report.breakage && { breakage: fitBreakage(report.breakage) }),
     proposed_file: isTooLong ? null : report.proposed_file,
+  };
+}
+
+function fitBreakage({ failing, failure, bisection, note, ...rest }: upkeep.Breakage): upkeep.Breakage {
+  const name = (text: string) => storedName(publishable(text));
+  const bad = bisection?.first_bad;
+  return {
+    ...rest,
+    ...(failing && { failing: { ...failing, check: name(failing.check), tests: failing.tests.map(name) } }),
+    ...(failure && { failure: endOf(failure, reproduction.FAILURE_CHARACTERS_MAX) }),
+    ...(bisection && {
+      bisection: { ...bisection, ...(bad && { first_bad: { ...bad, subject: name(bad.subject) } }) },
+    }),
+    ...(note && { note: beginningOf(note, proof.PROOF_NOTE_CHARACTERS_MAX) }),
   };
 }

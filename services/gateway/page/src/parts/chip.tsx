@@ -32,6 +32,8 @@ const TONES: Readonly<Record<string, Tone>> = {
   healthy: 'good',
   deployed: 'good',
   online: 'good',
+  on: 'good',
+  paused: 'wait',
   claimed: 'good',
   ratified: 'good',
   composed: 'good',

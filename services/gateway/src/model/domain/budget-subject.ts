@@ -2,7 +2,7 @@ import { type RequestOf, type tasks, type usage } from '@whoosh/contracts';
 
 type Subject = Pick<
   RequestOf<typeof usage.reserveUsage>,
-  'task_id' | 'repository' | 'brief_id' | 'plan_number'
+  'task_id' | 'repository' | 'brief_id' | 'plan_number' | 'upkeep_attempt'
 >;
 
 /** What decides the budgets of a model call for this task. */
@@ -12,8 +12,10 @@ export function budgetSubject({
   kind,
   step,
   plan_request: request,
+  attempt,
+  upkeep_source: source,
 }: tasks.TaskView): Subject {
-  const subject = { task_id: id, repository };
+  const subject = { task_id: id, repository, ...(source !== undefined && { upkeep_attempt: attempt }) };
   if (kind !== 'brief') return { ...subject, ...(step && { brief_id: step.brief_id }) };
   return { ...subject, brief_id: id, ...(request && { plan_number: request.plan_number }) };
 }

@@ -7,7 +7,7 @@ import { DAY_MS } from './period.ts';
 
 type Filter = Pick<
   RequestOf<typeof insights.getInsights>,
-  'by' | 'repository_id' | 'repository_ids' | 'profile'
+  'by' | 'repository_id' | 'repository_ids' | 'profile' | 'work'
 >;
 export type StoredInsights = Omit<insights.Insights, 'is_current'>;
 
@@ -74,10 +74,12 @@ async function readSeries(
   return rows;
 }
 
-function matches({ repository_id: id, repository_ids: ids, profile }: Filter): RawBuilder<boolean> {
+function matches({ repository_id: id, repository_ids: ids, profile, work }: Filter): RawBuilder<boolean> {
   const isProfile = profile === undefined ? sql`true` : sql`profile = ${profile}`;
   const isRepository = isInRepositories('repository_id', id === undefined ? undefined : [id]);
-  return sql`${isInRepositories('repository_id', ids)} and ${isRepository} and ${isProfile}`;
+  const isUpkeep = sql`(task_id, attempt) in (select task_id, attempt from task_attempts where request -> 'upkeep' is not null)`;
+  const isWork = { all: sql`true`, upkeep: isUpkeep, requested: sql`not ${isUpkeep}` }[work ?? 'all'];
+  return sql`${isInRepositories('repository_id', ids)} and ${isRepository} and ${isProfile} and ${isWork}`;
 }
 
 /** One row for each pull request that has ended in the period, and one for each day of other work. */
@@ -87,7 +89,7 @@ function facts({ from, to, parts }: Period, filter: Filter): RawBuilder<unknown>
     select repository_id, profile collate "C" as profile, width_bucket(day, ${starts}::date[]) - 1 as part, state, is_changed,
       has_requested_changes, seconds, cost, estimated_cost
     from (
-      select pull.repository_id, pull.profile, (ended_at at time zone 'UTC')::date as day, state, is_changed, has_requested_changes,
+      select pull.task_id, pull.attempt, pull.repository_id, pull.profile, (ended_at at time zone 'UTC')::date as day, state, is_changed, has_requested_changes,
         case when state = 'merged' and opened_at is not null
           then greatest(0, date_part('epoch', ended_at - opened_at)) end as seconds,
         sum(cost::float8) as cost, sum(estimated_cost::float8) as estimated_cost
@@ -95,7 +97,7 @@ function facts({ from, to, parts }: Period, filter: Filter): RawBuilder<unknown>
       where ended_at >= ${new Date(from)} and ended_at < ${new Date(Date.parse(to) + DAY_MS)}
       group by pull.task_id, pull.attempt
       union all
-      select spent.repository_id,
+      select spent.task_id, spent.attempt, spent.repository_id,
         coalesce(spent.profile, (
           select agent from task_results where (task_id, attempt) = (spent.task_id, spent.attempt) order by round limit 1)),
         day, ${STATE_WITHOUT_OUTCOME}, null, null, null, cost::float8, estimated_cost::float8

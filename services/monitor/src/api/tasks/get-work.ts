@@ -75,12 +75,8 @@ export function getWork(deps: Shared) {
       ? current.baseBranch
       : await findStepBase(db, task, current.baseBranch);
     const remote = forge.within(signal).repository(home.giteaId);
-    const base =
-      forge.state === 'ok'
-        ? await readBase(db, remote, { ...key, issue: number, work: current, planned }).catch(
-            ignoreForgeError,
-          )
-        : undefined;
+    const place = { ...key, issue: number, work: current, planned };
+    const base = forge.state === 'ok' ? await readBase(db, remote, place).catch(ignoreForgeError) : undefined;
     const { defaultBranch } = base === undefined ? home : await remote.get();
     return {
       task_id: id,
@@ -89,6 +85,7 @@ export function getWork(deps: Shared) {
       number,
       url: task.url,
       ...instructions,
+      ...(current.request?.upkeep && { body: current.request.upkeep.order }),
       labels: [...task.labels],
       takes_cause: true,
       takes_reproduction: true,

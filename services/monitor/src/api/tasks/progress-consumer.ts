@@ -5,6 +5,7 @@ import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox
 import { correctSeatComment } from '../../conversation/domain/seat-comment.ts';
 import { lostRoundComment, teamComment } from '../../conversation/domain/team-comment.ts';
 import { forRequest } from '../../pull-requests/requests/domain/request-text.ts';
+import { isQuiet } from '../../tasks/domain/request.ts';
 import { personOf } from '../../tasks/domain/requester.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
 import { stateReason } from '../../tasks/domain/task-state.ts';
@@ -172,8 +173,9 @@ async function apply(
         const written = (await comments.listIn(unit, key)).get('team');
         await comments.ensureIn(unit, key, correctSeatComment(written?.notice, teamStateOf(team).isIdle));
       }
-      if (isCurrent && !isKnown)
-        await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));
+      const comment = isCurrent && !isKnown ? commentOn(task) : undefined;
+      if (comment?.topic !== 'team' || !isQuiet(task))
+        await comments.ensureIn(unit, { taskId, attempt: task.attempt }, comment);
       if (council !== undefined && isCurrent) await deps.councilChanged(unit, task, council);
       // The status of a brief follows only its first council.
       if ((council?.plan_number ?? 1) > 1) return;

@@ -10,7 +10,7 @@ import {
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
-import { isAnswer } from '../../tasks/domain/request.ts';
+import { isAnswer, isQuiet } from '../../tasks/domain/request.ts';
 import {
   refusalOfCount,
   refusalOfSeat,
@@ -105,9 +105,12 @@ async function submit(
       await workStore.countResults(unit.trx, { taskId, attempt }, round),
     );
     if (excess !== undefined) throw excess;
+    const hasNothingToShow = isQuiet(task) && isEmptyResult(submitted);
     const shown = {
       ...submitted,
-      is_answer: reproduction ? submitted.is_answer : isAnswer(submitted, task.work, task.title),
+      is_answer: reproduction
+        ? submitted.is_answer
+        : hasNothingToShow || isAnswer(submitted, task.work, task.title),
     };
     const by = principalName(ctx);
     const input = {
@@ -128,12 +131,16 @@ async function submit(
       : [(task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback)];
     const pullRequest = task.work?.pullRequest?.number;
     const place = pullRequest === undefined ? {} : { pullRequest };
-    for (const comment of written)
+    for (const comment of hasNothingToShow ? [] : written)
       await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
     await workStore.dueNow(unit.trx, { taskId, attempt }, at);
     unit.afterCommit(deps.reconcileNow);
     return taskView(changed ?? task);
   });
+}
+
+function isEmptyResult({ outcome, is_answer: isAnswered, notices, plan, reproduction }: Submitted): boolean {
+  return outcome === 'no_change' && isAnswered !== true && notices.length === 0 && !(plan ?? reproduction);
 }
 
 async function seatOf(bus: Bus, { principal }: CallContext): Promise<agents.AgentSeat> {

@@ -2,7 +2,9 @@
 import { type proof, type taskPlans } from '@whoosh/contracts';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
 import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
+import { isScheduled } from '../../tasks/domain/request.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
+import { type Work } from '../../tasks/domain/work.ts';
 import { checkDetails } from './checks-text.ts';
 import { criteriaDetails } from './criteria-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
@@ -30,6 +32,7 @@ export interface DescriptionParts {
     readonly number: number;
     readonly title: string;
     readonly requester?: Requester | undefined;
+    readonly work?: Pick<Work, 'request'>;
   };
   /** Oldest first. */
   readonly results: readonly DescribedResult[];
@@ -56,7 +59,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
     ...details(evidence),
     recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
     issue.requester?.role === undefined ? '' : `Requested by ${mention(issue.requester)} in WHOOSH.`,
-    `Written by ${CELL.name(newest.agent)} for this issue: closes #${issue.number}`,
+    `Written by ${CELL.name(newest.agent)} for ${isScheduled(issue.work?.request) ? 'the schedule in' : 'this issue: closes'} #${issue.number}`,
   );
   return { title: title === '' ? `Issue ${issue.number}` : title, body };
 }

@@ -1,5 +1,5 @@
 /** Work that opens no pull request: an answer, or a review, a fix or a suggestion on a person's pull request. */
-import { type tasks, type work } from '@whoosh/contracts';
+import { type tasks, upkeep, type work } from '@whoosh/contracts';
 import { type TeamState } from './team-state.ts';
 import { type Work } from './work.ts';
 
@@ -12,6 +12,21 @@ type Outcome = Pick<work.RoundRecord, 'round' | 'outcome'>;
 
 export function goalOf(work: Pick<Work, 'request'> | null): tasks.TaskGoal {
   return work?.request?.goal ?? 'change';
+}
+
+export function isScheduled(request: tasks.TaskRequest | undefined): boolean {
+  return request?.upkeep !== undefined && request.upkeep.source !== upkeep.RED_BRANCH;
+}
+
+/** A run of a schedule writes no comment until it has something to show, or a person takes part. */
+export function isQuiet({
+  work,
+  requester,
+}: {
+  readonly work: Work | null;
+  readonly requester?: unknown;
+}): boolean {
+  return isScheduled(work?.request) && requester === undefined && work?.head === null && work.feedback === 0;
 }
 
 /** On any other issue, the label asks for a change or its plan. */
@@ -70,6 +85,7 @@ export function endOfRequest(
   if (results.some((result) => result.outcome === 'done'))
     return { status: 'completed', reason: goal === 'fix' ? 'the fix is pushed' : 'the change is suggested' };
   if (outcome === 'failed') return { status: 'cancelled', reason: 'the work failed' };
+  if (isScheduled(work.request)) return { status: 'completed', reason: 'nothing had to change' };
   if (isTrial(work.request)) return { status: 'completed', reason: 'the trial has ended' };
   if (work.result?.reproduction !== undefined) return { status: 'completed', reason: 'the report is tested' };
   if (goal === 'review') return { status: 'completed', reason: 'the pull request is reviewed' };

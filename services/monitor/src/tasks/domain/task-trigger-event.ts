@@ -10,9 +10,10 @@ export function onTriggerEvent(task: Task | undefined, input: TriggerEventInput)
       const { trigger } = input;
       const next = begin(task, input, { kind: trigger.kind, notStarted: null });
       const work = trigger.kind === 'work' ? (newWork(next, next.attempt, trigger) ?? null) : null;
-      const { gesture: kind = 'label', by } = trigger.request ?? {};
+      const { gesture: kind = 'label', by, upkeep } = trigger.request ?? {};
       const { requester } = trigger;
-      const reason = requester?.isRetry ? `retry by ${requester.name}` : `${kind.replace('_', ' ')} by ${by}`;
+      const cause = upkeep ? `upkeep: ${upkeep.source}` : `${kind.replace('_', ' ')} by ${by}`;
+      const reason = requester?.isRetry ? `retry by ${requester.name}` : cause;
       return step(task, { ...next, work }, reason, input);
     }
     case 'wait': {

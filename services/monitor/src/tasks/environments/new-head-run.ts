@@ -7,10 +7,10 @@ import { assert, type Instant } from '@whoosh/stdx';
 import { type Task } from '../domain/task.ts';
 import { type NewRun } from './run-store.ts';
 
-/** A run that checks one commit for a task. The caller stores it together with its own record of it. */
+/** A run that checks one commit, mostly for a task. The caller stores it together with its own record of it. */
 export async function newHeadRun(
   { branches }: ForgeRepository,
-  { id: taskId, repositoryId }: Pick<Task, 'id' | 'repositoryId'>,
+  { id: taskId, repositoryId }: { readonly id: string | null } & Pick<Task, 'repositoryId'>,
   head: environments.RunHead,
   now: Instant,
 ): Promise<NewRun> {

@@ -2,7 +2,7 @@
 import { type usage } from '@whoosh/contracts';
 import { type Instant, isoTime } from '@whoosh/stdx';
 
-export type BudgetScope = (typeof usage.BUDGET_SCOPES)[number] | 'project';
+export type BudgetScope = (typeof usage.BUDGET_SCOPES)[number] | 'project' | 'upkeep';
 
 /** In millionths of a US dollar. Undefined: no limit. Zero: no call is allowed. */
 export type BudgetLimits = Readonly<Partial<Record<BudgetScope, number | undefined>>>;
@@ -21,19 +21,24 @@ export interface BudgetSubject {
   readonly briefId?: string | null | undefined;
   /** Set for a revision or an amendment. Otherwise the first council of a brief could leave nothing for them. */
   readonly planNumber?: number | null | undefined;
+  /** Set for upkeep. All runs of a schedule are attempts of one task, so each has a budget of its own. */
+  readonly upkeepAttempt?: number | null | undefined;
 }
 
 /**
  * The budgets of a call that begins at `at`. Always in this order: every transaction locks the rows in the same order, so none waits
  * for another in a circle. A call counts in the day and month in which it began.
  */
-export function budgetsOf({ taskId, repository, briefId, planNumber }: BudgetSubject, at: Instant): Budget[] {
+export function budgetsOf(subject: BudgetSubject, at: Instant): Budget[] {
+  const { taskId, repository, briefId, planNumber, upkeepAttempt } = subject;
   const day = isoTime(at).slice(0, 10);
   const month = day.slice(0, 7);
-  const task = taskId !== undefined && planNumber ? `${taskId} ${planNumber}` : taskId;
+  const part = planNumber ?? upkeepAttempt ?? 1;
+  const task = taskId !== undefined && part > 1 ? `${taskId} ${part}` : taskId;
   return [
     { scope: 'total', name: month, period: month },
     { scope: 'day', name: day, period: day },
+    ...(upkeepAttempt ? [{ scope: 'upkeep', name: month, period: month } as const] : []),
     ...(repository ? [{ scope: 'repository', name: `${repository} ${month}`, period: month } as const] : []),
     ...(briefId ? [{ scope: 'project', name: briefId, period: null } as const] : []),
     ...(task === undefined ? [] : [{ scope: 'task', name: task, period: null } as const]),
@@ -43,6 +48,7 @@ export function budgetsOf({ taskId, repository, briefId, planNumber }: BudgetSub
 const NAMES: Readonly<Record<BudgetScope, string>> = {
   total: 'budget of this month',
   day: 'budget of today',
+  upkeep: "upkeep's budget of this month",
   repository: "repository's budget of this month",
   project: 'budget of this project',
   task: 'budget of this task',

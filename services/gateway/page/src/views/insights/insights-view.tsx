@@ -15,7 +15,7 @@ import { FIGURES, formatDays, formatFigure, groupName, listLines } from './figur
 type Insights = insights.Insights;
 
 /** The address has the same names as the REST API. */
-const FILTERS = ['days', 'to', 'interval', 'by', 'repository_id', 'profile'];
+const FILTERS = ['days', 'to', 'interval', 'by', 'repository_id', 'profile', 'work'];
 const DAYS_DEFAULT = '30';
 const PERIODS = ['7', DAYS_DEFAULT, '90', '365'];
 const ROWS_FOLDED = 10;
@@ -93,6 +93,15 @@ function Choices({ query }: { query: URLSearchParams }) {
         <option value="">All together</option>
         <option value="repository">By repository</option>
         <option value="profile">By profile</option>
+      </select>
+      <select
+        aria-label="Kind of work"
+        value={query.get('work') ?? ''}
+        onChange={({ currentTarget }) => setFilters({ work: currentTarget.value })}
+      >
+        <option value="">All work</option>
+        <option value="requested">Requested</option>
+        <option value="upkeep">Upkeep</option>
       </select>
     </>
   );

@@ -10,12 +10,14 @@ import { BackbeatView } from './backbeat/backbeat.tsx';
 import { DeploymentsView } from './deployments/deployments.tsx';
 import { HealthView } from './health/health.tsx';
 import { SettingsView } from './settings/settings.tsx';
+import { UpkeepView } from './upkeep.tsx';
 
 const SECTIONS = {
   agents: 'Agents',
   deployments: 'Deployments',
   backbeat: 'BACKBEAT',
   health: 'Health',
+  upkeep: 'Upkeep',
   settings: 'Settings',
 } as const;
 type Section = keyof typeof SECTIONS;
@@ -59,6 +61,8 @@ function SectionView({ live, section, id }: { live: LiveData; section: Section; 
       return <BackbeatView live={live} />;
     case 'health':
       return <HealthView live={live} />;
+    case 'upkeep':
+      return <UpkeepView live={live} />;
     case 'settings':
       return <SettingsView live={live} page={id} />;
   }

@@ -61,6 +61,13 @@ function entryView({ at, body, by = null, tone = 'neutral', ...entry }: Entry): 
 
 function attemptEntry({ step }: Task, { attempt, at, request, requester }: AttemptRecord): Entry {
   const base = { key: `attempt-${attempt}`, attempt, at, kind: attempt === 1 ? 'asked' : 'retried' } as const;
+  if (requester === undefined && request?.upkeep)
+    return {
+      ...base,
+      kind: 'asked',
+      text: `The upkeep "${request.upkeep.source}" started this work.`,
+      body: request.upkeep.order,
+    };
   if (requester === undefined) {
     const isByProject = step !== undefined && request?.by === null;
     return { ...base, text: isByProject ? 'Its project started this step.' : 'The issue got its label.' };

@@ -1,4 +1,4 @@
-import { acceptance, environments, work } from '@whoosh/contracts';
+import { acceptance, environments, reproduction, work } from '@whoosh/contracts';
 import { maskSecrets } from '@whoosh/stdx';
 import { type Run } from './run.ts';
 
@@ -26,6 +26,12 @@ export function maskedResult({ reason, report }: Result, secrets: readonly strin
           ...result,
           output: mask(result.output, acceptance.EVIDENCE_CHARACTERS_MAX),
         })),
+      }),
+      ...(report.breakage?.failure && {
+        breakage: {
+          ...report.breakage,
+          failure: mask(report.breakage.failure, reproduction.FAILURE_CHARACTERS_MAX),
+        },
       }),
       notices: report.notices.map((notice) => mask(notice, work.NOTICE_CHARACTERS_MAX)),
     },

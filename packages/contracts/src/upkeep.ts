@@ -1,0 +1,136 @@
+/** Work that WHOOSH starts by itself, because the `.whoosh.yaml` of a repository asks for it. */
+import * as z from 'zod';
+import { Id, RepositoryFilter, Timestamp } from './common.ts';
+import { call } from './define.ts';
+import { PROOF_ITEM_CHARACTERS_MAX, PROOF_ITEMS_MAX, PROOF_NOTE_CHARACTERS_MAX } from './proof.ts';
+import { Bisection, FAILURE_CHARACTERS_MAX } from './reproduction.ts';
+import { text } from './text.ts';
+
+/** The source that watches the default branch. Each other source is a schedule with its own name. */
+export const RED_BRANCH = 'red-branch';
+export const FAILURES_UNTIL_PAUSE = 3;
+export const KNOWN_FAILURES_MAX = 500;
+export const SOURCES_LISTED_MAX = 500;
+
+const Commit = z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/);
+const Name = text(PROOF_ITEM_CHARACTERS_MAX);
+export const SourceName = z.string().regex(/^[a-z][a-z0-9-]{0,39}$/);
+
+export const FailingTests = z.object({
+  check: Name,
+  tests: z.array(Name).max(PROOF_ITEMS_MAX).describe('The name of the check, where the runner names no test'),
+  source: z.enum(['inFiles', 'inOutput']).optional().describe('The report that names them'),
+});
+export type FailingTests = z.infer<typeof FailingTests>;
+
+/** What the host of a run needs to examine the tip of the default branch. */
+export const BreakageOrder = z.object({
+  good: Commit.optional().describe('The newest commit that is known to have passed'),
+  known: z.array(Name).max(KNOWN_FAILURES_MAX).describe('Failures that have an issue already'),
+  is_red_in_ci: z.boolean(),
+});
+export type BreakageOrder = z.infer<typeof BreakageOrder>;
+
+export const Breakage = z.object({
+  verdict: z
+    .enum(['passed', 'known', 'broken', 'flaky', 'unknown'])
+    .describe(
+      '`known`: only known failures. `broken`: a new one in every run. `flaky`: a new one in some runs',
+    ),
+  repaired: z.array(Name).max(KNOWN_FAILURES_MAX).describe('The known failures that pass now'),
+  failing: FailingTests.optional(),
+  failure: text(FAILURE_CHARACTERS_MAX).optional().describe('What the runner has printed'),
+  bisection: Bisection.optional().describe('Missing when the tests pass on no earlier commit that was tried'),
+  merged_by: Commit.optional().describe('The commit of the branch itself that has brought the first bad one'),
+  note: text(PROOF_NOTE_CHARACTERS_MAX).optional(),
+});
+export type Breakage = z.infer<typeof Breakage>;
+
+/** The part of a task's request that says why WHOOSH has started it. */
+export const UpkeepRequest = z.object({
+  source: z.string(),
+  run_id: Id,
+  order: z.string().describe('The agent gets it instead of the text of the issue'),
+  failing: FailingTests.optional().describe('On the default branch. They are the proof of the fix'),
+});
+export type UpkeepRequest = z.infer<typeof UpkeepRequest>;
+
+export const RUN_RESULTS = [
+  'passed',
+  'known',
+  'flaky',
+  'only_in_ci',
+  'reported',
+  'repaired',
+  'no_change',
+  'merged',
+  'closed',
+  'stopped',
+  'outdated',
+  'failed',
+] as const;
+export type RunResult = (typeof RUN_RESULTS)[number];
+
+export const RunView = z.object({
+  id: Id,
+  result: z.enum(RUN_RESULTS).nullable().describe('Null until it has ended'),
+  text: z.string().describe('Its step or result, in plain text'),
+  issue: z.int().nullable(),
+  pull_request: z.int().nullable(),
+  task_id: Id.nullable(),
+  cost_usd: z.number().nullable().describe('Null while no model call is on record'),
+  started_at: Timestamp,
+  ended_at: Timestamp.nullable(),
+});
+export type RunView = z.infer<typeof RunView>;
+
+export const SourceView = z.object({
+  repository_id: Id,
+  repository: z.string(),
+  repository_url: z.string(),
+  name: z.string(),
+  state: z.enum(['on', 'waiting', 'paused']),
+  reason: z.string().nullable().describe('Why it waits or is paused, and what helps'),
+  next_run_at: Timestamp.nullable().describe('Of a schedule'),
+  last_run: RunView.nullable(),
+});
+export type SourceView = z.infer<typeof SourceView>;
+
+export const Budget = z.object({ spent_usd: z.number(), limit_usd: z.number().nullable() });
+
+export const Overview = z.object({
+  is_allowed: z.boolean().describe('Whether the operator has set WHOOSH_UPKEEP'),
+  budget: Budget.optional().describe('Of this month. Missing for a caller who is limited to repositories'),
+  items: z.array(SourceView).max(SOURCES_LISTED_MAX),
+  left_out: z.int().min(0).describe('The number of sources that do not fit into the list'),
+  problems: z
+    .array(z.object({ repository: z.string(), text: z.string() }))
+    .max(SOURCES_LISTED_MAX)
+    .describe('The repositories in which an invalid file or an error holds upkeep back'),
+});
+export type Overview = z.infer<typeof Overview>;
+
+export const listSources = call('monitor', 'upkeep.list', {
+  request: z.strictObject({ repository_id: Id.optional(), ...RepositoryFilter }),
+  reply: Overview,
+  errors: [],
+  description: 'The sources of upkeep, each with its last and next run',
+});
+
+export const ACTIONS = ['run', 'pause', 'resume'] as const;
+export type Action = (typeof ACTIONS)[number];
+
+export const controlSource = call('monitor', 'upkeep.control', {
+  request: z.strictObject({ repository_id: Id, source: SourceName, action: z.enum(ACTIONS) }),
+  reply: SourceView,
+  errors: ['not_found', 'failed_precondition'],
+  description:
+    'Pauses or resumes a source, or asks for one run of it now. Work that has begun goes on, and all limits hold',
+});
+
+export const getConditions = call('orchestrator', 'upkeep.get_conditions', {
+  request: z.strictObject({}),
+  reply: z.object({ is_isolated: z.boolean(), budget: Budget }),
+  errors: [],
+  description: 'Whether agents run in a sandbox or container, and what upkeep has spent in this month',
+});

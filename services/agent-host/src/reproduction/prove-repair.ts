@@ -1,0 +1,29 @@
+/** The proof for the fix of a red default branch: its failing tests, as the base has them. */
+import { type upkeep } from '@whoosh/contracts';
+import { type Change } from '../proof/domain/change/change.ts';
+import { type Verdict } from '../proof/domain/runs/verdict.ts';
+import { commitEdits, type Commits } from '../proof/read-change.ts';
+import { RUNS_OF_A_PROOF } from '../proof/runs.ts';
+import { testsWith } from './domain/failures.ts';
+import { stableTests } from './domain/judge.ts';
+import { repeat, type TestRunner, WEAKER } from './reproduce.ts';
+
+/** Undefined when they prove nothing. Then the tests of the change decide, as for any other fix. */
+export async function proveRepair(
+  runner: TestRunner & { readonly commits: Commits; readonly change: Change },
+  failing: upkeep.FailingTests,
+): Promise<Verdict | undefined> {
+  const { repository, all, commits, change } = runner;
+  const { source } = failing;
+  const check = all.find(({ name }) => name === failing.check);
+  if (check === undefined || change.changedCommands.length > 0) return undefined;
+  const run = (commit: string, tests: readonly string[]) =>
+    repeat(runner, check, commit, { tests, source }, RUNS_OF_A_PROOF);
+  const tests = testsWith('failed', await run(commits.base, failing.tests), failing);
+  if (tests.length === 0) return undefined;
+  const back = { base: commits.head, head: commits.base };
+  const withOldTests = change.undo ? await commitEdits(repository, back, change.undo.edits) : commits.head;
+  const passing = stableTests(await run(withOldTests, tests), { tests, source }, 'passed');
+  if (passing.length < tests.length) return undefined;
+  return { verdict: 'proven', tests, notes: source === undefined ? [WEAKER] : [] };
+}

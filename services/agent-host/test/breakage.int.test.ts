@@ -1,0 +1,91 @@
+/** The search for what has broken the default branch, and the proof of its repair, with real git and real commands. */
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readChange } from '../src/proof/read-change.ts';
+import { findBreakage } from '../src/reproduction/find-breakage.ts';
+import { proveRepair } from '../src/reproduction/prove-repair.ts';
+import { git, TestRepository } from './environment/test-repository.ts';
+import { checksOf, openRunner } from './prove-change.ts';
+
+/** Each file in `tests` is a test, and the report is TAP. */
+const RUNNER = `echo 'TAP version 13'; n=0; code=0
+for t in tests/*.sh; do n=$((n+1)); if sh "$t"; then echo "ok $n - $t"; else echo "not ok $n - $t"; code=1; fi; done
+echo "1..$n"; exit $code\n`;
+const FILES = { 'ci.sh': RUNNER, a: '1', b: '1', 'tests/a.sh': 'grep -q 1 a', 'tests/b.sh': 'grep -q 1 b' };
+const ORDER = { known: [], is_red_in_ci: true };
+const open = (files = {}) => new TestRepository({ checks: checksOf(['sh ci.sh']) }, { ...FILES, ...files });
+
+async function find(origin: TestRepository, head: string, order = {}) {
+  await using runner = await openRunner(origin);
+  return await findBreakage(runner, head, { ...ORDER, ...order });
+}
+
+test('the first bad commit is found inside a merged branch, and a later one gets the blame for its own test', async () => {
+  await using origin = open();
+  const folder = join(origin.folder, 'origin');
+  git(folder, 'checkout', '-qb', 'topic');
+  const bad = origin.commit({ a: '2' });
+  origin.commit({ other: 'text' });
+  git(folder, 'checkout', '-q', '-');
+  origin.commit({ more: 'text' });
+  git(folder, 'merge', '-q', '--no-ff', '-m', 'Merge', 'topic');
+  const merge = git(folder, 'rev-parse', 'HEAD');
+  const second = origin.commit({ b: '2' });
+  const head = origin.commit({ more: 'other' });
+  expect(await find(origin, head, { good: origin.main })).toMatchObject({
+    verdict: 'broken',
+    failing: { tests: ['tests/a.sh'] },
+    bisection: { first_bad: { commit: bad } },
+    merged_by: merge,
+  });
+  expect(await find(origin, head, { known: ['tests/a.sh'] })).toMatchObject({
+    failing: { tests: ['tests/b.sh'] },
+    bisection: { first_bad: { commit: second } },
+    repaired: [],
+  });
+  const known = ['tests/a.sh', 'tests/b.sh'];
+  expect(await find(origin, origin.commit({ a: '1' }), { known })).toEqual({
+    verdict: 'known',
+    repaired: ['tests/a.sh'],
+  });
+  expect(await find(origin, origin.commit({ 'ci.sh': 'exit 2' }), { known })).toMatchObject({ repaired: [] });
+});
+
+test.each([
+  ['in its first run', '1|2|3|5'],
+  ['only in CI and in a repeat', '3'],
+])('a test that fails %s is flaky, and no commit is blamed', async (_, failing) => {
+  await using origin = open();
+  const runs = JSON.stringify(join(origin.folder, 'runs'));
+  const head = origin.commit({ 'tests/c.sh': `echo >> ${runs}; ! wc -l < ${runs} | grep -qxE '${failing}'` });
+  const found = await find(origin, head);
+  expect([found.verdict, found.failing?.tests, found.bisection]).toEqual([
+    'flaky',
+    ['tests/c.sh'],
+    undefined,
+  ]);
+});
+
+test('a failure that every commit has blames none, and a missing program is no failure', async () => {
+  await using origin = open({ a: '2' });
+  const found = await find(origin, origin.commit({}));
+  expect([found.verdict, found.bisection]).toEqual(['broken', undefined]);
+  expect(await find(origin, origin.commit({ 'ci.sh': 'no-such-runner' }))).toMatchObject({
+    verdict: 'unknown',
+  });
+  expect(await find(origin, origin.commit(FILES))).toEqual({ verdict: 'passed', repaired: [] });
+});
+
+test.each([
+  ['repairs the code', { a: '1' }, ['tests/a.sh']],
+  ['changes the test', { 'tests/a.sh': 'grep -q 2 a' }, undefined],
+  ['removes the test', { 'tests/a.sh': null }, undefined],
+  ['changes the check', { 'ci.sh': RUNNER.replace('sh "$t"', 'true') }, undefined],
+])('the failing test is the proof only of a fix that repairs the code: it %s', async (_, files, tests) => {
+  await using origin = open({ a: '2' });
+  const commits = { base: origin.main, head: origin.commit(files) };
+  await using runner = await openRunner(origin);
+  const change = await readChange(runner.repository, commits, { lines: ['sh ci.sh'], areNew: false });
+  const failing = { check: 'sh ci.sh', tests: ['tests/a.sh'], source: 'inOutput' as const };
+  expect((await proveRepair({ ...runner, commits, change }, failing))?.tests).toEqual(tests);
+});

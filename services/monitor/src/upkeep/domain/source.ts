@@ -1,0 +1,79 @@
+/** A source of upkeep in one repository, and what holds it back. */
+import { upkeep } from '@whoosh/contracts';
+import { type UpkeepRules } from '@whoosh/repository-rules';
+import { type Instant } from '@whoosh/stdx';
+
+export interface Memory {
+  /** Names the issue of a schedule, and when the search for it begins. */
+  readonly key: string;
+  readonly since: Instant;
+  readonly issue?: number | undefined;
+  /** The expression and the time zone from which `nextAt` follows. */
+  readonly timing?: string;
+  readonly nextAt?: Instant | undefined;
+  /** The tip of the default branch when the source was turned on. It starts no work. */
+  readonly oldCommit?: string;
+  readonly goodCommit?: string;
+  readonly tip?: { readonly commit: string; readonly since: Instant };
+}
+
+export type Wait =
+  | 'isolation'
+  | 'orchestrator'
+  | 'budget'
+  | 'queue'
+  | 'pull_requests'
+  | 'last_run'
+  | 'other_work';
+
+export type Pause = 'person' | 'failures' | 'issue_closed';
+
+export interface Source {
+  readonly repositoryId: string;
+  readonly name: string;
+  /** Null while `.whoosh.yaml` does not name it. */
+  readonly memory: Memory | null;
+  readonly wait: Wait | null;
+  readonly pause: Pause | null;
+  readonly pausedBy: string | null;
+  readonly resumedAt: Instant | null;
+  /** A person has asked for one run now. */
+  readonly isRequested: boolean;
+  /** A person has resumed a schedule whose issue is closed. */
+  readonly mayReopen: boolean;
+}
+
+export function sourceNames(rules: UpkeepRules | null): string[] {
+  if (rules === null) return [];
+  const schedules = rules.schedules.map(({ name }) => name);
+  return rules.red_branch === 'off' ? schedules : [upkeep.RED_BRANCH, ...schedules];
+}
+
+export interface Conditions {
+  /** Undefined when the orchestrator does not answer. */
+  readonly installation: { is_isolated: boolean; budget: NonNullable<upkeep.Overview['budget']> } | undefined;
+  readonly allowsUnisolated: boolean;
+}
+
+/** Why no code of the repository may run. */
+export function waitOfCode({ installation, allowsUnisolated }: Conditions): Wait | undefined {
+  if (installation === undefined) return 'orchestrator';
+  return installation.is_isolated || allowsUnisolated ? undefined : 'isolation';
+}
+
+export interface Load {
+  readonly working: number;
+  readonly workingMax: number;
+  /** Whether any task waits for a free slot. */
+  readonly hasQueue: boolean;
+}
+
+/** Why no agent may start. */
+export function waitOfAgent(conditions: Conditions, load: Load): Wait | undefined {
+  const { spent_usd: spent = 0, limit_usd: limit } = conditions.installation?.budget ?? {};
+  const wait = waitOfCode(conditions);
+  if (wait !== undefined) return wait;
+  if (spent >= (limit ?? Infinity)) return 'budget';
+  if (load.working >= load.workingMax) return 'pull_requests';
+  return load.hasQueue ? 'queue' : undefined;
+}
