@@ -1,5 +1,7 @@
 /** Plans and reproductions in a whole run: a real Gitea, pi in its sandbox, and the test provider. */
+import { execFile } from 'node:child_process';
 import { delimiter } from 'node:path';
+import { promisify } from 'node:util';
 import { installCodingAgent, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { addRepository, pullRequestReady, REPOSITORY } from '../main-workflow/main-workflow.ts';
@@ -58,14 +60,13 @@ afterAll(async () => {
   await provider?.[Symbol.asyncDispose]();
 });
 
-async function commit(files: Record<string, string>): Promise<string> {
+async function commit(files: Record<string, string>): Promise<void> {
   const present = await whoosh.gitea.send<{ path: string; sha: string }[]>('GET', `${API}/contents`);
   const changes = Object.entries(files).map(([path, text]) => {
     const sha = present.find((file) => file.path === path)?.sha;
     return { operation: sha === undefined ? 'create' : 'update', path, sha, content: btoa(text) };
   });
-  return (await whoosh.gitea.send<{ commit: { sha: string } }>('POST', `${API}/contents`, { files: changes }))
-    .commit.sha;
+  await whoosh.gitea.send('POST', `${API}/contents`, { files: changes });
 }
 
 const open = async (title: string) =>
@@ -102,14 +103,26 @@ test('a plan, a reply and go lead to a pull request that names its difference', 
 });
 
 test('a regression is found among 30 commits, and its fix has that test as its proof', async () => {
-  await whoosh.gitea.send('POST', `${API}/tags`, { tag_name: 'v1.4' });
-  const commits = [];
-  for (let at = 0; at < 30; at += 1)
-    commits.push(await commit({ 'count.txt': `${at}`, ...(at === 18 && { 'lib.js': BROKEN }) }));
+  const script = `git clone -q "$0" history; cd history; git tag v1.4
+    git config user.name dev; git config user.email dev@example.com
+    for at in $(seq 30); do
+      echo $at > count.txt; git add count.txt
+      [ $at != 19 ] || printf '${BROKEN}' > lib.js
+      git commit -qam "Count to $at"
+    done
+    git push -q --tags origin HEAD; git rev-parse HEAD~11`;
+  const { stdout: bad } = await promisify(execFile)(
+    'sh',
+    ['-ec', script, whoosh.gitea.cloneUrl(REPOSITORY)],
+    {
+      cwd: whoosh.directory,
+      env: { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null' },
+    },
+  );
   const number = await open('Negative numbers keep their sign');
   await say(number, '@whoosh reproduce since v1.4');
   expect(await untilSaid(number, '**Reproduced.**')).toMatch(
-    new RegExp(`-1 == 1[^]*first bad commit[^]*${commits[18]}`),
+    new RegExp(`-1 == 1[^]*first bad commit[^]*${bad.trim()}`),
   );
   await say(number, '@whoosh go');
   expect(await pullOf(number)).toMatch(/Fails before and passes now[^\n]*minus/);
