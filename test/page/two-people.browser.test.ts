@@ -41,7 +41,8 @@ let publicTask: string;
 let operations: Operation[];
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ inOneProcess: true, env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
+  const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_UPKEEP: 'on' };
+  whoosh = await startWhoosh({ inOneProcess: true, env });
   repositories = await prepareRepositories(whoosh);
   browser = await chromium.launch({ executablePath: browserPath() ?? '' });
   ada = await signIn(whoosh, browser, 'ada');

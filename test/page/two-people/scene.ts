@@ -95,8 +95,10 @@ export async function doWork(whoosh: RunningWhoosh, ids: RepositoryIds, ada: Res
   await addQueueEntry(whoosh, own.id);
   await bookCost(whoosh, own.id, PRIVATE, `${MARKER}-model`, 7);
   await bookCost(whoosh, publicTask.id, PUBLIC, 'public-model', 2);
-  const isCounted = async () => JSON.stringify(await whoosh.rest.get('/api/v1/insights')).includes(PRIVATE);
-  await until(isCounted, { timeoutMs: 60_000, everyMs: 500, describe: 'the insights count the merge' });
+  for (const path of ['/api/v1/insights', '/api/v1/upkeep']) {
+    const isNamed = async () => JSON.stringify(await whoosh.rest.get(path)).includes(PRIVATE);
+    await until(isNamed, { timeoutMs: 60_000, everyMs: 500, describe: `${path} names the repository` });
+  }
   const { rows } = await whoosh.database.query<{ id: string; agent_id: string }>(
     "select id, agent_id from deployments where task_id = $1 and role = 'executor'",
     [own.id],
@@ -117,7 +119,8 @@ export async function doWork(whoosh: RunningWhoosh, ids: RepositoryIds, ada: Res
 
 /** The list of agents has only those that run. The agent of this run waits in a check until the test ends. */
 async function startLongRun(whoosh: RunningWhoosh, repositoryId: string): Promise<string> {
-  await operatorOf(whoosh).commit(PRIVATE, { branch: 'main', files: { Makefile: 'test:\n\tsleep 500\n' } });
+  const files = { Makefile: 'test:\n\tsleep 500\n', '.whoosh.yaml': 'upkeep: {red_branch: report}\n' };
+  await operatorOf(whoosh).commit(PRIVATE, { branch: 'main', files });
   const { id } = await whoosh.rest.post<{ id: string }>(`/api/v1/repositories/${repositoryId}/setup`, {});
   const query = 'select 1 from agents join deployments on deployments.id = deployment_id where owner_id = $1';
   const hasAgent = async () => (await whoosh.database.query(query, [id])).rowCount === 1;
