@@ -51,6 +51,12 @@ test('the first bad commit is found inside a merged branch, and a later one gets
   expect(await find(origin, origin.commit({ 'ci.sh': 'exit 2' }), { known })).toMatchObject({ repaired: [] });
 });
 
+test('without a commit that is known to pass, the search does not step over a recent repair', async () => {
+  await using origin = open();
+  const commits = ['2', '3', '1', '2', '3'].map((a) => origin.commit({ a }));
+  expect(await find(origin, commits[4]!)).toMatchObject({ bisection: { first_bad: { commit: commits[3] } } });
+});
+
 test.each([
   ['in its first run', '1|2|3|5'],
   ['only in CI and in a repeat', '3'],

@@ -14,8 +14,8 @@ import { repeat, RUNS, RUNS_PER_OLDER_COMMIT, type TestRunner } from './reproduc
 /** When CI has failed and the checks pass, a flaky test gets this many chances to show itself. */
 const RUNS_AGAINST_CI = 3;
 const EXAMINED_CHECKS_MAX = 3;
-/** Without a commit that is known to pass, the search tries those that lie so far back. */
-const DISTANCES = [1, 4, 16, 64];
+/** Without a commit that is known to pass, the search tries those that lie so far back. A long step can miss a repair. */
+const DISTANCES = [1, 2, 4, 8, 16, 32, 64];
 
 type Finding = Omit<upkeep.Breakage, 'repaired'>;
 
