@@ -12,9 +12,12 @@ type ClaimOnWire = z.input<typeof backbeat.StatusClaim>;
 
 // The published schema, compiled. This is several times faster than interpreting it for 100,000 claims per
 // second. JSON allows 1e999, but it is not a number.
-const isClaim = new Ajv2020({ strict: false, strictNumbers: true, validateFormats: false }).compile(
-  z.toJSONSchema(backbeat.StatusClaim, { io: 'input' }),
-) as ValidateFunction<ClaimOnWire>;
+const isClaim = new Ajv2020({
+  strict: false,
+  strictNumbers: true,
+  validateFormats: false,
+  validateSchema: false,
+}).compile(z.toJSONSchema(backbeat.StatusClaim, { io: 'input' })) as ValidateFunction<ClaimOnWire>;
 
 export { type StreamPosition } from './control-decoder.ts';
 

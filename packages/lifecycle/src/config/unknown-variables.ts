@@ -51,10 +51,12 @@ function nearForeign(name: string, known: ReadonlySet<string>, isWritten: boolea
   return [...known].find((one) => isOneEditAway(name, one));
 }
 
-/** Each agent compares its variables with all names. One edit keeps an end of a long name, which is quick to check. */
+/** Each agent compares its variables with all names. One edit keeps one half of a name, which is quick to check. */
 function isOneEditAway(name: string, other: string): boolean {
-  if (name[0] !== other[0] && name.at(-1) !== other.at(-1)) return false;
-  return Math.abs(name.length - other.length) <= 1 && editDistance(name, other) <= 1;
+  if (Math.abs(name.length - other.length) > 1) return false;
+  const middle = Math.floor(name.length / 2);
+  const keepsHalf = other.startsWith(name.slice(0, middle)) || other.endsWith(name.slice(middle + 1));
+  return keepsHalf && editDistance(name, other) <= 1;
 }
 
 /**

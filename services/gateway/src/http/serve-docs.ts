@@ -38,9 +38,10 @@ const INIT = `window.ui = SwaggerUIBundle({
 
 /** Serves the API description at `/openapi.json`, and as a page at `/docs`. */
 export function serveDocs(routes: readonly TaggedRoute[], version: string): Router {
-  const document = JSON.stringify(openApiDocument(routes, version));
+  let document: string | undefined;
   const router = Router({ strict: true });
   router.get('/openapi.json', (_request, response) => {
+    document ??= JSON.stringify(openApiDocument(routes, version));
     response.type('application/json').send(document);
   });
   router.use('/docs', allowDataImages);
