@@ -1,9 +1,11 @@
 /** The images that WHOOSH builds on: from a registry, or built here where none can be reached. */
 import { execFile, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { copyFile, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { dockerCommand, giteaBinary, natsServerBinary, type PrintLine, withProgress } from '@whoosh/devkit';
 import { missingPrograms, PACKAGES } from './engine.ts';
@@ -16,6 +18,10 @@ const NPM_VERSION = '11.19.1';
 /** The last one belongs to Node. */
 const DEBIAN_PACKAGES = 'ca-certificates,git,passwd,wget,libatomic1';
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
+
+const SOURCES = join(import.meta.dirname, 'images');
+/** Each run has a new engine, so the built images are kept here, for all checkouts of this user. */
+const SAVED = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'whoosh', 'base-images');
 
 const OFFICIAL = {
   node: 'node:26-bookworm-slim',
@@ -35,6 +41,12 @@ export type BaseImages = typeof OFFICIAL;
 export async function baseImages(docker: string, print: PrintLine): Promise<BaseImages> {
   if (await has(docker, BUILT_HERE)) return BUILT_HERE;
   if (process.env['BASE_IMAGES'] !== 'build' && (await pull(docker, print))) return OFFICIAL;
+  const archive = join(SAVED, `${await digestInputs()}.tar`);
+  if (existsSync(archive)) {
+    const load = () => dockerCommand(docker, ['load', '--input', archive], { timeoutMs: BUILD_TIMEOUT_MS });
+    await withProgress(`loading the base images from ${archive}`, load, { print });
+    return BUILT_HERE;
+  }
   await withProgress('building the base image', async () => await buildNodeImage(docker), { print });
   await withProgress(
     'building the images of NATS, PostgreSQL and Gitea',
@@ -43,7 +55,27 @@ export async function baseImages(docker: string, print: PrintLine): Promise<Base
       print,
     },
   );
+  await save(docker, archive);
   return BUILT_HERE;
+}
+
+/** Covers all that the images are made of, except Debian's packages. */
+async function digestInputs(): Promise<string> {
+  const hash = createHash('sha256').update(`${process.version} ${process.arch}`);
+  const recipes = (await readdir(SOURCES)).toSorted().map((name) => join(SOURCES, name));
+  const programs = [await natsServerBinary(), await giteaBinary()];
+  for (const file of [import.meta.filename, CERTIFICATES, ...recipes, ...programs])
+    if (existsSync(file)) hash.update(await readFile(file));
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** Replaces older archives, because each has about a gigabyte. */
+async function save(docker: string, archive: string): Promise<void> {
+  await rm(dirname(archive), { recursive: true, force: true });
+  await mkdir(dirname(archive), { recursive: true });
+  const args = ['save', '--output', `${archive}.new`, ...Object.values(BUILT_HERE)];
+  await dockerCommand(docker, args, { timeoutMs: BUILD_TIMEOUT_MS });
+  await rename(`${archive}.new`, archive);
 }
 
 async function pull(docker: string, print: PrintLine): Promise<boolean> {
@@ -54,7 +86,9 @@ async function pull(docker: string, print: PrintLine): Promise<boolean> {
     }
     return true;
   } catch (cause) {
-    print(`No registry can be reached, so the base images are built here. ${String(cause).slice(0, 200)}`);
+    print(
+      `No registry can be reached, so the base images come from this machine. ${String(cause).slice(0, 200)}`,
+    );
     return false;
   }
 }
@@ -98,9 +132,8 @@ async function importImage(docker: string, root: string): Promise<void> {
 
 async function buildServers(docker: string): Promise<void> {
   const context = await mkdtemp(join(tmpdir(), 'whoosh-servers-'));
-  const sources = join(import.meta.dirname, 'images');
   const build = async (name: 'nats' | 'postgres' | 'gitea') => {
-    const file = join(sources, `${name}.Dockerfile`);
+    const file = join(SOURCES, `${name}.Dockerfile`);
     const args = ['build', '--network', 'host', '--file', file, '--tag', BUILT_HERE[name], context];
     await dockerCommand(docker, [...args, '--build-arg', `NODE_IMAGE=${BUILT_HERE.node}`], {
       env: { ...process.env, DOCKER_BUILDKIT: '1' },
@@ -109,7 +142,7 @@ async function buildServers(docker: string): Promise<void> {
   };
   try {
     await copyFile(await natsServerBinary(), join(context, 'nats-server'));
-    await copyFile(join(sources, 'postgres.sh'), join(context, 'postgres.sh'));
+    await copyFile(join(SOURCES, 'postgres.sh'), join(context, 'postgres.sh'));
     await copyFile(await giteaBinary(), join(context, 'gitea'));
     await build('nats');
     await build('postgres');
