@@ -301,5 +301,16 @@ test('`whoosh doctor` names a service that does not answer, and what to do', asy
 test('NATS has refused no request of a service or an agent', async () => {
   const log = await readFile(join(whoosh.directory, 'logs', 'nats.log'), 'utf8');
   expect(log).toContain('Server is ready');
-  expect(log.split('\n').filter((line) => /violation|authentication error/i.test(line))).toEqual([]);
+  // An agent loses its login when its work has ended. On a busy machine, it may not have connected by then.
+  const ends = await rows(
+    `select agent_id, event.created_at from deployments join orchestrator_outbox as event
+     on event.subject = 'whoosh.v1.event.deployment.draining.' || deployments.id`,
+  );
+  expect(ends).not.toEqual([]);
+  const isAfterEnd = (line: string) => {
+    const [, time = '', user] = /^\S+ (\S+ \S+) .*authentication error - User "(.*)"/.exec(line) ?? [];
+    return ends.some((end) => end['agent_id'] === user && Number(end['created_at']) <= Date.parse(time));
+  };
+  const refusals = log.split('\n').filter((line) => /violation|authentication error/i.test(line));
+  expect(refusals.filter((line) => !isAfterEnd(line))).toEqual([]);
 });
