@@ -2,6 +2,7 @@ import { defineConfig } from 'vitest/config';
 import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
+const globalSetup = ['packages/testkit/src/global-setup.ts'];
 const setupFiles = ['packages/testkit/src/file-setup.ts'];
 
 /** `make test` sets `TEST_SUITE` to `quick`, and `make test-slow` to `slow`. */
@@ -62,7 +63,7 @@ export default defineConfig({
             '{packages,services}/*/test/**/*.int.test.ts',
             'test/{integration,releases}/**/*.int.test.ts',
           ]),
-          globalSetup: ['packages/testkit/src/global-setup.ts'],
+          globalSetup,
           setupFiles,
           testTimeout: 120_000,
           hookTimeout: 120_000,
@@ -90,7 +91,7 @@ export default defineConfig({
             ...exclude,
             ...(process.env['TEST_SUITE'] === 'quick' ? ['**/updates.swarm.test.ts'] : []),
           ],
-          globalSetup: ['packages/testkit/src/global-setup.ts'],
+          globalSetup,
           testTimeout: 180_000,
           hookTimeout: 180_000,
           // The files share one stack.
@@ -104,6 +105,7 @@ export default defineConfig({
           ...native,
           include: ['services/gateway/test/**/*.browser.test.ts', 'test/page/**/*.browser.test.ts'],
           exclude,
+          globalSetup,
           testTimeout: 240_000,
           hookTimeout: 240_000,
           maxWorkers: 2,
@@ -115,7 +117,7 @@ export default defineConfig({
           name: 'install',
           ...native,
           include: ['test/install/*.install.test.ts'],
-          globalSetup: ['packages/testkit/src/global-setup.ts'],
+          globalSetup,
           testTimeout: 600_000,
           hookTimeout: 240_000,
         },
@@ -145,6 +147,7 @@ export default defineConfig({
           name: 'e2e',
           ...native,
           ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
+          globalSetup,
           setupFiles,
           testTimeout: 240_000,
           hookTimeout: 240_000,

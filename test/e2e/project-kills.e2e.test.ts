@@ -31,15 +31,21 @@ async function killServices(
   );
 }
 
-test(`each service is killed in these stages of a project, and nothing is lost or done twice: ${STAGES.join(', ')}`, async () => {
+test(`each service is killed in these stages of a project, a step that breaks an earlier criterion is held back, and nothing is lost or done twice: ${STAGES.join(', ')}`, async () => {
   await using whoosh = await startWhoosh({ env: SCRIPTED_AGENT });
   const project = await ScriptedProject.create(whoosh, 'killed');
+  const writeA = `if ${project.isReleased('repair')}; then echo a; else echo x; fi > a.txt`;
   await project.open(
     {
       criteria: { C1: 'grep -qx a a.txt', C2: 'grep -qx b b.txt' },
       steps: [
         { id: 'a', criteria: ['C1'], sh: 'echo a > a.txt' },
-        { id: 'b', depends_on: ['a'], criteria: ['C2'], sh: `${project.hold('b')}; echo b > b.txt` },
+        {
+          id: 'b',
+          depends_on: ['a'],
+          criteria: ['C2'],
+          sh: `${project.hold('b')}; echo b > b.txt; ${writeA}`,
+        },
       ],
       question: { text: 'Text or JSON?', proposal: 'Text.' },
       before: { council: project.hold('council'), trial: project.hold('trial') },
@@ -58,6 +64,15 @@ test(`each service is killed in these stages of a project, and nothing is lost o
     (brief) => brief.stage === 'building' && stepOf(brief, 'b')?.status === 'in_work',
   );
   await killServices(whoosh, 'step', () => project.release('b'));
+  const held = await project.when(
+    'b stays a draft',
+    (brief) => stepOf(brief, 'b')?.pull_request?.draft_reason,
+  );
+  const pull = stepOf(held, 'b')!.pull_request!;
+  expect(pull).toMatchObject({ state: 'draft', draft_reason: expect.stringContaining('C1') });
+  expect(criteriaOf(held)['C1']).toBe('passed');
+  await project.release('repair');
+  await project.say(pull.number, 'Please keep the content of a.txt.');
   await project.inStage('verifying');
   await killServices(whoosh, 'trial', () => project.release('trial'));
   const { result } = await project.when('a result', (brief) => brief.result?.state === 'open');
@@ -81,5 +96,8 @@ test(`each service is killed in these stages of a project, and nothing is lost o
   const topics = comments.map((body) => /<!-- whoosh:[^:]+:\d+:(\w+)/.exec(body)?.[1]);
   expect(topics).toEqual([...new Set(topics)]);
   const work = (await project.turns()).filter(({ kind }) => !kind.includes('/'));
-  expect(work.map(({ kind }) => kind)).toEqual(['executor', 'reviewer', 'executor', 'reviewer', 'trial']);
+  const round = ['executor', 'reviewer'];
+  // In its first round, the agent of b gets three more turns for the failed criterion.
+  const broken = [...Array<string>(3).fill('executor'), ...round];
+  expect(work.map(({ kind }) => kind)).toEqual([...round, ...broken, ...round, 'trial']);
 }, 900_000);

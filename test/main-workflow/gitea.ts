@@ -99,3 +99,6 @@ export class Gitea {
     return (text === '' ? undefined : JSON.parse(text)) as Data;
   }
 }
+
+/** Settings for a repository without workflows. With Actions, Gitea starts git processes for each event to look for some. */
+export const WITHOUT_ACTIONS = { has_actions: false };

@@ -1,5 +1,5 @@
 /** Starts all of WHOOSH in its own folder, like `make run-dev`, with clients for tests. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
@@ -15,6 +15,7 @@ import {
   startDevRun,
 } from '@whoosh/devkit';
 import {
+  cloneDatabase,
   type GiteaProxy,
   startGiteaProxy,
   timed,
@@ -22,11 +23,12 @@ import {
   quickToken,
   WITHOUT_DOCKER,
 } from '@whoosh/testkit';
-import { Gitea } from './gitea.ts';
+import { Gitea, WITHOUT_ACTIONS } from './gitea.ts';
 import { Rest } from './rest.ts';
 
 /** A chaos test loses connections without an error. */
 const QUERY_TIMEOUT_MS = 15_000;
+const IS_TEST = process.env['VITEST'] !== undefined;
 
 /** Clients of a WHOOSH that runs, wherever it does. */
 export interface WhooshClients {
@@ -56,10 +58,10 @@ export interface WhooshOptions {
   readonly hasGiteaProxy?: boolean;
   /**
    * All services share one process, as with `whoosh up`, and a beat lasts a second. That needs less processor time, and no
-   * single service can be killed.
+   * single service can be killed. In a test without `directory` and `prepare`, the database is a copy of the run's template.
    */
   readonly inOneProcess?: boolean;
-  /** Whether a new Gitea has the quick git hooks and tokens of testkit. Default: yes, except in benchmarks that measure. */
+  /** Whether Gitea has the quick git hooks and tokens of testkit. Default: yes, except in benchmarks that measure. */
   readonly hasQuickGitea?: boolean;
   readonly say?: (line: string) => void;
   /** Prepares the folder of the run before the start. */
@@ -91,7 +93,7 @@ export async function startWhoosh({
   env = {},
   hasGiteaProxy = false,
   inOneProcess = false,
-  hasQuickGitea = process.env['VITEST'] !== undefined || process.env['BENCH_SHORT'] === 'true',
+  hasQuickGitea = IS_TEST || process.env['BENCH_SHORT'] === 'true',
   say = () => {},
   prepare,
   directory: existing,
@@ -101,23 +103,25 @@ export async function startWhoosh({
   await using resources = new AsyncDisposableStack();
   if (existing === undefined) resources.defer(() => removeRun(directory));
   await prepare?.(directory);
+  const isNew = existing === undefined && prepare === undefined;
+  const copy = isNew && inOneProcess && IS_TEST ? resources.use(await cloneDatabase()) : undefined;
   const settings = readDevSettings({
     ...process.env,
     ...WITHOUT_DOCKER,
     DEV_DIRECTORY: directory,
     ...(inOneProcess && { DEV_ONE_PROCESS: 'true', BACKBEAT_TEMPO_BPM: '60' }),
+    ...(copy && { WHOOSH_DATABASE_URL: copy.url }),
     WHOOSH_SERVER_LISTEN_ADDR: `127.0.0.1:${await freePort()}`,
     // Tests ask for the state of tasks several times per second.
     WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000',
     ...env,
   });
-  const proxies = resources.use(new AsyncDisposableStack());
+  const untilStopped = resources.use(new AsyncDisposableStack());
   let proxy: GiteaProxy | undefined;
   let devToken: string | undefined;
   const reachGitea = async (url: string) => {
-    if (hasQuickGitea && settings.hasSample && existing === undefined)
-      devToken = await speedUpGitea(directory, url);
-    if (hasGiteaProxy) proxy = proxies.use(await startGiteaProxy(url));
+    if (hasQuickGitea && settings.hasSample) devToken = await speedUpGitea(directory, url, untilStopped);
+    if (hasGiteaProxy) proxy = untilStopped.use(await startGiteaProxy(url));
     return proxy?.url ?? url;
   };
   const run = resources.use(await timed('whole WHOOSH', () => startDevRun({ ...settings, reachGitea }, say)));
@@ -157,12 +161,22 @@ export async function startWhoosh({
 }
 
 /** For the time between the start of Gitea and that of the services, which read their token from a file. Returns a token of `dev`. */
-async function speedUpGitea(directory: string, url: string): Promise<string> {
+async function speedUpGitea(
+  directory: string,
+  url: string,
+  untilStopped: AsyncDisposableStack,
+): Promise<string> {
   const data = findGiteaData(join(directory, 'gitea'));
   if (data === undefined) throw new Error(`${directory} has no data of Gitea`);
   await useQuickHooks(data.directory);
   const tokenOf = (login: string) => quickToken({ ...data, url }, login, ['all']);
-  await writeFile(join(directory, 'secrets', 'gitea_token'), await tokenOf('operator'));
+  const file = join(directory, 'secrets', 'gitea_token');
+  const personalToken = await readFile(file);
+  // The next start in this folder gives this token to the sample again.
+  untilStopped.defer(() => writeFile(file, personalToken));
+  const token = await tokenOf('operator');
+  await writeFile(file, token);
+  await new Gitea(url, token).send('PATCH', '/repos/acme/orders', WITHOUT_ACTIONS);
   return tokenOf('dev');
 }
 

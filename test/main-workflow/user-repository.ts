@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type repositories, type tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
+import { WITHOUT_ACTIONS } from './gitea.ts';
 import { type WhooshClients } from './running-whoosh.ts';
 
 type WhooshWithFolder = WhooshClients & { readonly directory: string };
@@ -46,6 +47,8 @@ export class UserRepository {
   ): Promise<UserRepository> {
     const repository = new UserRepository(whoosh, name);
     await whoosh.gitea.send('POST', '/user/repos', { name, private: true, default_branch: 'main' });
+    if (!Object.keys(files).some((path) => path.includes('/workflows/')))
+      await repository.api('PATCH', '', WITHOUT_ACTIONS);
     await repository.api('PUT', `/collaborators/${BOT}`, { permission: 'admin' });
     await mkdir(repository.clone, { recursive: true });
     await repository.sh(`git init -qb main; git remote add origin ${repository.url}`);

@@ -27,7 +27,7 @@ export async function startTransactionPooler(databaseUrl: string, size = 2): Pro
   const servers = await Promise.all(Array.from({ length: size }, () => ServerConnection.open(databaseUrl)));
   const pool = new ServerPool(databaseUrl, servers);
   const clients = new Set<Socket>();
-  const listener = createServer((client) => {
+  const listener = createServer({ noDelay: true }, (client) => {
     clients.add(client);
     client.on('error', () => undefined);
     serveClient(client, pool);

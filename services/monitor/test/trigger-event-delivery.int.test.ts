@@ -35,59 +35,54 @@ afterEach(async () => {
   await environment[Symbol.asyncDispose]();
 });
 
-test(
-  'old trigger events start nothing in a new repository or after the upgrade, and those from a downtime count',
-  ON_GITEA,
-  async () => {
-    const makeTriggerEvents = async () => [
-      await on.issue({ assignees: ['whoosh'] }),
-      await on.issue({ body: '@whoosh add it' }),
-    ];
-    await start();
-    const old = await makeTriggerEvents();
-    const id = await environment.addRepository();
-    await stop();
+test('old trigger events start nothing in a new repository or after the upgrade, and those from a downtime count', async () => {
+  const makeTriggerEvents = async () => [
+    await on.issue({ assignees: ['whoosh'] }),
+    await on.issue({ body: '@whoosh add it' }),
+  ];
+  await start();
+  const old = await makeTriggerEvents();
+  const id = await environment.addRepository();
+  await stop();
 
-    // The migration leaves the column empty.
-    await environment.sql.query('update repositories set gestures_since = null');
-    old.push(...(await makeTriggerEvents()));
-    await start();
-    await environment.untilPolled(3);
-    for (const number of old) await on.say(number, 'Any news?');
-    await on.settled();
-    await stop();
+  // The migration leaves the column empty.
+  await environment.sql.query('update repositories set gestures_since = null');
+  old.push(...(await makeTriggerEvents()));
+  await start();
+  await environment.untilPolled(3);
+  for (const number of old) await on.say(number, 'Any news?');
+  await on.settled();
+  await stop();
 
-    const missed = await makeTriggerEvents();
-    // Only the sweep runs, and it moves the cursor of the poll.
-    environment.proxy.setFaults({ path: '/repos/issues/search', delayMs: 60_000 });
-    await start({ sweepIntervalMs: 1 });
-    for (const number of missed) await on.started(number);
-    environment.proxy.setFaults();
+  const missed = await makeTriggerEvents();
+  // Only the sweep runs, and it moves the cursor of the poll.
+  const poll = environment.calls.hold('searchIssues');
+  await start({ sweepIntervalMs: 1 });
+  for (const number of missed) await on.started(number);
+  poll[Symbol.dispose]();
 
-    await start();
-    await environment.bus.call(repositories.removeRepository, { id });
-    old.push(...(await makeTriggerEvents()));
-    await environment.addRepository();
-    for (const number of old) await on.say(number, 'Any news?');
-    await on.settled();
-    for (const number of old) expect([await on.task(number), await on.said(number)]).toEqual([undefined, []]);
-  },
-);
+  await start();
+  await environment.bus.call(repositories.removeRepository, { id });
+  old.push(...(await makeTriggerEvents()));
+  await environment.addRepository();
+  for (const number of old) await on.say(number, 'Any news?');
+  await on.settled();
+  for (const number of old) expect([await on.task(number), await on.said(number)]).toEqual([undefined, []]);
+});
 
-test(
-  'a trigger event directly after adding the repository counts, also when its first scan is late',
-  ON_GITEA,
-  async () => {
-    await start();
-    const old = await on.issue({ assignees: ['whoosh'] });
-    environment.proxy.setFaults({ path: `/repos/${REPO}/labels`, delayMs: 2_000 });
-    const request = { full_name: REPO, monitor_issues: true, chorus_labels_only: true };
-    await environment.bus.call(repositories.addRepository, request);
-    await on.started(await on.issue({ assignees: ['whoosh'] }));
-    await on.settled();
-    expect(await on.task(old)).toBeUndefined();
-  },
-);
+test('a trigger event directly after adding the repository counts, also when its first scan is late', async () => {
+  await start();
+  const old = await on.issue({ assignees: ['whoosh'] });
+  const scan = environment.calls.hold('labels.list');
+  const request = { full_name: REPO, monitor_issues: true, chorus_labels_only: true };
+  await environment.bus.call(repositories.addRepository, request);
+  const number = await on.issue({ assignees: ['whoosh'] });
+  await environment.untilLater(2);
+  scan[Symbol.dispose]();
+  await on.started(number);
+  await on.settled();
+  expect(await on.task(old)).toBeUndefined();
+});
 
 test(
   "a request on an outsider's pull request that WHOOSH has not read before starts without its text",

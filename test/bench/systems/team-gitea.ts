@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { startGitea } from '@whoosh/devkit';
-import { GiteaPerson } from '@whoosh/testkit';
+import { GiteaPerson, quickToken, useQuickHooks } from '@whoosh/testkit';
+import { IS_SHORT } from '../row.ts';
 
 /** A real Gitea that WHOOSH did not start. WHOOSH works as `operator`, and `dev` is a person. */
 export interface TeamGitea extends AsyncDisposable {
@@ -11,15 +12,17 @@ export interface TeamGitea extends AsyncDisposable {
   readonly developerToken: string;
 }
 
-/** It has the repository `acme/orders` with one commit. Both users own it. */
+/** It has the repository `acme/orders` with one commit. Both users own it. The short form has quick git hooks and tokens. */
 export async function startTeamGitea(): Promise<TeamGitea> {
   await using resources = new AsyncDisposableStack();
   const server = resources.use(await startGitea());
   const { url, admin } = server;
+  if (IS_SHORT) await useQuickHooks(server.directory);
   const operator = new GiteaPerson(url, {
     authorization: `Basic ${btoa(`${admin.login}:${admin.password}`)}`,
   });
   const tokenOf = async (login: string) => {
+    if (IS_SHORT) return quickToken(server, login, ['all']);
     const request = { name: 'bench', scopes: ['all'] };
     return (await operator.send<{ sha1: string }>('POST', `/users/${login}/tokens`, request)).sha1;
   };
