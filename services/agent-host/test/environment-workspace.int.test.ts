@@ -62,6 +62,8 @@ test('pip installs into the home folder of the workspace', async () => {
   );
   const local = `${workspace.variables['HOME']}/.local/`;
   expect(target.split('\n').map((path) => path.startsWith(local))).toEqual([true, true]);
+  expect(local).toContain(' ');
+  expect(await outputOf(workspace, '. ~/.local/bin/activate; echo "$VIRTUAL_ENV/"')).toBe(local);
 });
 
 test("the coding agent and its helper run on WHOOSH's Node with the profile's settings, and its commands get the repository's", async () => {

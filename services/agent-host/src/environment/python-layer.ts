@@ -14,10 +14,11 @@ const PYTHON_TIMEOUT_MS = 60_000;
 const PIP = '#!/bin/sh\nexec "${0%/*}/python3" -m pip "$@"\n';
 /** The operator can choose another default in a version manager, and its shim stays the same. */
 const COPY_VALID_MS = 10 * 60_000;
+const COPY_FORMAT = 'quoted';
 /** With these files, a repository tells a version manager which Python it wants. */
 const CHOOSES_VERSION = /^(?:\.python-version|\.tool-versions|\.?mise\b|\.rtx\b|\.config$)/;
-/** Python quotes other paths in its scripts. */
-const PLAIN_PATH = /^[\w./@+-]+$/;
+/** Python escapes other characters in its scripts. */
+const PLAIN_PATH = /^[\w ./@+-]+$/;
 
 /** The files of a new virtual environment. An entry without a text and a link is a folder. */
 const Copy = z.object({
@@ -40,7 +41,12 @@ export async function createPythonLayer(home: string, place: CommandPlace, cache
     PLAIN_PATH.test(folder) &&
     (await files.status(folder)) === undefined &&
     !(await files.list(place.folder)).some(({ name }) => CHOOSES_VERSION.test(name));
-  const key = [place.environment['PATH'], await realpath(python), (await stat(python)).mtimeMs].join('\n');
+  const key = [
+    COPY_FORMAT,
+    place.environment['PATH'],
+    await realpath(python),
+    (await stat(python)).mtimeMs,
+  ].join('\n');
   const file = cache.smallFile('python', key);
   const copy = mayCopy ? ((await readCopy(file)) ?? (await createCopy(file, place))) : undefined;
   if (!(copy !== undefined && (await restore(copy, folder))) && !(await create(place))) return '';
@@ -71,7 +77,8 @@ async function readCopy(file: string): Promise<Copy | undefined> {
 
 /** All tasks use the copy, so it is made in an empty folder, where no file of a repository can change it. */
 async function createCopy(file: string, place: CommandPlace): Promise<Copy | undefined> {
-  const home = `${file}.${randomUUID()}`;
+  // With the space, Python quotes the path, so its scripts also work in other folders that have one.
+  const home = `${file} ${randomUUID()}`;
   const folder = join(home, '.local');
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(home));
