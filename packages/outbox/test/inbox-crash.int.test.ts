@@ -108,7 +108,11 @@ test('a handler that has lost its lease changes nothing', async () => {
       throw error;
     }
   };
-  await using _slow = await environment.replica(handlerOf('slow', () => released));
+  // With a free worker, it could take the entity again itself.
+  await using _slow = await environment.replica(
+    handlerOf('slow', () => released),
+    { concurrency: 1 },
+  );
   await environment.publish(id ?? '', 'x');
   const taken = async () =>
     (await environment.db.selectFrom('composer_inbox_entities').select('owner').executeTakeFirst())?.owner;

@@ -46,7 +46,11 @@ export class InboxEnvironment implements AsyncDisposable {
   /** One process of the composer; disposing stops it in the normal way. */
   async replica(
     handler: InboxHandler,
-    { ignores, ...options }: Partial<InboxOptions> & Pick<InboxConsumeOptions, 'ignores'> = {},
+    {
+      ignores,
+      concurrency,
+      ...options
+    }: Partial<InboxOptions> & Pick<InboxConsumeOptions, 'ignores' | 'concurrency'> = {},
   ): Promise<Replica> {
     await using resources = new AsyncDisposableStack();
     const db = openTestDatabase(this.#environment.databaseUrl);
@@ -64,7 +68,7 @@ export class InboxEnvironment implements AsyncDisposable {
         ...options,
       }),
     );
-    await inbox.consume(TASKS, handler, { ...(ignores && { ignores }) });
+    await inbox.consume(TASKS, handler, { ...(ignores && { ignores }), ...(concurrency && { concurrency }) });
     const owned = resources.move();
     return { inbox, [Symbol.asyncDispose]: () => owned.disposeAsync() };
   }
