@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
@@ -23,8 +24,18 @@ const native = {
 /** Much of a run is waiting, so three files at a time fill two cores. Projects that run together need the same number. */
 const WORKERS_WITH_SERVERS = 3;
 
+/** The tests of the agent host start thousands of programs. A worker grows with each file, and then each start costs five times as much. */
+class AgentHostFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => (moduleId.includes('/agent-host/') ? 0 : 1);
+    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project);
+    return [...byProject.values()].flatMap((own) => own.toSorted((a, b) => rank(a) - rank(b)));
+  }
+}
+
 export default defineConfig({
   test: {
+    sequence: { sequencer: AgentHostFirst },
     projects: [
       {
         test: {
