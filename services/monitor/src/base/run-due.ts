@@ -52,9 +52,16 @@ export async function runDue<Due>(deps: RunDueDeps, work: DueWork<Due>): Promise
     if (outcome === 'failed') waiting = waiting.filter((other) => work.keyOf(other) !== key);
     if (outcome === 'delayed') [rowsLeft, waiting, goesOn] = [0, [], false];
   };
+  const startWaiting = (): void => {
+    for (const due of waiting.splice(0)) {
+      const key = work.keyOf(due);
+      if (running.size < concurrentMax && !running.has(key)) running.set(key, start(due, key));
+      else waiting.push(due);
+    }
+  };
   const refill = async (): Promise<void> => {
     // This comes before the query, which can return the former state of a row that ends meanwhile.
-    const busy = new Set(running.keys());
+    const busy = new Set([...running.keys(), ...waiting.map((due) => work.keyOf(due))]);
     const rows = await work.due(clock.now(), ROWS_PER_ROUND);
     const added = rows.filter((due) => !busy.has(work.keyOf(due))).slice(0, rowsLeft);
     waiting.push(...added);
@@ -65,8 +72,7 @@ export async function runDue<Due>(deps: RunDueDeps, work: DueWork<Due>): Promise
   let goesOn = rowsLeft === 0;
   try {
     while (waiting.length > 0 || running.size > 0) {
-      for (const due of waiting.splice(0, concurrentMax - running.size))
-        running.set(work.keyOf(due), start(due, work.keyOf(due)));
+      startWaiting();
       const hasRoom = running.size < concurrentMax && rowsLeft > 0;
       const rest = new AbortController();
       const resting = hasRoom && wake ? [wake.sleep(REFILL_INTERVAL_MS, rest.signal)] : [];
