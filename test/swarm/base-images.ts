@@ -63,9 +63,11 @@ export async function baseImages(docker: string, print: PrintLine): Promise<Base
 async function digestInputs(): Promise<string> {
   const hash = createHash('sha256').update(`${process.version} ${process.arch}`);
   const recipes = (await readdir(SOURCES)).toSorted().map((name) => join(SOURCES, name));
-  const programs = [await natsServerBinary(), await giteaBinary()];
-  for (const file of [import.meta.filename, CERTIFICATES, ...recipes, ...programs])
+  for (const file of [import.meta.filename, CERTIFICATES, ...recipes])
     if (existsSync(file)) hash.update(await readFile(file));
+  // A program from conda-forge contains the path of its checkout, so its bytes differ.
+  for (const program of [await natsServerBinary(), await giteaBinary()])
+    hash.update((await run(program, ['--version'])).stdout);
   return hash.digest('hex').slice(0, 16);
 }
 
