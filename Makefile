@@ -157,7 +157,7 @@ bench: ## Measure beside baselines, write docs/BENCHMARKS.md (ROW=M1 for one, or
 test-bench: ## Run every benchmark with tiny sizes, and judge no time (ROW=M1 for one)
 	$(WITH) env BENCH_SHORT=true node test/bench/bench.ts
 
-chaos: ## Faults by seed: simulation, fuzz, nemesis, crashes, main-workflow, suite, webhooks, mutants (PART=suite SEED=7 for one; suite needs root, iproute2, nftables and libfaketime)
+chaos: ## Faults by seed: simulation, fuzz, nemesis, crashes, main-workflow, upkeep, suite, webhooks, mutants (PART=suite SEED=7 for one; suite needs root, iproute2, nftables and libfaketime)
 	$(NODE) test/chaos/chaos.ts
 
 soak: ## Constant work beside simulated agents: memory, handles, connections and disks must stay flat (MINUTES=60 AGENTS=10000)

@@ -49,6 +49,13 @@ const PARTS: readonly Part[] = [
     program: 'main-workflow-part.ts',
   },
   {
+    name: 'upkeep',
+    what: 'the four sources of upkeep through kill -9, with the real Renovate',
+    program: '../../packages/devkit/src/check.ts',
+    args: ['e2e'],
+    env: { TESTS: 'upkeep.e2e', UPKEEP_CHAOS: 'true' },
+  },
+  {
     name: 'suite',
     what: 'all services, three NATS servers and two PostgreSQL servers under faults, while people and clients work',
     program: 'suite/suite.ts',

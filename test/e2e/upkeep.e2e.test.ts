@@ -1,76 +1,66 @@
-/** Upkeep in a whole WHOOSH, with a real test runner and a script as the agent. */
+/**
+ * The four sources of upkeep in one whole WHOOSH, with a real test runner and a script as the agent. In `make chaos PART=upkeep`, the bot is the
+ * real Renovate, and the services are also killed at times that the seed decides.
+ */
 import { join } from 'node:path';
-import { type upkeep } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
-import { expect, test } from 'vitest';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+import { Random } from '@whoosh/stdx';
+import { afterAll, beforeAll, test } from 'vitest';
+import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { SCRIPT_AGENT } from '../main-workflow/user-repository.ts';
+import { playFailedUpdate } from '../upkeep/failed-update.ts';
+import { playFirstReview } from '../upkeep/first-review.ts';
+import { playRedBranch } from '../upkeep/red-branch.ts';
+import { playSchedule } from '../upkeep/schedule.ts';
+import { renovate, scriptedBot } from '../upkeep/update-bots.ts';
 
-const WAIT = { timeoutMs: 200_000, everyMs: 500 };
-const RULES = `checks: [node --test]\npaths: {allowed: [.whoosh.yaml]}\nupkeep: {red_branch: fix}\n`;
-const FILES = {
-  '.whoosh.yaml': RULES,
-  'abs.mjs': 'export const abs = Math.abs;\n',
-  'abs.test.mjs': `import assert from 'node:assert';\nimport test from 'node:test';\nimport { abs } from './abs.mjs';\ntest('drops the sign', () => {\n  assert.equal(abs(-1), 1);\n});\n`,
-};
-const notes = (from: number, to: number) =>
-  `for n in $(seq ${from} ${to}); do echo $n > notes; git add notes; git commit -qm "Note $n"; done`;
+const SEED = process.env['UPKEEP_CHAOS'] && Number(process.env['SEED']);
+const KILLS = { max: 6, afterMsMin: 20_000, afterMsMax: 50_000 };
+const SCENE = { concurrent: true, timeout: 600_000 };
 
-test('one of 20 commits breaks a test: a bisection that is killed leaves one issue with this commit, and the fix has proof', async () => {
-  const agent = `'${join(import.meta.dirname, '../main-workflow/repairing-agent.sh')}' {prompt_file}`;
+let whoosh: RunningWhoosh;
+const timers: NodeJS.Timeout[] = [];
+
+function kill(): void {
+  try {
+    whoosh.kill('services');
+  } catch {
+    // Another scene has just killed them, and this step happens around that.
+  }
+}
+
+beforeAll(async () => {
+  const agent = `'${join(import.meta.dirname, '../upkeep/upkeep-agent.sh')}' {prompt_file}`;
   const env = { ...SCRIPT_AGENT, WHOOSH_AGENT_COMMAND: agent, WHOOSH_UPKEEP: 'unisolated' };
-  await using whoosh = await startWhoosh({ inOneProcess: true, env });
-  const { rest, database } = whoosh;
-  const repository = await (await UserRepository.create(whoosh, 'abs', FILES)).watch();
-  const rows = async (query: string) => (await database.query(query)).rowCount ?? 0;
-  await until(() => rows(`select from upkeep_sources where memory ? 'oldCommit'`).then(Boolean), WAIT);
+  whoosh = await startWhoosh({ inOneProcess: true, env });
+  if (typeof SEED !== 'number') return;
+  const random = new Random(SEED);
+  for (let atMs = 0; timers.length < KILLS.max;)
+    timers.push(setTimeout(kill, (atMs += random.int(KILLS.afterMsMin, KILLS.afterMsMax))));
+});
 
-  await repository.sh(`${notes(1, 6)}; git checkout -qb tidy; echo 'export const abs = Number;' > abs.mjs`);
-  const bad = await repository.sh(
-    `git commit -qam 'Tidy up'; git push -q origin main tidy; git rev-parse HEAD`,
-  );
-  const { number } = await repository.api<{ number: number }>('POST', '/pulls', {
-    base: 'main',
-    head: 'tidy',
-    title: 'Tidy',
-  });
-  await until(() => repository.api('POST', `/pulls/${number}/merge`, { Do: 'merge' }).then(() => true), WAIT);
-  const head = await repository.sh(
-    `git checkout -q main; git pull -q origin main; ${notes(7, 18)}; git push -q origin main; git rev-parse HEAD`,
-  );
-  const status = { context: 'ci', state: 'failure', target_url: 'https://ci.example.com/7' };
-  await repository.api('POST', `/statuses/${head}`, status);
+afterAll(async () => {
+  for (const timer of timers) clearTimeout(timer);
+  await whoosh[Symbol.asyncDispose]();
+});
 
-  await until(() => rows(`select from environment_runs where status = 'running'`).then(Boolean), {
-    ...WAIT,
-    everyMs: 50,
-  });
-  whoosh.kill('services');
-  const read = async () => (await rest.get<upkeep.Overview>('/api/v1/upkeep')).items[0]?.last_run;
-  const issue = await until(async () => (await read())?.issue, WAIT);
-  const { body } = await repository.api<{ body: string }>('GET', `/issues/${issue}`);
-  for (const text of [
-    '`drops the sign`',
-    `${bad}, from pull request #${number}`,
-    status.target_url,
-    '-1 == 1',
-  ])
-    expect(body).toContain(text);
+test(
+  'one of 20 commits breaks a test: a bisection that is killed leaves one issue with this commit, and the fix has proof',
+  SCENE,
+  () => playRedBranch(whoosh, kill),
+);
 
-  const pull = await repository.pullOf(issue);
-  expect(pull.draft).toBe(false);
-  expect(pull.body).toContain('**Fails before and passes now:** `drops the sign`');
-  expect(pull.body).toContain('only a person may change `upkeep`');
-  expect(await repository.api('GET', `/pulls/${pull.number}/files`)).toMatchObject([{ filename: 'abs.mjs' }]);
-  expect(await repository.api('GET', '/issues?state=all')).toHaveLength(3);
+test('a scheduled run that is killed leaves one issue and one pull request', SCENE, () =>
+  playSchedule(whoosh, kill),
+);
 
-  await until(
-    () => repository.api('POST', `/pulls/${pull.number}/merge`, { Do: 'merge' }).then(() => true),
-    WAIT,
-  );
-  await until(async () => (await read())?.result === 'merged', WAIT);
-  const merged = async (work: string) =>
-    (await rest.get<{ total: { merged: number } }>(`/api/v1/insights?work=${work}`)).total.merged;
-  await until(async () => (await merged('upkeep')) === 1, WAIT);
-  expect(await merged('requested')).toBe(0);
-}, 600_000);
+test(
+  "a person's test that passes anyway is exposed without a model, and later reviews repeat nothing",
+  SCENE,
+  () => playFirstReview(whoosh),
+);
+
+test(
+  'a major update that breaks the build gets one repair, which keeps the update and outlasts a rebase',
+  SCENE,
+  () => playFailedUpdate(whoosh, typeof SEED === 'number' ? renovate : scriptedBot),
+);

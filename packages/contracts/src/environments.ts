@@ -5,7 +5,8 @@ import { AgentId, ById, Id, Sha256, Timestamp } from './common.ts';
 import { call } from './define.ts';
 import { DeploymentView } from './deployments.ts';
 import { text } from './text.ts';
-import { Breakage, BreakageOrder } from './upkeep.ts';
+import { Proof } from './proof.ts';
+import { Breakage, BreakageOrder, FailingTests } from './upkeep.ts';
 import {
   CHECK_NAME_CHARACTERS_MAX,
   CHECK_OUTPUT_CHARACTERS_MAX,
@@ -79,6 +80,8 @@ export const RunReport = z.object({
     ),
   acceptance: CriterionResults.optional().describe('Only for a head with acceptance tests'),
   breakage: Breakage.optional().describe('Only for a head with such an order'),
+  proof: Proof.optional().describe('Only for a head with `pull.proof`'),
+  failing: FailingTests.optional().describe('Only for a head with `pull`: the first check that it breaks'),
 });
 export type RunReport = z.infer<typeof RunReport>;
 
@@ -92,6 +95,10 @@ export const RunSummary = z.object({
   reason: z.string().nullable().describe('Why it waits or has failed, in whole sentences'),
   requested_by: z.string(),
   task_id: Id.nullable().describe('The task that has asked for an install first'),
+  is_untrusted: z
+    .boolean()
+    .optional()
+    .describe('It runs code of a fork, or of an author without write access'),
   created_at: Timestamp,
   started_at: Timestamp.nullable(),
   ended_at: Timestamp.nullable(),
@@ -174,6 +181,17 @@ export const RunHead = z.object({
   earlier_heads: z.array(Commit).optional().describe('Newest first. The commit may be a rebase of them'),
   acceptance: AcceptanceOrder.optional(),
   breakage: BreakageOrder.optional().describe('Examines the tip of the default branch'),
+  pull: z
+    .object({
+      number: z.int().min(1),
+      is_trusted: z.boolean().describe('Otherwise its code runs only in isolation'),
+      proof: z
+        .object({ title: z.string(), labels: z.array(z.string()) })
+        .optional()
+        .describe('Asks for proof. Title and labels tell whether the change is a bug fix'),
+    })
+    .optional()
+    .describe('The commit belongs to this pull request of a person or a bot, and `branch` names none'),
 });
 export type RunHead = z.infer<typeof RunHead>;
 

@@ -12,6 +12,7 @@ export const getSubmodule = call('monitor', 'git.get_submodule', {
     branch: z
       .enum(['base', 'default'])
       .describe('Whose `.gitmodules` counts: the base branch of the task, or the default branch'),
+    is_untrusted: z.boolean().optional().describe('A run with such code reads only public submodules'),
   }),
   reply: z.object({ repository: z.string().describe('owner/name. It differs after a rename') }),
   errors: ['not_found', 'permission_denied', 'failed_precondition'],

@@ -6,8 +6,11 @@ import { PROOF_ITEM_CHARACTERS_MAX, PROOF_ITEMS_MAX, PROOF_NOTE_CHARACTERS_MAX }
 import { Bisection, FAILURE_CHARACTERS_MAX } from './reproduction.ts';
 import { text } from './text.ts';
 
-/** The source that watches the default branch. Each other source is a schedule with its own name. */
+/** The sources that watch the default branch, people's pull requests, and those of bots. Each other source is a schedule with its own name. */
 export const RED_BRANCH = 'red-branch';
+export const FIRST_REVIEW = 'first-review';
+export const FAILED_UPDATES = 'failed-updates';
+export const EARLIER_FINDINGS_MAX = 100;
 export const FAILURES_UNTIL_PAUSE = 3;
 export const KNOWN_FAILURES_MAX = 500;
 export const SOURCES_LISTED_MAX = 500;
@@ -46,12 +49,40 @@ export const Breakage = z.object({
 });
 export type Breakage = z.infer<typeof Breakage>;
 
+export const EarlierFinding = z.object({
+  commit: Commit.describe('The one in which `line` counts'),
+  path: z.string().nullable(),
+  line: z.int().nullable(),
+  blocking: z.boolean(),
+  text: z.string(),
+  is_resolved: z.boolean().describe('A person has resolved its thread'),
+});
+export type EarlierFinding = z.infer<typeof EarlierFinding>;
+
+export const ReviewOrder = z.object({
+  table: z.string().describe('What the host has found, as Markdown. The review shows it'),
+  since: Commit.optional().describe('The head of the last review. This one covers only what has changed'),
+  earlier: z.array(EarlierFinding).max(EARLIER_FINDINGS_MAX).describe('No review repeats them'),
+});
+export type ReviewOrder = z.infer<typeof ReviewOrder>;
+
+export const UpdateOrder = z.object({
+  number: z.int().describe('Of the pull request of the bot'),
+  commit: Commit.describe('Its head. The branch of the task begins there'),
+  notes: z.string().describe('The text of that pull request, with the release notes. It is data'),
+});
+export type UpdateOrder = z.infer<typeof UpdateOrder>;
+
 /** The part of a task's request that says why WHOOSH has started it. */
 export const UpkeepRequest = z.object({
   source: z.string(),
   run_id: Id,
-  order: z.string().describe('The agent gets it instead of the text of the issue'),
-  failing: FailingTests.optional().describe('On the default branch. They are the proof of the fix'),
+  order: z.string().describe('The agent gets it instead of the text of the issue. Empty for a review'),
+  failing: FailingTests.optional().describe(
+    'On the default branch, or with the update. They are the proof of the fix',
+  ),
+  review: ReviewOrder.optional(),
+  update: UpdateOrder.optional(),
 });
 export type UpkeepRequest = z.infer<typeof UpkeepRequest>;
 

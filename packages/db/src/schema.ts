@@ -1114,6 +1114,15 @@ export interface Teams {
   updated_at: Timestamp;
 }
 
+export interface UpkeepPulls {
+  due_at: Timestamp | null;
+  facts: Generated<Json>;
+  hints: Generated<number>;
+  number: number;
+  repository_id: string;
+  source: string;
+}
+
 export interface UpkeepRepositories {
   changed_at: Timestamp | null;
   due_at: Timestamp | null;
@@ -1237,6 +1246,7 @@ export interface DB {
   team_assignments: TeamAssignments;
   team_roles: TeamRoles;
   teams: Teams;
+  upkeep_pulls: UpkeepPulls;
   upkeep_repositories: UpkeepRepositories;
   upkeep_runs: UpkeepRuns;
   upkeep_sources: UpkeepSources;

@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  78: ['upkeep_pulls'],
   77: ['model_calls.upkeep_attempt', 'upkeep_repositories', 'upkeep_runs', 'upkeep_sources'],
   76: ['council_answers.draft'],
   75: [

@@ -295,6 +295,8 @@ export interface LineComment {
   readonly side: 'new' | 'old';
   /** The line as its author saw it. Null when the forge does not tell, as for a line far from any change. */
   readonly lineText: string | null;
+  /** Somebody has resolved the thread that it begins. */
+  readonly isResolved: boolean;
   readonly createdAt: Instant;
   readonly updatedAt: Instant;
 }

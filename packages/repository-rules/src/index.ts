@@ -7,4 +7,4 @@ export { isImageListEntry, isListedImage } from './image-list.ts';
 export { planEnvironment } from './plan-environment.ts';
 export { filesToRead } from './recognise/find-projects.ts';
 export { localTime, nextRun } from './upkeep/schedule.ts';
-export { type Schedule, type UpkeepRules } from './upkeep/upkeep-rules.ts';
+export { type Schedule, UpkeepRules, watchingSources } from './upkeep/upkeep-rules.ts';

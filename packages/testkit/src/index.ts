@@ -16,7 +16,13 @@ export { GiteaPerson, GiteaRefusal } from './gitea/person.ts';
 export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/person.ts';
 export { useQuickHooks } from './gitea/quick-hooks.ts';
 export { quickToken } from './gitea/quick-token.ts';
-export { authorizeInGitea, GITEA_PASSWORD, type GiteaAccount, signInWithGitea } from './gitea/sign-in.ts';
+export {
+  authorizeInGitea,
+  GITEA_PASSWORD,
+  type GiteaAccount,
+  signInOnPage,
+  signInWithGitea,
+} from './gitea/sign-in.ts';
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
 export { compiledProgram } from '@whoosh/devkit';

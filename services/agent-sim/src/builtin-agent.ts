@@ -1,5 +1,6 @@
 /**
- * The built-in coding agent: it writes the file that the task names, with the content of its code block. Otherwise it asks a question. For the
+ * The built-in coding agent: it writes the file that the task names, with the content of its code block. On a red default branch, it reverts the first bad commit.
+ * Otherwise it asks a question. For the
  * brief of the sample, it follows a script from the plan to the trial. It speaks the Agent Client Protocol over stdio, so the agent host runs it like every other coding agent. It calls no model.
  */
 import { spawnSync } from 'node:child_process';
@@ -78,11 +79,37 @@ async function work(
   const { kind, order, points } = assignment;
   // A prompt about failed checks or problems has no order of its own. This agent cannot repair anything.
   if (order === undefined && points.length === 0 && result !== undefined) return result;
+  const blamed = /^Keep what commit ([0-9a-f]+) was meant to do/m.exec(order ?? '')?.[1];
+  if (blamed !== undefined && points.length === 0) {
+    const summary = 'The built-in agent cannot judge a revert. It relies on the checks and the proof.';
+    return kind === 'review'
+      ? { outcome: 'approved', summary }
+      : await revert(client, sessionId, folder, blamed);
+  }
   const step = points.length === 0 ? sampleStepIn(order ?? '') : undefined;
   if (step === undefined) return await resultOf(client, sessionId, folder, assignment);
   return kind === 'review'
     ? await reviewStep(folder, step)
     : await buildStep(client, sessionId, folder, step);
+}
+
+async function revert(
+  client: AgentContext,
+  sessionId: string,
+  folder: string,
+  commit: string,
+): Promise<object> {
+  const command = `git show --binary ${commit} | git apply --reverse`;
+  const ended = await useTool(
+    client,
+    sessionId,
+    { title: command, kind: 'execute', rawInput: { command } },
+    () => Promise.resolve(spawnSync(command, { cwd: folder, shell: true, timeout: TRY_WITHIN_MS })),
+  );
+  if (ended?.status !== 0)
+    return { outcome: 'question', summary: `The built-in agent cannot revert ${commit}. Can you?` };
+  const summary = `The built-in agent has no model, so it finds no fix. It reverts the first bad commit, ${commit}.`;
+  return { outcome: 'done', kind: 'fix', title: `Revert ${commit.slice(0, 10)}`, summary };
 }
 
 function filesOf({ files }: SampleStep): FileOrder[] {

@@ -93,6 +93,7 @@ export async function wireFloors(
     readPullRequest: pullRequests.read,
     listeners: [pullRequests, projects.listener, insights, ...upkeep.listeners],
     isOwnTrigger: projects.isOwnTrigger,
+    listGivenStatuses: upkeep.listGivenStatuses,
   });
   started.resolve(intake);
   serveRepositories(service, {

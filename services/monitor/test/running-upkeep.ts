@@ -15,6 +15,9 @@ export class RunningUpkeep implements AsyncDisposable {
   /** What the hosts of runs were asked, and what they find. Undefined: the host fails. */
   readonly orders: upkeep.BreakageOrder[] = [];
   finding: upkeep.Breakage | undefined;
+  /** The same for the heads of pull requests. */
+  readonly heads: environments.RunHead[] = [];
+  pullReport: Partial<environments.RunReport> | undefined = {};
   readonly #resources = new AsyncDisposableStack();
   readonly #seats = new Map<string, agents.AgentSeat>();
   #id = '';
@@ -53,6 +56,12 @@ export class RunningUpkeep implements AsyncDisposable {
     const commit = await this.on.dev.commit(REPO, { branch: 'main', files: { file: crypto.randomUUID() } });
     if (ci !== undefined) await this.on.dev.setStatus(REPO, commit, 'ci', ci);
     return commit;
+  }
+
+  async addUser(login: string) {
+    await this.on.forge.createUser(login);
+    await this.on.admin.addCollaborator(REPO, login);
+    return this.on.forge.as(login);
   }
 
   overview(): Promise<upkeep.Overview> {
@@ -124,6 +133,8 @@ export class RunningUpkeep implements AsyncDisposable {
     const principal = { ...this.#seat({ owner_kind: 'run', owner_id: id, task_id: null }), run_id: id };
     const { head } = await bus.call(environments.getRunWork, { id }, { principal });
     if (head?.breakage) this.orders.push(head.breakage);
+    if (head?.pull) this.heads.push(head);
+    const found = head?.pull ? this.pullReport : this.finding && { breakage: this.finding };
     const empty = {
       has_rules_file: true,
       recognised: [],
@@ -132,7 +143,7 @@ export class RunningUpkeep implements AsyncDisposable {
       notices: [],
       proposed_file: null,
     };
-    const report = this.finding && { ...empty, branch: 'main', commit: head!.commit, breakage: this.finding };
+    const report = found && { ...empty, branch: 'main', commit: head!.commit, ...found };
     const result = { outcome: 'failed', reason: 'The disk is full.', report: report ?? null } as const;
     await bus.call(environments.submitRun, { id, ...result }, { principal });
   }

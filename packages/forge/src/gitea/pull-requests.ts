@@ -108,6 +108,7 @@ const LineCommentDocument = z
     position: z.number().nullish(),
     original_position: z.number().nullish(),
     diff_hunk: Text,
+    resolver: z.unknown().optional(),
     created_at: Time,
     updated_at: OptionalTime,
   })
@@ -120,6 +121,7 @@ const LineCommentDocument = z
       position,
       original_position: removedLine,
       diff_hunk: hunk,
+      resolver,
       ...times
     }): LineComment => ({
       id,
@@ -134,6 +136,7 @@ const LineCommentDocument = z
           .split('\n')
           .findLast((line) => /^[ +-]/.test(line))
           ?.slice(1) ?? null,
+      isResolved: resolver != null,
       createdAt: times.created_at,
       updatedAt: times.updated_at ?? times.created_at,
     }),

@@ -94,7 +94,7 @@ function addReview(context: Context, stored: StoredPull, wanted: NewReview): voi
   const sides = { new: stored.pull.headCommit, old: startOf(repository, stored) };
   const comments = lines.map((line) => {
     const lineText = sides[line.side].files.get(line.path)?.split('\n')[line.line - 1] ?? null;
-    return { ...line, ...times, lineText, id: context.nextId(), author };
+    return { ...line, ...times, lineText, isResolved: false, id: context.nextId(), author };
   });
   const isOfficial = verdict !== 'commented' && repository.roles.has(author.login);
   const { entry, at: submittedAt } = record(context, stored);

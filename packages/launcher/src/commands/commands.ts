@@ -85,6 +85,11 @@ function addUp(program: Command): void {
     )
     .option('--sandbox', 'run agents and the code of repositories in a sandbox; needs Linux')
     .option('--no-sandbox', 'run them as your user')
+    .option(
+      '--upkeep',
+      'let repositories start work by themselves; with --sample: repair a red default branch',
+    )
+    .option('--no-upkeep', 'start only work that a person asks for')
     .option('--repository <owner/name>', 'add this repository; can be repeated', collect)
     .option('--listen <host:port>', 'where the page and the API listen; default: 127.0.0.1:8080')
     .option('--public-url <address>', 'the address at which your team and Gitea reach WHOOSH, or "none"')

@@ -62,9 +62,7 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   if (file === undefined) throw new Error(`WHOOSH has stopped. See ${commandLine('logs')}.`);
   const isAdded = await finishStart(home, file, draft, print);
   if (home.isSample && (await ownAgents(settings.env)).length === 0)
-    print(
-      'Each start of the demo opens a new brief and a new task. `whoosh logs --sample --follow whoosh` shows them.',
-    );
+    print('Each start of the demo makes new work. `whoosh logs --sample --follow whoosh` shows it.');
   print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.`);
   requireAdded(isAdded);
 }

@@ -5,6 +5,7 @@ import { printError } from '../run/print-error.ts';
 import { Rest } from '../run/rest.ts';
 import { ownAgents } from '../run/setup-problems.ts';
 import { type DevRun } from '../run/start-dev-run.ts';
+import { runSampleBreakage } from './sample-breakage.ts';
 import { sampleRepository } from './sample-issues.ts';
 import { waitForPlan } from './sample-plan.ts';
 import { runSampleTask } from './sample-task.ts';
@@ -12,7 +13,7 @@ import { addRepository, runMainWorkflow } from './watch-main-workflow.ts';
 
 const PLAN_TIMEOUT_MS = 60_000;
 
-/** Opens a brief and a task in the sample, and prints their progress. */
+/** Opens a brief and a task in the sample, and prints their progress. With upkeep, it breaks a default branch instead. */
 export async function followSample(
   devRun: DevRun,
   { env, directory }: DevSettings,
@@ -29,6 +30,8 @@ export async function followSample(
       );
       return;
     }
+    if (devRun.operatorToken !== undefined && ['on', 'unisolated'].includes(env['WHOOSH_UPKEEP'] ?? ''))
+      return await runSampleBreakage(devRun.file(), devRun.operatorToken, print, stopping);
     const { issue, report } = await runMainWorkflow(devRun.file(), sampleRepository, print, stopping);
     if (report === undefined) return;
     print(

@@ -40,8 +40,12 @@ function sampleTask(now: Date): { title: string; body: string } {
 }
 
 /** Creates a repository without a commit, in which `dev` may write. Its name has the time, so each call gets a new one. */
-export async function createEmptyRepository(gitea: string, operatorToken: string): Promise<string> {
-  const name = `order-history-${new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-')}`;
+export async function createEmptyRepository(
+  gitea: string,
+  operatorToken: string,
+  subject = 'order-history',
+): Promise<string> {
+  const name = `${subject}-${new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-')}`;
   const send = (method: string, path: string, body: object) =>
     request(gitea, operatorToken, method, path, body);
   await send('POST', '/orgs/acme/repos', { name, default_branch: 'main' });
@@ -119,7 +123,7 @@ export async function mergePullRequest(
   }
 }
 
-async function request<T>(
+export async function request<T>(
   gitea: string,
   token: string,
   method: string,

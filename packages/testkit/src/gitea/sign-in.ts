@@ -8,15 +8,15 @@ export interface GiteaAccount {
   readonly password?: string;
 }
 
-/** Signs in to Gitea and answers its question. Returns the address to which Gitea sends the browser back. */
-export async function authorizeInGitea(
-  authorizationUrl: string,
+/** Signs in on Gitea's page. The result visits an address, or sends a form there, and returns where Gitea redirects to. */
+export async function signInOnPage(
+  pageUrl: string,
+  loginPath: string,
   { login, password = GITEA_PASSWORD }: GiteaAccount,
-  { isGranted = true } = {},
-): Promise<URL> {
+): Promise<(path: string, form?: Record<string, string>) => Promise<string | null>> {
   const cookies = new Map<string, string>();
   const visit = async (path: string, form?: Record<string, string>) => {
-    const response = await fetch(new URL(path, authorizationUrl), {
+    const response = await fetch(new URL(path, pageUrl), {
       redirect: 'manual',
       headers: { cookie: [...cookies].map((cookie) => cookie.join('=')).join('; ') },
       ...(form && {
@@ -33,7 +33,17 @@ export async function authorizeInGitea(
     }
     return response.headers.get('location');
   };
-  await visit('../../user/login', { user_name: login, password });
+  await visit(loginPath, { user_name: login, password });
+  return visit;
+}
+
+/** Signs in to Gitea and answers its question. Returns the address to which Gitea sends the browser back. */
+export async function authorizeInGitea(
+  authorizationUrl: string,
+  account: GiteaAccount,
+  { isGranted = true } = {},
+): Promise<URL> {
+  const visit = await signInOnPage(authorizationUrl, '../../user/login', account);
   const fields = {
     ...Object.fromEntries(new URL(authorizationUrl).searchParams),
     granted: String(isGranted),

@@ -64,3 +64,7 @@ function fitParts(diff: string): ShownPart[] {
   }
   return [...written, ...generated].map((part) => ({ ...part, shown: sizes.get(part) ?? 0 }));
 }
+
+export function isGenerated(path: string): boolean {
+  return GENERATED_PATH.test(path);
+}

@@ -73,7 +73,13 @@ export function withKnownCause<Result extends Pick<ExecutorResult, 'cause'>>(
   return takesCause === true || result.cause === undefined ? result : { ...result, cause: undefined };
 }
 
-function fitProof({ tests, weakened, note, weakened_reason: reason, ...proof }: proofs.Proof): proofs.Proof {
+export function fitProof({
+  tests,
+  weakened,
+  note,
+  weakened_reason: reason,
+  ...proof
+}: proofs.Proof): proofs.Proof {
   return {
     ...proof,
     tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),

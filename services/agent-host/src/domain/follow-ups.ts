@@ -27,7 +27,10 @@ Fix the cause, and commit your work yourself. Do not skip or change a hook.`);
 }
 
 /** After a change that must not leave this machine as it is. */
-export function problemsPrompt(problems: readonly string[]): string {
+export function problemsPrompt(
+  problems: readonly string[],
+  advice = 'Remove secrets from the files. Remove generated files, or add them to .gitignore.',
+): string {
   return `Your change cannot be pushed, for these reasons:
 
 ${problems
@@ -35,7 +38,7 @@ ${problems
   .map((problem) => `- ${problem}`)
   .join('\n')}
 
-Remove secrets from the files. Remove generated files, or add them to .gitignore. If the task cannot be fulfilled without this, ask a question.
+${advice} If the task cannot be fulfilled without this, ask a question.
 
 ${END}`;
 }

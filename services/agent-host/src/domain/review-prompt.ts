@@ -2,6 +2,7 @@ import { type proof, work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { outcomesPrompt } from './acceptance-prompts.ts';
 import { diffPrompt } from './diff-prompt.ts';
+import { reviewOrderPrompt } from './earlier-findings.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
@@ -52,6 +53,8 @@ export interface ReviewSubject {
   readonly onlyReads?: boolean;
   /** The newest feedback that the author has read. The change cannot follow later feedback yet. */
   readonly answeredFeedback?: number;
+  /** The change is only what has happened since the last review of upkeep. */
+  readonly isPartial?: boolean;
 }
 
 /** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
@@ -67,8 +70,10 @@ export function reviewPrompt({
   answeredFeedback = 0,
   notices,
   checks = [],
+  isPartial = false,
 }: ReviewSubject): string {
   const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
+  const order = task.request?.upkeep?.review;
   const wishes = task.feedback.filter(({ number }) => number <= answeredFeedback);
   return [
     `You are a reviewer of the repository ${task.repository}.`,
@@ -97,6 +102,7 @@ export function reviewPrompt({
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(result === undefined ? [] : hostResults(result, to)),
     ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
+    ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
     END_WITH_RESULT,
   ].join('\n\n');
 }

@@ -1,4 +1,4 @@
-/** The proof for the fix of a red default branch: its failing tests, as the base has them. */
+/** The proof for the fix of a red default branch or a failed update: its failing tests, as the base has them. */
 import { type upkeep } from '@whoosh/contracts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { type Verdict } from '../proof/domain/runs/verdict.ts';
@@ -8,10 +8,17 @@ import { testsWith } from './domain/failures.ts';
 import { stableTests } from './domain/judge.ts';
 import { repeat, type TestRunner, WEAKER } from './reproduce.ts';
 
-/** Undefined when they prove nothing. Then the tests of the change decide, as for any other fix. */
+const WITH_UPDATE = '"Before" is the update without this repair.';
+
+/**
+ * Undefined when they prove nothing. Then the tests of the change decide, as for any other fix.
+ *
+ * @param update the commit on which they fail, when that is not the base
+ */
 export async function proveRepair(
   runner: TestRunner & { readonly commits: Commits; readonly change: Change },
   failing: upkeep.FailingTests,
+  update?: string,
 ): Promise<Verdict | undefined> {
   const { repository, all, commits, change } = runner;
   const { source } = failing;
@@ -19,11 +26,15 @@ export async function proveRepair(
   if (check === undefined || change.changedCommands.length > 0) return undefined;
   const run = (commit: string, tests: readonly string[]) =>
     repeat(runner, check, commit, { tests, source }, RUNS_OF_A_PROOF);
-  const tests = testsWith('failed', await run(commits.base, failing.tests), failing);
+  const tests = testsWith('failed', await run(update ?? commits.base, failing.tests), failing);
   if (tests.length === 0) return undefined;
   const back = { base: commits.head, head: commits.base };
   const withOldTests = change.undo ? await commitEdits(repository, back, change.undo.edits) : commits.head;
   const passing = stableTests(await run(withOldTests, tests), { tests, source }, 'passed');
   if (passing.length < tests.length) return undefined;
-  return { verdict: 'proven', tests, notes: source === undefined ? [WEAKER] : [] };
+  return {
+    verdict: 'proven',
+    tests,
+    notes: [...(update === undefined ? [] : [WITH_UPDATE]), ...(source === undefined ? [WEAKER] : [])],
+  };
 }

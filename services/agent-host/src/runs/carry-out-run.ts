@@ -20,7 +20,7 @@ import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
 import { trySetup } from './try-setup.ts';
-import { openSandboxes } from '../work/open-sandboxes.ts';
+import { isIsolated, openSandboxes } from '../work/open-sandboxes.ts';
 
 export interface RunOptions {
   readonly env: Readonly<StartEnv>;
@@ -33,6 +33,8 @@ export interface RunOptions {
 /** About two minutes. Then the reason, such as an outage of Gitea, is the result. */
 const READ_ATTEMPTS_MAX = 25;
 const MINUTE_MS = 60_000;
+const NOT_ISOLATED =
+  "The code of this pull request is not trusted, so it runs only in a sandbox or a container, and never with the operator's login.";
 
 /** Any error is a result with a reason. A host that was stopped submits nothing, and the next one begins again. */
 export async function carryOutRun(options: RunOptions): Promise<void> {
@@ -87,7 +89,9 @@ async function workOnBranch(
   const work = await readWork();
   const { head } = work;
   const branch = head?.base_branch ?? work.git.default_branch;
-  const branches = { base: branch, own: head?.branch ?? branch };
+  const branches = { base: branch, own: head?.pull ? branch : (head?.branch ?? branch) };
+  const isTrusted = head?.pull?.is_trusted !== false;
+  if (!isTrusted && !isIsolated(env)) return failedRun(NOT_ISOLATED);
   const common = { cache: openCache(env, log), run: session.agentId, signal, log };
   const remote = {
     endpoint,
@@ -95,7 +99,7 @@ async function workOnBranch(
     token: () => session.token,
   };
   report({ state: 'planning', notes: 'fetches the repository' });
-  await using _sandboxes = await openSandboxes({ env, folder, log });
+  await using _sandboxes = await openSandboxes({ env, folder, isTrusted, log });
   await using opened = await openRepository({ ...common, folder, remote, facts: work.git, branches });
   const commit = (await opened.repository.fetch([branch, branches.own, work.git.default_branch])).get(branch);
   if (commit === undefined && head !== undefined) return failedRun(`The branch ${branch} does not exist.`);

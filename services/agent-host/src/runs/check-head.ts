@@ -11,6 +11,7 @@ import { type WorkRepository } from '../git/work-repository.ts';
 import { findBreakage } from '../reproduction/find-breakage.ts';
 import { planOfChange, readPlan } from '../work/read-plan.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
+import { examinePull } from './examine-pull.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 
 const NO_WORKSPACE = { countBackground: () => Promise.resolve(0), stopBackground: () => Promise.resolve() };
@@ -26,11 +27,15 @@ export async function checkHead(
     acceptance: order,
     earlier_heads: earlier,
     breakage: wanted,
+    pull,
   }: environments.RunHead,
 ): Promise<RunResult> {
   const { session, commit: base, rules, options } = run;
   const { folder, cache, signal, log } = options;
-  if (repository.branches.get(branch) !== head)
+  const isThere = pull
+    ? await repository.fetchPull(pull.number, head)
+    : repository.branches.get(branch) === head;
+  if (!isThere)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
   const isTip = branch === baseBranch;
   const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
@@ -38,7 +43,11 @@ export async function checkHead(
   await using environment = createEnvironment({
     ...options,
     plan,
-    defaultBranch: plan === rules.plan ? await readDefaultBranch(run, repository) : undefined,
+    // The install of the default branch can contain what only the secrets of the repository give access to.
+    defaultBranch:
+      plan === rules.plan && pull?.is_trusted !== false
+        ? await readDefaultBranch(run, repository)
+        : undefined,
     installs: trustedInstalls({ session, signal, log }),
   });
   const checks = createChecks({
@@ -47,8 +56,8 @@ export async function checkHead(
     environment,
     folder: join(folder, 'checks'),
   });
+  const runner = { repository, checks, all: plan.checks, beside: NO_WORKSPACE };
   if (wanted) {
-    const runner = { repository, checks, all: plan.checks, beside: NO_WORKSPACE };
     const breakage = await findBreakage(runner, head, wanted);
     await cache.trim(signal);
     const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
@@ -56,6 +65,8 @@ export async function checkHead(
   }
   const commits = { head, base: await repository.mergeBase(base, head), order };
   const { results, notices, head: tried } = await checks.run(commits, NO_WORKSPACE);
+  const proving = { ...runner, commits, head: tried, areNew: plan !== rules.plan };
+  const found = pull && (await examinePull(proving, results, pull));
   await cache.trim(signal);
   const hasFailed = results.some(({ status }) => status === 'failed' || status === 'could_not_run');
   return {
@@ -68,6 +79,7 @@ export async function checkHead(
       checks: [...results],
       notices: [...run.notices, ...notices],
       merged_into: mergedInto,
+      ...found,
       ...(tried?.acceptance && { acceptance: [...tried.acceptance] }),
     },
   };

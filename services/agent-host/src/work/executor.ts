@@ -35,10 +35,11 @@ import { Verifier } from './verifier.ts';
 import { planDifferences } from '../domain/plan-differences.ts';
 import { reproducedPrompt } from '../domain/plan-prompts.ts';
 import { mayGiveUp, runTestOfAgent } from './reproducer.ts';
+import { updateProblems } from './dependency-update.ts';
 import { firstPrompt } from './first-prompt.ts';
 
 /** Further turns in one round, by their reason. */
-const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, reproduced: 1, moved: 5 };
+const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, reproduced: 1, update: 1, moved: 5 };
 const SAVE_INTERVAL_MS = 10 * 60_000;
 
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
@@ -179,7 +180,8 @@ class Executor {
       await publisher.cleanHistory();
       await this.#verifier.readOrder();
       if ((await this.#mergeOthers()) || (await this.#check()) || (await this.#prove())) continue;
-      if ((await this.#hasOtherBase()) || (await this.#takeFeedback())) continue;
+      if ((await this.#keepUpdate()) || (await this.#hasOtherBase()) || (await this.#takeFeedback()))
+        continue;
       if (this.#task.request?.pull !== undefined && !this.#isSound) return;
       if (await publisher.push(() => this.#saveProgress())) return;
       if (!this.#mayTurn('moved')) {
@@ -230,6 +232,17 @@ class Executor {
       if (!(cause instanceof RoundFailure) || endOfWork(this.#round).aborted) throw cause;
       this.#prover.notices.push(`The agent was asked for a test, and its turn has failed: ${cause.message}`);
     });
+    return true;
+  }
+
+  /** Returns whether the agent had a further turn. */
+  async #keepUpdate(): Promise<boolean> {
+    if (this.#task.request?.upkeep?.update === undefined) return false;
+    const proof = await this.#prover.proofOf(this.#prepared.branch.head, this.#task);
+    const problems = await updateProblems(this.#round, this.#prepared, proof);
+    if (problems.length === 0) return false;
+    if (!this.#mayTurn('update')) throw new RoundFailure(notPushed(problems));
+    await this.#take(problemsPrompt(problems, 'Keep the update, and restore the tests.'));
     return true;
   }
 
@@ -312,6 +325,8 @@ class Executor {
   async #save(): Promise<string | undefined> {
     const { branch, publisher, start } = this.#prepared;
     const { folderFull, log } = this.#round;
+    // Only finished work is known to keep the update and the tests.
+    if (this.#task.request?.upkeep?.update !== undefined) return undefined;
     try {
       // A commit would copy the files that have filled the folder.
       const draft = folderFull.aborted

@@ -20,6 +20,7 @@ import { bareRules, type ReadPlan, readPlan } from './read-plan.ts';
 import { type Progress } from './round-folder.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { saveAttachments } from './save-attachments.ts';
+import { beginWithUpdate } from './dependency-update.ts';
 import { isIsolated } from './open-sandboxes.ts';
 
 /** A checkout that is ready for the coding agent. Dispose ends its services. */
@@ -142,9 +143,11 @@ function hasCommands({ tools, install, services, setup }: ReadPlan['plan']): boo
 }
 
 async function fetchCommits(
-  { task, git: { repository } }: Round,
+  round: Round,
   { checkout }: Approach,
 ): Promise<{ readonly base: string; readonly pushed?: string | undefined; readonly first: string }> {
+  const { task } = round;
+  const { repository } = round.git;
   const { request, number, branch } = task;
   const heads = await repository.fetch([task.base_branch, branch]);
   const base = heads.get(task.base_branch);
@@ -153,7 +156,7 @@ async function fetchCommits(
   }
   const theirs = request?.pull?.head_commit;
   if (checkout === 'branch') {
-    const pushed = heads.get(branch);
+    const pushed = heads.get(branch) ?? (await beginWithUpdate(round));
     if (pushed === undefined && (theirs !== undefined || task.pull_request !== null))
       throw new BranchGone(branch);
     return { base, pushed, first: pushed ?? base };

@@ -1,6 +1,7 @@
 import { type proof as proofs, type work } from '@whoosh/contracts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
+import { fetchUpdate } from './dependency-update.ts';
 import { type Prepared } from './prepare.ts';
 import { endOfWork, type Round } from './round.ts';
 import { type Verifier } from './verifier.ts';
@@ -54,8 +55,8 @@ export class Prover {
     }
     const proof = await this.proofOf(head, task);
     const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof) !== undefined;
-    // A request on the pull request of a person is no bug report.
-    const isOwn = (task.request?.goal ?? 'change') === 'change';
+    // Neither a request on the pull request of a person nor an update is a bug report.
+    const isOwn = (task.request?.goal ?? 'change') === 'change' && task.request?.upkeep?.update === undefined;
     return isOwn && !wasAsked ? proofPrompt(proof) : undefined;
   }
 
@@ -110,8 +111,9 @@ export class Prover {
         const found = await prove(runner);
         const lost =
           task.reproduction && (await findWeakenedReproduction(runner, task.reproduction, commits.head));
-        const { failing } = task.request?.upkeep ?? {};
-        const repaired = failing && (await proveRepair(runner, failing));
+        const { failing, update } = task.request?.upkeep ?? {};
+        if (update) await fetchUpdate(git.repository, update);
+        const repaired = failing && (await proveRepair(runner, failing, update?.commit));
         return { ...(repaired ?? found), weakened: [...(lost ?? []), ...found.weakened] };
       });
     } catch (error) {

@@ -1,6 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { type ReviewerAnswer, readReviewerAnswer, reviewerMistakes } from '../domain/answer.ts';
 import { cutDiffNotices } from '../domain/diff-prompt.ts';
+import { leftOutNotices, type SortedFindings, sortFindings } from '../domain/earlier-findings.ts';
 import { type ReviewResult } from '../domain/fit-submission.ts';
 import { VERDICT_PROMPT } from '../domain/follow-ups.ts';
 import { isReview } from '../domain/prompts.ts';
@@ -18,7 +19,11 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
   await using prepared = await prepare(round, { willPush: false });
   const { branch, files, missing, steps, onlyReads } = prepared;
   const earlier = task.rounds.findLast(isReview);
-  const { from, to } = await findChange(round, prepared, earlier);
+  const order = task.request?.upkeep?.review;
+  // After a forced push, only its id names a commit.
+  for (const commit of new Set([order?.since ?? [], order?.earlier.map((old) => old.commit) ?? []].flat()))
+    if (!(await repository.has(commit))) await repository.fetchCommit(commit);
+  const { from, to, isPartial } = await findChange(round, prepared, earlier?.head ?? order?.since);
   const diff = await repository.readableDiff(from, to);
   await using turns = await startTurns(round, prepared, 'reviewing');
   const proposals = await branch.proposals();
@@ -30,6 +35,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     diff,
     proposals,
     earlier,
+    isPartial,
     onlyReads,
     checks: prepared.read.plan.checks,
     answeredFeedback: round.answeredFeedback,
@@ -40,41 +46,58 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     readReviewerAnswer(message) ??
     readReviewerAnswer(await turns.take(VERDICT_PROMPT + reviewerMistakes(message)));
   if (answer === undefined) throw turns.failure('The reviewer gave no verdict.');
+  const sorted = await compareWithEarlier(round, answer.findings, to);
   return {
-    outcome: verdictOf(answer),
+    outcome: verdictOf(answer, sorted),
     head: to,
-    summary: [answer.summary, ...cutDiffNotices(diff)].join('\n\n'),
-    findings: answer.findings,
+    summary: [answer.summary, ...leftOutNotices(sorted), ...cutDiffNotices(diff)].join('\n\n'),
+    findings: sorted.fresh,
     feedback: round.answeredFeedback,
   };
+}
+
+async function compareWithEarlier(
+  { task, git: { repository } }: Round,
+  findings: readonly work.Finding[],
+  head: string,
+): Promise<SortedFindings> {
+  const earlier = task.request?.upkeep?.review?.earlier ?? [];
+  const files = new Map<string, string | undefined>();
+  for (const { commit: old, path } of earlier) {
+    if (path === null || !findings.some((finding) => finding.path === path)) continue;
+    // The commit can be gone, and a reviewer can name any path.
+    for (const commit of [old, head])
+      files.set(`${commit} ${path}`, await repository.read(commit, path).catch(() => undefined));
+  }
+  return sortFindings(
+    findings,
+    earlier,
+    head,
+    (commit, path) => files.get(`${commit} ${path}`)?.split('\n') ?? [],
+  );
 }
 
 /** The reviewer of a fix reads only the commits of the agent, and not the rest of the person's pull request. */
 async function findChange(
   round: Round,
   { start, base, baseBranch, hasCommits }: Prepared,
-  earlier: work.RoundRecord | undefined,
-): Promise<{ readonly from: string; readonly to: string }> {
+  reviewed: string | undefined,
+): Promise<{ readonly from: string; readonly to: string; readonly isPartial: boolean }> {
   const { request, rounds, branch } = round.task;
   if (request?.pull === undefined && !hasCommits)
     throw new RoundFailure(`The branch ${branch} does not exist, so there is nothing to review.`);
   const fix =
     request?.goal === 'fix' ? rounds.findLast(({ outcome }) => outcome === 'done')?.head : undefined;
   const to = fix ?? request?.pull?.head_commit ?? start;
-  const seen = fix ? await findTheirCommit(round, fix) : (earlier?.head ?? undefined);
+  const seen = fix ? await findTheirCommit(round, fix) : reviewed;
   // What a former base had is no change of the branch.
   const isMoved =
     seen !== undefined &&
     (await round.git.repository.has(seen)) &&
     (await baseBranch.findForeign(seen)) !== undefined;
-  return {
-    from: await reviewedState(
-      round,
-      isMoved ? undefined : seen,
-      await round.git.repository.mergeBase(base, to),
-    ),
-    to,
-  };
+  const mergeBase = await round.git.repository.mergeBase(base, to);
+  const from = await reviewedState(round, isMoved ? undefined : seen, mergeBase);
+  return { from, to, isPartial: from !== mergeBase };
 }
 
 /**
@@ -91,6 +114,10 @@ async function reviewedState(
 }
 
 /** A blocking finding and an approval contradict each other. The finding has a place and a reason, so it counts. */
-function verdictOf({ outcome, findings }: ReviewerAnswer): ReviewResult['outcome'] {
-  return findings.some(({ blocking }) => blocking) ? 'changes_requested' : outcome;
+function verdictOf(
+  { outcome }: ReviewerAnswer,
+  { fresh, standing, resolved }: SortedFindings,
+): ReviewResult['outcome'] {
+  if ([...fresh, ...standing].some(({ blocking }) => blocking)) return 'changes_requested';
+  return resolved.some(({ blocking }) => blocking) ? 'approved' : outcome;
 }

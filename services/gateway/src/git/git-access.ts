@@ -26,6 +26,7 @@ interface Grant {
   readonly repositoryId: string | null;
   /** The rights of its starter decide about private submodules. Null: an administrator of WHOOSH started the agent. */
   readonly taskId: string | null;
+  readonly isUntrusted?: boolean;
   /** The branch whose `.gitmodules` counts. */
   readonly submodulesOf: 'base' | 'default';
   /** Null: the agent only reads. */
@@ -140,7 +141,13 @@ async function findSubmodule(bus: Bus, grant: Grant, name: string, requestId: st
   const { repositoryId, taskId, submodulesOf: branch } = grant;
   if (repositoryId === null)
     throw new CallError('permission_denied', `The task of this agent is not in ${name}.`);
-  const request = { name, repository_id: repositoryId, task_id: taskId, branch };
+  const request = {
+    name,
+    repository_id: repositoryId,
+    task_id: taskId,
+    branch,
+    ...(grant.isUntrusted === true && { is_untrusted: true }),
+  };
   const options = { requestId, timeoutMs: MONITOR_TIMEOUT_MS };
   return (await bus.call(git.getSubmodule, request, options)).repository;
 }

@@ -41,7 +41,12 @@ export async function readRunWork(
   bus: Bus,
   principal: Principal,
   requestId: string,
-): Promise<{ readonly repository: string; readonly repositoryId: string; readonly taskId: string | null }> {
+): Promise<{
+  readonly repository: string;
+  readonly repositoryId: string;
+  readonly taskId: string | null;
+  readonly isUntrusted: boolean;
+}> {
   const options = { principal, requestId };
   const seatId = seatIdOf(principal);
   const seat = seatId === undefined ? undefined : await bus.call(agents.getSeat, { id: seatId }, options);
@@ -51,5 +56,5 @@ export async function readRunWork(
     throw new CallError('permission_denied', 'The work of this agent has ended.');
   const { repository_id: repositoryId, task_id: taskId } = run;
   const { full_name: repository } = await bus.call(repositories.getRepository, { id: repositoryId }, options);
-  return { repository, repositoryId, taskId };
+  return { repository, repositoryId, taskId, isUntrusted: run.is_untrusted === true };
 }

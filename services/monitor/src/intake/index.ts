@@ -17,6 +17,7 @@ import { type OwnTrigger } from '../tasks/own-trigger.ts';
 import { type Shared } from '../tasks/shared.ts';
 import { ChangeHints } from './change-hints.ts';
 import { checkDue } from './trigger-events/check-due.ts';
+import { type AnswerDeps } from './trigger-events/answer-trigger-events.ts';
 import * as eventCheckStore from './trigger-events/check-store.ts';
 import { TriggerEventHints } from './trigger-events/trigger-event-hints.ts';
 import { IssueProblems } from './issue-problems.ts';
@@ -34,7 +35,8 @@ export { wakeCheck } from './trigger-events/wake-check.ts';
 
 type Settings = 'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs';
 
-interface Needs extends Shared, Pick<IssueRecorderDeps, 'readPullRequest'> {
+interface Needs
+  extends Shared, Pick<IssueRecorderDeps, 'readPullRequest'>, Pick<AnswerDeps, 'listGivenStatuses'> {
   readonly settings: Pick<MonitorSettings, Settings>;
   readonly isCommenting: boolean;
   readonly inbox: Inbox;

@@ -90,7 +90,9 @@ async function readViews(db: Connection, filter: Filter): Promise<upkeep.SourceV
     )
     .where(isInRepositories('run.repository_id', [...new Set(rows.map((row) => row.repository_id))]))
     // The check that finds a known failure says less than the run that has its issue.
-    .where(sql<boolean>`facts -> 'isPauseNotice' is null and result is distinct from 'known'`)
+    .where(
+      sql<boolean>`facts -> 'isPauseNotice' is null and (result is distinct from 'known' or facts ? 'pull')`,
+    )
     .orderBy('run.repository_id')
     .orderBy('source')
     .orderBy('run.id', 'desc')

@@ -13,6 +13,7 @@ import { type ChangeListener } from '../repositories/change-listener.ts';
 import { stateReason } from '../tasks/domain/task-state.ts';
 import { type TaskFollower } from '../tasks/entity.ts';
 import { controlSource, listSources } from './calls.ts';
+import * as pullStore from './pulls/pull-store.ts';
 import { reconcileRepository } from './reconcile-repository.ts';
 import * as store from './repository-store.ts';
 import { type UpkeepDeps } from './source-work.ts';
@@ -20,7 +21,15 @@ import { type UpkeepDeps } from './source-work.ts';
 /** Gitea's times have whole seconds, and it stores them after the push. */
 const SETTLED_MS = 5_000;
 
+const GIVEN_STATUSES = {
+  off: [],
+  proof: ['whoosh/checks', 'whoosh/proof'],
+  review: ['whoosh/checks', 'whoosh/proof', 'whoosh/review'],
+} as const;
+
 export interface Upkeep {
+  /** Those that people's pull requests get in this repository, where a protection requires them. */
+  readonly listGivenStatuses: (repositoryId: string) => Promise<readonly string[]>;
   readonly listeners: readonly ChangeListener[];
   /** A run without a coding agent has ended there. */
   readonly tested: (repositoryId: string) => Promise<void>;
@@ -28,11 +37,22 @@ export interface Upkeep {
   readonly repositoryRead: (repositoryId: string, present: ForgeView) => Promise<void>;
 }
 
-/** Makes upkeep due when one of its tasks changes its state. */
+/** Makes upkeep due when one of its tasks changes its state, and when a maintainer asks for work on untrusted code. */
 export const followUpkeep: TaskFollower = async (trx, before, task) => {
+  const { repositoryId, number, updatedAt } = task;
+  const isAsked =
+    task.work?.request?.pull?.is_trusted === false &&
+    (before?.work == null || before.attempt !== task.attempt);
+  if (
+    isAsked &&
+    repositoryId !== null &&
+    number !== null &&
+    (await pullStore.changed(trx, repositoryId, [number], updatedAt))
+  )
+    await store.hint(trx, repositoryId, updatedAt);
   const isOwn = (before?.work?.request?.upkeep ?? task.work?.request?.upkeep) !== undefined;
-  if (!isOwn || before === undefined || task.repositoryId === null) return;
-  if (stateReason(before) !== stateReason(task)) await store.hint(trx, task.repositoryId, task.updatedAt);
+  if (!isOwn || before === undefined || repositoryId === null) return;
+  if (stateReason(before) !== stateReason(task)) await store.hint(trx, repositoryId, updatedAt);
 };
 
 export function wireUpkeep(
@@ -47,7 +67,13 @@ export function wireUpkeep(
   };
   bus.serve(upkeep.listSources, listSources({ ...needs, isAllowed, hint }));
   bus.serve(upkeep.controlSource, controlSource({ ...needs, isAllowed, hint }));
-  if (!isAllowed) return { listeners: [], tested: hint, repositoryRead: hint };
+  if (!isAllowed)
+    return {
+      listeners: [],
+      tested: hint,
+      repositoryRead: hint,
+      listGivenStatuses: () => Promise.resolve([]),
+    };
 
   const deps = { ...needs, allowsUnisolated: mode === 'unisolated' };
   // Each lock holds a connection to the database, so the replica that polls does this too.
@@ -68,13 +94,22 @@ export function wireUpkeep(
   };
   const seen = new Map<string, Instant>();
   const listener: ChangeListener = {
-    changed: () => Promise.resolve(),
-    scanned: hint,
-    checked: hint,
+    async changed(id, numbers) {
+      if (numbers.length > 0 && (await pullStore.changed(db, id, numbers, clock.now()))) await hint(id);
+    },
+    async scanned(id) {
+      await pullStore.changed(db, id, [pullStore.ALL_OPEN], clock.now());
+      await hint(id);
+    },
+    async checked(id, commit) {
+      await pullStore.checked(db, id, commit, clock.now());
+      await hint(id);
+    },
     pushed: (id) => pushed(id, null),
   };
   return {
     listeners: [listener],
+    listGivenStatuses: async (id) => GIVEN_STATUSES[(await store.findRules(db, id))?.first_review ?? 'off'],
     tested: hint,
     async repositoryRead(id, { changedAt }) {
       if (changedAt === seen.get(id)) return;

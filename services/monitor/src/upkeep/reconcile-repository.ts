@@ -9,8 +9,11 @@ import { isMonitored } from '../repositories/domain/repository.ts';
 import * as repositoryStore from '../repositories/store.ts';
 import * as taskStore from '../tasks/store.ts';
 import { pauseText, removedText } from './domain/issue-text.ts';
-import { ended, endOfTask, findPausingFailure } from './domain/run.ts';
+import { afterReview, ended, endOfTask, findPausingFailure, isReview } from './domain/run.ts';
 import { type Conditions, sourceNames } from './domain/source.ts';
+import { followUpdates } from './pulls/failed-updates.ts';
+import { followReviews } from './pulls/first-review.ts';
+import * as pullStore from './pulls/pull-store.ts';
 import { followBranch } from './red-branch.ts';
 import { type DueRepository, saveRules } from './repository-store.ts';
 import * as runStore from './run-store.ts';
@@ -20,6 +23,13 @@ import { type Place, SourceWork, type UpkeepDeps } from './source-work.ts';
 
 /** Nothing tells that a queue has become empty, or that the orchestrator is back. */
 const WAIT_INTERVAL_MS = 30_000;
+
+/** Each returns when to look again, if that is sooner than usual. */
+const WATCHING: Readonly<Record<string, (work: SourceWork) => Promise<Instant | undefined>>> = {
+  [upkeep.RED_BRANCH]: followBranch,
+  [upkeep.FAILED_UPDATES]: followUpdates,
+  [upkeep.FIRST_REVIEW]: followReviews,
+};
 
 /** Returns when to reconcile again. Null waits for a hint. */
 export async function reconcileRepository(deps: UpkeepDeps, due: DueRepository): Promise<Instant | null> {
@@ -90,7 +100,8 @@ async function followTasks(work: SourceWork): Promise<void> {
     const task = await taskStore.get(work.place.deps.db, run.facts.taskId ?? '');
     const facts = { attempt: task.attempt, pullRequest: task.work?.pullRequest?.number };
     const isSame = facts.attempt === run.facts.attempt && facts.pullRequest === run.facts.pullRequest;
-    const change = endOfTask(task, run.id) ?? (isSame ? undefined : { facts });
+    const end = endOfTask(task, run.id);
+    const change = (end && isReview(run) ? afterReview(end) : end) ?? (isSame ? undefined : { facts });
     if (change !== undefined) await work.change(run, change);
   }
 }
@@ -103,7 +114,7 @@ async function followSource({ deps, rules }: Place, work: SourceWork): Promise<I
   }
   if (await pauseAfterFailures(work)) return undefined;
   const schedule = rules?.schedules.find(({ name }) => name === source.name);
-  const nextAt = await (schedule ? followSchedule(work, schedule) : followBranch(work));
+  const nextAt = await (schedule ? followSchedule(work, schedule) : WATCHING[source.name]?.(work));
   // A check can have failed just now.
   await pauseAfterFailures(work);
   if (work.wait !== source.wait) await sourceStore.save(deps.db, source, { wait: work.wait });
@@ -142,5 +153,6 @@ async function turnOff(work: SourceWork): Promise<void> {
     });
   if (memory === null || work.runs.some(({ step }) => step === 'working')) return;
   if (memory.issue !== undefined) await work.closeIssue(memory.issue, memory.key, removedText(source.name));
+  await pullStore.clear(place.deps.db, source);
   await sourceStore.save(place.deps.db, source, { memory: null, wait: null, is_requested: false });
 }

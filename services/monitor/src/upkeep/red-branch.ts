@@ -2,8 +2,6 @@
 import { upkeep } from '@whoosh/contracts';
 import { type CheckList } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { newHeadRun } from '../tasks/environments/new-head-run.ts';
-import * as checkStore from '../tasks/environments/run-store.ts';
 import { breakageText, fixOrder, repairedText } from './domain/issue-text.ts';
 import {
   afterCheck,
@@ -14,7 +12,7 @@ import {
   isRepairedInCi,
   knownFailures,
 } from './domain/red-branch.ts';
-import { ended, type Run } from './domain/run.ts';
+import { ended, inStep, type Run } from './domain/run.ts';
 import * as sourceStore from './source-store.ts';
 import { type SourceWork } from './source-work.ts';
 
@@ -26,7 +24,7 @@ const JOBS_MAX = 20;
 /** Returns when to look again, if that is sooner than usual. */
 export async function followBranch(work: SourceWork): Promise<Instant | undefined> {
   const { remote, rules, deps } = work.place;
-  for (const run of inStep(work, 'checking')) await takeFinding(work, run);
+  for (const run of inStep(work.runs, 'checking')) await takeFinding(work, run);
   const { defaultBranch: branch } = await remote.get();
   const commit = await remote.branches.findCommit(branch);
   if (commit === undefined) return undefined;
@@ -40,20 +38,16 @@ export async function followBranch(work: SourceWork): Promise<Instant | undefine
     ...(state === 'green' && { goodCommit: commit }),
   });
   for (const run of work.runs.filter(isRepairable))
-    if (isRepairedInCi(run, ci)) await closeRepaired(work, run, commit);
+    if (isRepairedInCi(run, ci)) await work.closeRepaired(run, (open) => repairedText(commit, open));
   if (work.source.pause !== null) return undefined;
   // Without a sandbox, the source says so before the first failure.
   if (await work.mayRunCode()) {
-    for (const run of inStep(work, 'announcing')) await announce(work, run, branch);
-    for (const run of inStep(work, 'starting')) await startFix(work, run);
-    if (inStep(work, 'checking').length === 0) await checkTip(work, { branch, commit, ci });
+    for (const run of inStep(work.runs, 'announcing')) await announce(work, run, branch);
+    for (const run of inStep(work.runs, 'starting')) await startFix(work, run);
+    if (inStep(work.runs, 'checking').length === 0) await checkTip(work, { branch, commit, ci });
   }
   const isOpen = state === 'pending' || (state === 'none' && rules?.check_heads !== true);
   return isOpen && Math.abs(now - since) < CI_WATCHED_MS ? now + CI_INTERVAL_MS : undefined;
-}
-
-function inStep(work: SourceWork, step: Run['step']): Run[] {
-  return work.runs.filter((run) => run.step === step && run.facts.isPauseNotice !== true).toReversed();
 }
 
 async function checkTip(
@@ -61,7 +55,7 @@ async function checkTip(
   { branch, commit, ci }: { readonly branch: string; readonly commit: string; readonly ci: CheckList },
 ): Promise<void> {
   const { source, memory, place } = work;
-  const { deps, repository, remote, rules } = place;
+  const { deps, rules } = place;
   const state = ciState(ci);
   const needsCheck =
     state === 'red' ||
@@ -77,19 +71,15 @@ async function checkTip(
     is_red_in_ci: state === 'red',
   };
   const head = { commit, branch, base_branch: branch, breakage };
-  const check = await newHeadRun(remote, { id: null, repositoryId: repository.id }, head, deps.clock.now());
   const facts = { commit, jobs: failed.map(({ name, url }) => ({ name, url })) };
-  await work.add({ cause, step: 'checking', facts }, async (trx, { id }) => {
-    await checkStore.insert(trx, { ...check, id, key: id });
+  await work.startCheck({ cause, facts }, head, async (trx) => {
     if (source.isRequested) await sourceStore.save(trx, source, { is_requested: false });
   });
-  deps.deployRuns();
 }
 
 async function takeFinding(work: SourceWork, run: Run): Promise<void> {
-  const check = await checkStore.find(work.place.deps.db, run.id);
-  if (check?.endedAt === null) return;
-  if (check === undefined || check.status === 'outdated') return await work.change(run, ended('outdated'));
+  const check = await work.findEndedCheck(run);
+  if (check === undefined) return;
   const finding = check.report?.breakage;
   if (finding === undefined) {
     const reason = check.reason ?? 'The version of its agent host has no upkeep.';
@@ -98,20 +88,10 @@ async function takeFinding(work: SourceWork, run: Run): Promise<void> {
   const { commit = '' } = run.facts;
   if (finding.verdict === 'passed') await work.remember({ goodCommit: commit });
   for (const earlier of work.runs.filter(isRepairable))
-    if (isRepairedInCheck(earlier, { ...run.facts, finding })) await closeRepaired(work, earlier, commit);
+    if (isRepairedInCheck(earlier, { ...run.facts, finding }))
+      await work.closeRepaired(earlier, (open) => repairedText(commit, open));
   const standing = work.runs.filter(({ isStanding }) => isStanding);
   await work.change(run, afterCheck(run, finding, standing));
-}
-
-async function closeRepaired(work: SourceWork, run: Run, commit: string): Promise<void> {
-  const { issue, pullRequest } = run.facts;
-  // The task can learn of the merge of its own fix later than CI.
-  const pull = pullRequest === undefined ? undefined : await work.place.remote.pulls.find(pullRequest);
-  const open = pull?.state === 'open' ? pull.number : undefined;
-  if (issue !== undefined) await work.closeIssue(issue, run.id, repairedText(commit, open), open);
-  const isOver = run.step === 'ended' && run.result !== 'reported' && run.result !== 'only_in_ci';
-  const end = isOver ? {} : ended(pull?.isMerged ? 'merged' : 'repaired');
-  await work.change(run, { ...end, isStanding: false });
 }
 
 async function announce(work: SourceWork, run: Run, branch: string): Promise<void> {

@@ -1,6 +1,6 @@
 /** The table `upkeep_repositories`: the rules of each repository, and when its upkeep is reconciled. */
 import { type Connection, type HasWork } from '@whoosh/db';
-import { type UpkeepRules } from '@whoosh/repository-rules';
+import { UpkeepRules } from '@whoosh/repository-rules';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { isRowDue, reconcileWaitMs } from '../base/due-rows.ts';
@@ -21,12 +21,21 @@ const update = (db: Connection, id: string) =>
 
 export const hasDue: HasWork = (now) => sql`exists (select from upkeep_repositories where ${isDue(now)})`;
 
+/** An earlier release has stored fewer keys, and a later one more. */
+function rulesOf(stored: unknown): UpkeepRules | null {
+  return stored == null ? null : { ...UpkeepRules.parse({}), ...(stored as Partial<UpkeepRules>) };
+}
+
+export async function findRules(db: Connection, id: string): Promise<UpkeepRules | null> {
+  const query = db.selectFrom('upkeep_repositories').select('rules').where('repository_id', '=', id);
+  return rulesOf((await query.executeTakeFirst())?.rules);
+}
+
 export async function listDue(db: Connection, now: Instant, limit: number): Promise<DueRepository[]> {
   const query = db.selectFrom('upkeep_repositories').selectAll().where(isDue(now));
   return (await query.orderBy('due_at').limit(limit).execute()).map((row) => ({
     id: row.repository_id,
-    // Only `saveRules` writes this column.
-    rules: row.rules as UpkeepRules | null,
+    rules: rulesOf(row.rules),
     isInvalid: row.rules_problem !== null,
     pushes: row.pushes,
     pushesRead: row.pushes_read,

@@ -1,10 +1,9 @@
 /** A schedule has one issue, and each run is an attempt of its task. A new issue would notify people before there is something to see. */
 import { localTime, nextRun, type Schedule } from '@whoosh/repository-rules';
 import { assert, type Instant } from '@whoosh/stdx';
-import { isFinal, type Task } from '../tasks/domain/task.ts';
 import * as workStore from '../tasks/work-store.ts';
 import { scheduleOrder, scheduleText } from './domain/issue-text.ts';
-import { ended, endOfTask, type Run } from './domain/run.ts';
+import { ended, isBusy, type Run } from './domain/run.ts';
 import * as sourceStore from './source-store.ts';
 import { type SourceWork } from './source-work.ts';
 
@@ -71,12 +70,4 @@ async function start(work: SourceWork, run: Run, schedule: Schedule, number: num
     );
   }
   await work.startTask(run, { issue, before }, { order: scheduleOrder(schedule, rejected) });
-}
-
-/** A new attempt would end this one, and close its pull request. */
-function isBusy(task: Task): boolean {
-  const { request, pullRequest } = task.work ?? {};
-  if (pullRequest?.state === 'open' || pullRequest?.state === 'draft') return true;
-  if (task.kind === 'other' || isFinal(task.status)) return false;
-  return request?.upkeep === undefined || endOfTask(task, request.upkeep.run_id) === undefined;
 }

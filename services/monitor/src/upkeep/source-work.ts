@@ -1,7 +1,7 @@
 /** What every source can do in one reconciliation: keep its runs, write an issue once, and start a task within the limits. */
-import { type tasks, upkeep } from '@whoosh/contracts';
+import { type environments, type tasks, type upkeep } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type ForgeRepository, type Issue } from '@whoosh/forge';
+import { type ForgeRepository, type Issue, type PullRequest } from '@whoosh/forge';
 import { type UpkeepRules } from '@whoosh/repository-rules';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Transaction } from 'kysely';
@@ -10,11 +10,15 @@ import { type Repository } from '../repositories/domain/repository.ts';
 import { findOwnIssues } from '../repositories/issues/find-own-issues.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { describeObstacle, warningComment } from '../tasks/domain/trigger-text.ts';
+import { type Run as Check } from '../tasks/environments/domain/run.ts';
+import { newHeadRun } from '../tasks/environments/new-head-run.ts';
+import * as checkStore from '../tasks/environments/run-store.ts';
 import { toReading } from '../tasks/issue-content.ts';
+import { isScheduled } from '../tasks/domain/request.ts';
 import { type Shared } from '../tasks/shared.ts';
 import * as taskStore from '../tasks/store.ts';
 import { type IssueText, upkeepMarker } from './domain/issue-text.ts';
-import { ended, type Run, type RunChange } from './domain/run.ts';
+import { ended, isReview, type Run, type RunChange } from './domain/run.ts';
 import {
   type Conditions,
   type Memory,
@@ -94,16 +98,40 @@ export class SourceWork {
     runs[runs.findIndex(({ id }) => id === run.id)] = run;
   }
 
+  /** Adds a run together with the run without a coding agent that checks its commit. */
+  async startCheck(
+    given: Pick<Run, 'cause' | 'facts'>,
+    head: environments.RunHead,
+    alongside?: (trx: Transaction<DB>) => Promise<void>,
+  ): Promise<void> {
+    const { deps, repository, remote } = this.place;
+    const check = await newHeadRun(remote, { id: null, repositoryId: repository.id }, head, deps.clock.now());
+    await this.add({ ...given, step: 'checking' }, async (trx, { id }) => {
+      await checkStore.insert(trx, { ...check, id, key: id });
+      await alongside?.(trx);
+    });
+    deps.deployRuns();
+  }
+
+  /** Undefined while it runs, and when its commit is gone. That ends the run. */
+  async findEndedCheck(run: Run): Promise<Check | undefined> {
+    const check = await checkStore.find(this.place.deps.db, run.id);
+    if (check === undefined || check.status === 'outdated') await this.change(run, ended('outdated'));
+    else if (check.endedAt !== null) return check;
+    return undefined;
+  }
+
   async mayRunCode(): Promise<boolean> {
     return this.#goesOn(waitOfCode(await this.place.conditions()));
   }
 
-  async mayStartAgent(): Promise<boolean> {
+  /** @param opensPull false for a review */
+  async mayStartAgent(opensPull = true): Promise<boolean> {
     const { deps, rules, runs, conditions } = this.place;
     const queued = deps.db.selectFrom('tasks').select('id').where('state', '=', 'waiting');
     const load = {
-      working: runs.filter(({ step }) => step === 'working').length,
-      workingMax: rules?.open_pull_requests ?? 0,
+      working: runs.filter((run) => run.step === 'working' && !isReview(run)).length,
+      workingMax: opensPull ? (rules?.open_pull_requests ?? 0) : Infinity,
       hasQueue: (await queued.where('state_reason', '=', 'queued').limit(1).execute()).length > 0,
     };
     return this.#goesOn(waitOfAgent(await conditions(), load));
@@ -115,7 +143,7 @@ export class SourceWork {
   }
 
   /** Returns the number of the issue with this key. The response to its creation can have been lost. */
-  async ensureIssue(key: string, since: Instant, text: () => Promise<IssueText>): Promise<number> {
+  async ensureIssue(key: string, since: Instant, text: () => Promise<IssueText>, ref = ''): Promise<number> {
     const { deps, repository, remote } = this.place;
     const marker = upkeepMarker(key);
     const found = (await findOwnIssues(deps.forge, repository.giteaId, { since, markers: [marker] })).get(
@@ -123,7 +151,7 @@ export class SourceWork {
     );
     if (found !== undefined) return found.number;
     const { title, body } = await text();
-    return (await remote.issues.create({ title, body: `${body}\n\n${marker}`, ref: '' })).number;
+    return (await remote.issues.create({ title, body: `${body}\n\n${marker}`, ref })).number;
   }
 
   /** Says why, once. An issue that a person has closed, or has reopened after this comment, stays as it is. */
@@ -140,6 +168,18 @@ export class SourceWork {
     await issues.close(number);
   }
 
+  /** Somebody else has repaired the failure of this run. `comment` gets the number of its open pull request. */
+  async closeRepaired(run: Run, comment: (open: number | undefined) => string): Promise<void> {
+    const { issue, pullRequest } = run.facts;
+    // The task can learn of the merge of its own fix later than CI.
+    const pull = pullRequest === undefined ? undefined : await this.place.remote.pulls.find(pullRequest);
+    const open = pull?.state === 'open' ? pull.number : undefined;
+    if (issue !== undefined) await this.closeIssue(issue, run.id, comment(open), open);
+    const isOver = run.step === 'ended' && run.result !== 'reported' && run.result !== 'only_in_ci';
+    const end = isOver ? {} : ended(pull?.isMerged ? 'merged' : 'repaired');
+    await this.change(run, { ...end, isStanding: false });
+  }
+
   findTask(issue: number): Promise<Task | undefined> {
     const { deps, repository } = this.place;
     return taskStore.findBySource(deps.db, {
@@ -152,31 +192,35 @@ export class SourceWork {
    * Begins an attempt without a label, in the transaction that makes the run `working`.
    *
    * @param before the task on which the decision rests
+   * @param pull for a review
    */
   async startTask(
     run: Run,
-    { issue, before }: { readonly issue: Issue; readonly before: Task | undefined },
-    asked: Pick<upkeep.UpkeepRequest, 'order' | 'failing'>,
+    {
+      issue,
+      before,
+      pull,
+    }: { readonly issue: Issue; readonly before: Task | undefined; readonly pull?: PullRequest },
+    asked: Omit<upkeep.UpkeepRequest, 'source' | 'run_id'>,
   ): Promise<void> {
     const { deps, repository, remote } = this.place;
     const { writer, taskType, comments, clock, newId } = deps;
-    const { content, text } = toReading(issue, repository);
+    const { content: read, text } = toReading(issue, repository);
+    const content = pull ? { ...read, baseBranch: pull.baseBranch } : read;
     const { newestEntry: entry, closedBy } = await remote.issues.getTimeline(issue.number);
     // Released services know only this way to start work that needs no label and that nobody can take back.
     const request: tasks.TaskRequest = {
-      goal: 'change',
+      goal: pull ? 'review' : 'change',
       gesture: 'mention',
       by: null,
+      ...(pull && { pull: { head_commit: pull.headCommit, is_trusted: run.facts.pull?.isTrusted === true } }),
       upkeep: { source: run.source, run_id: run.id, ...asked },
     };
     const given = { label: '', entry, at: deps.forge.time ?? clock.now() };
     const wanted = { kind: 'work', refused: null, given, text, request } as const;
-    const checked = await checkRepository(
-      readOnce(deps, repository.giteaId, remote),
-      wanted,
-      content,
-      closedBy,
-    );
+    const checked = pull
+      ? wanted
+      : await checkRepository(readOnce(deps, repository.giteaId, remote), wanted, content, closedBy);
     const facts = { issue: issue.number };
     if (checked.kind === 'other') {
       const reason = describeObstacle(checked);
@@ -202,7 +246,7 @@ export class SourceWork {
         : await unit.create(taskType, input, { by });
       if (task === undefined) throw new Error(`Issue ${issue.number} has just got a task.`);
       const key = { taskId: task.id, attempt: task.attempt };
-      if (run.source === upkeep.RED_BRANCH) await comments.ensureIn(unit, key, warningComment(task, checked));
+      if (!isScheduled(request)) await comments.ensureIn(unit, key, warningComment(task, checked));
       return await runStore.change(unit.trx, run, { step: 'working', facts: { ...facts, ...key } }, at);
     });
     this.#replace(started);

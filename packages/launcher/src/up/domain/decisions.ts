@@ -19,6 +19,7 @@ export interface UpFlags {
   readonly apiKeyFile?: string;
   readonly ownLogin?: boolean;
   readonly sandbox?: boolean;
+  readonly upkeep?: boolean;
   readonly repository?: readonly string[];
   readonly listen?: string;
   readonly publicUrl?: string;

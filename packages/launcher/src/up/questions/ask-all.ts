@@ -11,6 +11,7 @@ import { askSandbox } from './sandbox.ts';
 /** Completes the settings. What a user has typed is saved after each question, so that an interrupted start continues there. */
 export async function askAll(guide: Guide): Promise<void> {
   const { home, flags, draft, dialog } = guide;
+  if (flags.upkeep !== undefined) draft.set({ WHOOSH_UPKEEP: flags.upkeep ? 'on' : 'off' });
   if (home.isSample) return await askForSample(guide);
   // `make run-dev` can have stored the connection to Gitea in the database.
   const isConnected =

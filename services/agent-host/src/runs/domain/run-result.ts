@@ -7,7 +7,14 @@ import {
   type upkeep,
   work,
 } from '@whoosh/contracts';
-import { beginningOf, endOf, fitChecks, fitList, publishable } from '../../domain/fit-submission.ts';
+import {
+  beginningOf,
+  endOf,
+  fitChecks,
+  fitList,
+  fitProof,
+  publishable,
+} from '../../domain/fit-submission.ts';
 import { storedName } from '../../reproduction/domain/failures.ts';
 
 export type RunResult = Omit<RequestOf<typeof environments.submitRun>, 'id'>;
@@ -61,19 +68,28 @@ function fitReport(report: environments.RunReport): environments.RunReport {
       ...report.notices,
     ]),
     ...(report.breakage && { breakage: fitBreakage(report.breakage) }),
+    ...(report.proof && { proof: fitProof(report.proof) }),
+    ...(report.failing && { failing: fitFailing(report.failing) }),
     proposed_file: isTooLong ? null : report.proposed_file,
   };
 }
 
+function fitName(text: string): string {
+  return storedName(publishable(text));
+}
+
+function fitFailing(failing: upkeep.FailingTests): upkeep.FailingTests {
+  return { ...failing, check: fitName(failing.check), tests: failing.tests.map(fitName) };
+}
+
 function fitBreakage({ failing, failure, bisection, note, ...rest }: upkeep.Breakage): upkeep.Breakage {
-  const name = (text: string) => storedName(publishable(text));
   const bad = bisection?.first_bad;
   return {
     ...rest,
-    ...(failing && { failing: { ...failing, check: name(failing.check), tests: failing.tests.map(name) } }),
+    ...(failing && { failing: fitFailing(failing) }),
     ...(failure && { failure: endOf(failure, reproduction.FAILURE_CHARACTERS_MAX) }),
     ...(bisection && {
-      bisection: { ...bisection, ...(bad && { first_bad: { ...bad, subject: name(bad.subject) } }) },
+      bisection: { ...bisection, ...(bad && { first_bad: { ...bad, subject: fitName(bad.subject) } }) },
     }),
     ...(note && { note: beginningOf(note, proof.PROOF_NOTE_CHARACTERS_MAX) }),
   };

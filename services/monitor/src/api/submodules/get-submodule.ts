@@ -19,7 +19,14 @@ export function getSubmodule(deps: Shared & StarterDeps): HandlerOf<typeof git.g
     const task = request.task_id === null ? undefined : await taskStore.get(db, request.task_id);
     const base = request.branch === 'base' ? (task?.work?.baseBranch ?? task?.baseBranch) : undefined;
     const branch = base ?? repository.defaultBranch;
-    const key = JSON.stringify([repository.id, branch, task?.id, task?.attempt, request.name.toLowerCase()]);
+    const key = JSON.stringify([
+      repository.id,
+      branch,
+      task?.id,
+      task?.attempt,
+      request.is_untrusted,
+      request.name.toLowerCase(),
+    ]);
     for (const [each, { until }] of grants) if (isDue(until, clock.now(), GRANT_MS)) grants.delete(each);
     const known = grants.get(key);
     if (known !== undefined) return { repository: known.repository };
@@ -27,7 +34,7 @@ export function getSubmodule(deps: Shared & StarterDeps): HandlerOf<typeof git.g
     try {
       const starter =
         task === undefined
-          ? ({ kind: 'administrator' } as const)
+          ? ({ kind: request.is_untrusted === true ? 'untrusted' : 'administrator' } as const)
           : await findStarter(deps, forge.repository(repository.giteaId), task);
       const found = await findSubmodule(forge, { repository, branch, starter }, request.name);
       grants.set(key, { repository: found, until: clock.now() + GRANT_MS });

@@ -85,7 +85,7 @@ export function getWork(deps: Shared) {
       number,
       url: task.url,
       ...instructions,
-      ...(current.request?.upkeep && { body: current.request.upkeep.order }),
+      ...(current.request?.upkeep?.order && { body: current.request.upkeep.order }),
       labels: [...task.labels],
       takes_cause: true,
       takes_reproduction: true,

@@ -12,6 +12,8 @@ export interface AnswerDeps {
   readonly installation: string;
   /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
   readonly isCommenting: boolean;
+  /** The statuses that upkeep gives to people's pull requests in this repository. */
+  readonly listGivenStatuses: (repositoryId: string) => Promise<readonly string[]>;
 }
 
 export interface Refused extends Sentence {
@@ -45,12 +47,19 @@ export async function answerTriggerEvents(
     await sayOnce(topic, () => body);
     await triggerEventStore.save(db, key, { entry, state: 'done' });
   }
-  await sayOnce('required_statuses', () => findStatusHint(discussion));
+  await sayOnce('required_statuses', () => findStatusHint(deps, discussion));
 }
 
 /** Gitea says only that a required status is missing. A task's own pull request gets its statuses without a request. */
-async function findStatusHint({ issue, ownPull, remote }: Discussion): Promise<string | undefined> {
+async function findStatusHint(
+  deps: AnswerDeps,
+  { issue, ownPull, remote, key }: Discussion,
+): Promise<string | undefined> {
   if (issue.pullRequest === null || issue.state !== 'open' || ownPull !== undefined) return undefined;
   const base = (await remote.pulls.find(issue.number))?.baseBranch;
-  return base && ownChecksWarning(base, await remote.branches.getRequirements(base));
+  if (base === undefined) return undefined;
+  const required = await remote.branches.getRequirements(base);
+  const given = required.ownChecks.length === 0 ? [] : await deps.listGivenStatuses(key.repositoryId);
+  const ownChecks = required.ownChecks.filter(({ names }) => !names.some((name) => given.includes(name)));
+  return ownChecksWarning(base, { ...required, ownChecks });
 }

@@ -6,7 +6,7 @@ import { countOf, PLAIN } from './inline-text.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict, worstOf } from './verdicts.ts';
 
-const DESCRIPTION_CHARACTERS_MAX = 250;
+export const DESCRIPTION_CHARACTERS_MAX = 250;
 
 /** @param url of the pull request */
 export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] {

@@ -20,6 +20,8 @@ export interface ReviewTarget {
 export interface ReviewOptions {
   /** The first user writes it, and it neither approves nor blocks. */
   readonly asComment?: boolean;
+  /** What the host has found, as Markdown. */
+  readonly table?: string | undefined;
 }
 
 /** A user cannot approve their own pull request, so a verdict needs the second user. */
@@ -27,7 +29,7 @@ export async function writeReview(
   { forge, reviewer: second, installation }: WriteReviewDeps,
   { giteaId, number, attempt }: ReviewTarget,
   result: StoredResult,
-  { asComment = false }: ReviewOptions = {},
+  { asComment = false, table }: ReviewOptions = {},
 ): Promise<void> {
   const reviewer = asComment ? undefined : second;
   const remote = forge.repository(giteaId);
@@ -37,7 +39,7 @@ export async function writeReview(
   await (reviewer ?? forge).repository(giteaId).pulls.createReview(number, {
     verdict: reviewer === undefined ? 'commented' : verdict,
     commit: result.head ?? undefined,
-    ...withMarkers(reviewTexts(result, await readNamedFiles(remote, result)), mark),
+    ...withMarkers(reviewTexts(result, await readNamedFiles(remote, result), table), mark),
   });
 }
 

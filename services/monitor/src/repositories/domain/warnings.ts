@@ -15,5 +15,5 @@ export function ownChecksWarning(branch: string, { ownChecks }: Requirements): s
   const required = `The protection of ${code(branch)} requires ${ownChecks.map(({ pattern }) => code(pattern)).join(', ')}`;
   return ownChecks.every(({ names }) => names.includes(REVIEW_STATUS))
     ? `${required}. A person's pull request gets ${code(REVIEW_STATUS)} only from a review of its newest commit: write \`@whoosh review\` there.`
-    : `${required}, which only WHOOSH's own pull requests can satisfy. To merge those of people, an administrator takes these statuses out of the rule. ${code(REVIEW_STATUS)} can stay: \`@whoosh review\` sets it.`;
+    : `${required}, which people's pull requests get only with \`upkeep.first_review\` in .whoosh.yaml. To merge them without it, an administrator takes these statuses out of the rule. ${code(REVIEW_STATUS)} can stay: \`@whoosh review\` sets it.`;
 }

@@ -15,10 +15,11 @@ export function goalOf(work: Pick<Work, 'request'> | null): tasks.TaskGoal {
 }
 
 export function isScheduled(request: tasks.TaskRequest | undefined): boolean {
-  return request?.upkeep !== undefined && request.upkeep.source !== upkeep.RED_BRANCH;
+  const { source = upkeep.RED_BRANCH, review, update } = request?.upkeep ?? {};
+  return source !== upkeep.RED_BRANCH && (review ?? update) === undefined;
 }
 
-/** A run of a schedule writes no comment until it has something to show, or a person takes part. */
+/** A first review or a run of a schedule writes no comment until it has something to show, or a person takes part. */
 export function isQuiet({
   work,
   requester,
@@ -26,7 +27,9 @@ export function isQuiet({
   readonly work: Work | null;
   readonly requester?: unknown;
 }): boolean {
-  return isScheduled(work?.request) && requester === undefined && work?.head === null && work.feedback === 0;
+  if (requester !== undefined || work === null) return false;
+  if (work.request?.upkeep?.review !== undefined) return true;
+  return isScheduled(work.request) && work.head === null && work.feedback === 0;
 }
 
 /** On any other issue, the label asks for a change or its plan. */

@@ -12,6 +12,8 @@ export interface CallerDeps {
   readonly db: Connection;
 }
 
+const UNTRUSTED = 'An agent that runs untrusted code gets no install that was made with secrets.';
+
 /** An agent that may use the installs of a repository. */
 export type Requester = Pick<Run, 'repositoryId' | 'taskId'> & { readonly seatId: string };
 
@@ -31,15 +33,15 @@ export async function readOwnRun(
 export async function readRequester(deps: CallerDeps, principal: Principal | undefined): Promise<Requester> {
   const { seat, seatId } = await readSeat(deps, principal);
   if (seat.owner_kind === 'run') {
-    const { kind, repositoryId } = await readOpenRun(deps, seat.owner_id);
+    const { kind, repositoryId, head } = await readOpenRun(deps, seat.owner_id);
+    if (head?.pull?.is_trusted === false) throw denied(UNTRUSTED);
     if (kind !== 'setup') throw denied('An install cannot use another install.');
     return { repositoryId, taskId: null, seatId };
   }
   const task = seat.task_id === null ? undefined : await taskStore.get(deps.db, seat.task_id);
   if (task?.repositoryId == null || !isWorkedOn(task, seat))
     throw denied('This agent works in no repository.');
-  if (task.work?.request?.pull?.is_trusted === false)
-    throw denied('An agent that runs untrusted code gets no install that was made with secrets.');
+  if (task.work?.request?.pull?.is_trusted === false) throw denied(UNTRUSTED);
   return { repositoryId: task.repositoryId, taskId: task.id, seatId };
 }
 

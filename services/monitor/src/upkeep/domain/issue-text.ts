@@ -48,7 +48,7 @@ export function breakageText({ facts }: Run, branch: string, pullRequest: number
     known: [],
   };
   const [title = '', ...parts] = texts[verdict];
-  const logs = jobs.length > 0 && `**Failed in CI:** ${someOf(jobs.map(jobLink), String, ', ')}`;
+  const logs = failedJobsText(jobs);
   const output = failure && `The output of ${code(failing?.check ?? '')}:\n\n${codeBlock(failure.trimEnd())}`;
   const end = `\`upkeep\` in \`.whoosh.yaml\` has asked for this issue. If you close it, WHOOSH does not report this failure again.`;
   return { title, body: [...parts, logs, output, end].filter(Boolean).join('\n\n') };
@@ -61,6 +61,11 @@ function blame(finding: upkeep.Breakage | undefined, pullRequest: number | undef
   if (bad === undefined) return `**No first bad commit was found.** ${CELL.text(note)}`;
   const from = pullRequest === undefined ? '' : `, from pull request #${pullRequest}`;
   return `**The first bad commit** is ${bad.commit}${from}: ${codeSpan(bad.subject, Infinity)}`;
+}
+
+/** Empty without any. */
+export function failedJobsText(jobs: readonly FailedJob[]): string {
+  return jobs.length === 0 ? '' : `**Failed in CI:** ${someOf(jobs.map(jobLink), String, ', ')}`;
 }
 
 function jobLink({ name, url }: FailedJob): string {

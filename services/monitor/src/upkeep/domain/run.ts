@@ -1,5 +1,6 @@
 /** The rules of one run of upkeep: `checking → announcing → starting → working → ended`. A run leaves out the steps that it does not need. */
 import { upkeep } from '@whoosh/contracts';
+import { type CommitStatus } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { stateReason } from '../../tasks/domain/task-state.ts';
 import { isFinal, type Task } from '../../tasks/domain/task.ts';
@@ -9,7 +10,33 @@ export interface FailedJob {
   readonly url: string;
 }
 
+/** The pull request of a person or a bot that a run is about. */
+export interface WatchedPull {
+  readonly number: number;
+  readonly commit: string;
+  readonly isTrusted: boolean;
+  /** Its author has no write access. */
+  readonly isOutsider?: boolean;
+}
+
+/** A bot can open the same update again, under another number. */
+export interface Update {
+  readonly title: string;
+  /** Of its changed lines. */
+  readonly digest: string;
+}
+
 export interface RunFacts {
+  readonly pull?: WatchedPull;
+  readonly update?: Update;
+  /** What the host has found out about `pull`, as Markdown. An ended run does not keep it. */
+  readonly report?: string | undefined;
+  readonly failing?: upkeep.FailingTests | undefined;
+  readonly statuses?: readonly Omit<CommitStatus, 'url'>[] | undefined;
+  /** The reviewed heads whose change `pull` still has, after a merge of the base or a rebase. */
+  readonly sameAs?: readonly string[];
+  /** No agent follows. After its report, the run ends with this result. */
+  readonly endsAs?: upkeep.RunResult | undefined;
   /** The tip of the default branch that it checks, and what fails there in CI. */
   readonly commit?: string;
   readonly jobs?: readonly FailedJob[];
@@ -41,7 +68,7 @@ export interface Run {
 export type RunChange = Partial<Pick<Run, 'step' | 'result' | 'facts' | 'isStanding'>>;
 
 export function ended(result: upkeep.RunResult, facts: RunFacts = {}): RunChange {
-  return { step: 'ended', result, facts };
+  return { step: 'ended', result, facts: { ...facts, report: undefined, statuses: undefined } };
 }
 
 /** Undefined while the task can still lead to a merge. */
@@ -68,8 +95,33 @@ export function findPausingFailure(runs: readonly Run[], resumedAt: Instant | nu
   const last = runs
     .filter(({ endedAt }) => endedAt !== null && endedAt > (resumedAt ?? 0))
     .filter(({ result, facts }) => !NEUTRAL.has(result) && facts.isPauseNotice !== true)
+    // Otherwise anybody could pause a source.
+    .filter(({ facts }) => facts.pull?.isOutsider !== true)
     .toSorted((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0))
     .slice(0, upkeep.FAILURES_UNTIL_PAUSE);
   const failures = last.filter(({ result }) => FAILURES.has(result));
   return failures.length === upkeep.FAILURES_UNTIL_PAUSE ? failures[0] : undefined;
+}
+
+/** Oldest first. */
+export function inStep(runs: readonly Run[], step: Run['step']): Run[] {
+  return runs.filter((run) => run.step === step && run.facts.isPauseNotice !== true).toReversed();
+}
+
+/** A review that is not written leaves its table to be shown. */
+export function afterReview(end: RunChange): RunChange {
+  if (end.result === 'no_change') return ended('reported', end.facts);
+  return { step: 'announcing', facts: { endsAs: end.result ?? 'stopped' } };
+}
+
+/** A new attempt would end this one, and close its pull request. */
+export function isBusy(task: Task): boolean {
+  const { request, pullRequest } = task.work ?? {};
+  if (pullRequest?.state === 'open' || pullRequest?.state === 'draft') return true;
+  if (task.kind === 'other' || isFinal(task.status)) return false;
+  return request?.upkeep === undefined || endOfTask(task, request.upkeep.run_id) === undefined;
+}
+
+export function isReview({ facts }: Run): boolean {
+  return facts.pull !== undefined && facts.update === undefined;
 }

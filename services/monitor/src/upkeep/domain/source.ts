@@ -1,6 +1,6 @@
 /** A source of upkeep in one repository, and what holds it back. */
-import { upkeep } from '@whoosh/contracts';
-import { type UpkeepRules } from '@whoosh/repository-rules';
+import { type upkeep } from '@whoosh/contracts';
+import { type UpkeepRules, watchingSources } from '@whoosh/repository-rules';
 import { type Instant } from '@whoosh/stdx';
 
 export interface Memory {
@@ -15,10 +15,21 @@ export interface Memory {
   readonly oldCommit?: string;
   readonly goodCommit?: string;
   readonly tip?: { readonly commit: string; readonly since: Instant };
+  /** Changes of pull requests are noted for this source. `listed`: those that were open before it are known. */
+  readonly pulls?: 'noted' | 'listed';
+  /** The runs of the last day for authors without write access. */
+  readonly outsiders?: readonly OutsiderRun[];
+}
+
+export interface OutsiderRun {
+  readonly author: number;
+  readonly cause: string;
+  readonly at: Instant;
 }
 
 export type Wait =
   | 'isolation'
+  | 'untrusted_code'
   | 'orchestrator'
   | 'budget'
   | 'queue'
@@ -45,8 +56,7 @@ export interface Source {
 
 export function sourceNames(rules: UpkeepRules | null): string[] {
   if (rules === null) return [];
-  const schedules = rules.schedules.map(({ name }) => name);
-  return rules.red_branch === 'off' ? schedules : [upkeep.RED_BRANCH, ...schedules];
+  return [...watchingSources(rules), ...rules.schedules.map(({ name }) => name)];
 }
 
 export interface Conditions {
@@ -62,6 +72,7 @@ export function waitOfCode({ installation, allowsUnisolated }: Conditions): Wait
 }
 
 export interface Load {
+  /** The pull requests of upkeep that are open or in work. */
   readonly working: number;
   readonly workingMax: number;
   /** Whether any task waits for a free slot. */

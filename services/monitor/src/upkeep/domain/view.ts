@@ -7,6 +7,8 @@ import { type Pause, type Source, type Wait } from './source.ts';
 const WAITS: Readonly<Record<Wait, string>> = {
   isolation:
     'Unattended work needs isolation. Start WHOOSH with `whoosh up --sandbox`, or allow it with WHOOSH_UPKEEP=unisolated.',
+  untrusted_code:
+    'A pull request from a fork or an outsider waits. Its code runs only in a sandbox: `whoosh up --sandbox`.',
   orchestrator: 'The orchestrator does not answer, or its version has no upkeep.',
   budget: "Upkeep's budget of this month is used up. An operator can raise WHOOSH_BUDGET_UPKEEP.",
   queue: 'Other tasks wait for a free slot, and go first.',
@@ -31,6 +33,9 @@ const RESULTS: Readonly<Record<upkeep.RunResult, string>> = {
   failed: 'It has failed.',
 };
 
+const REVIEW_RESULTS: Partial<typeof RESULTS> = { reported: 'The pull request has its results.' };
+const UPDATE_RESULTS: Partial<typeof RESULTS> = { known: 'The checks fail on the base in the same way.' };
+
 function pauseReason(pause: Pause, by: string | null): string {
   if (pause === 'person') return `${by ?? 'A person'} has paused it.`;
   return pause === 'failures'
@@ -45,18 +50,19 @@ export function stateOf({ pause, pausedBy, wait }: Source): Pick<upkeep.SourceVi
 
 export function runView(run: Run, costUsd: number | null): upkeep.RunView {
   const { id, step, result, facts, createdAt, endedAt } = run;
+  const own = facts.update ? UPDATE_RESULTS : facts.pull ? REVIEW_RESULTS : {};
   const steps = {
     checking: 'The checks run.',
-    announcing: 'Its issue is being written.',
+    announcing: facts.pull ? 'The checks have run.' : 'Its issue is being written.',
     starting: 'Its task has not started yet.',
     working: facts.pullRequest === undefined ? 'Its task is open.' : 'Its pull request is open.',
-    ended: `${RESULTS[result ?? 'failed']} ${facts.reason ?? ''}`.trim(),
+    ended: `${{ ...RESULTS, ...own }[result ?? 'failed']} ${facts.reason ?? ''}`.trim(),
   };
   return {
     id,
     result,
     text: steps[step],
-    issue: facts.issue ?? null,
+    issue: facts.issue ?? facts.pull?.number ?? null,
     pull_request: facts.pullRequest ?? null,
     task_id: facts.taskId ?? null,
     cost_usd: costUsd,

@@ -17,6 +17,7 @@ export interface ReviewResult {
 export function reviewTexts(
   { outcome, agent, summary, findings }: ReviewResult,
   files: ReadonlyMap<string, string>,
+  table = '',
 ): { readonly body: string; readonly comments: NewLineComment[] } {
   const comments: NewLineComment[] = [];
   const rows: string[] = [];
@@ -28,6 +29,7 @@ export function reviewTexts(
   const verdict = outcome === 'approved' ? 'No blocking defect found' : 'Changes needed';
   const parts = [
     `**${verdict}** (review by ${code(agent)})`,
+    table,
     folded(sanitizeMarkdown(summary)),
     rows.join('\n'),
   ];

@@ -96,6 +96,7 @@ export function runSummary(run: RunWithoutReport): environments.RunSummary {
     reason: run.reason,
     requested_by: run.requestedBy,
     task_id: run.taskId,
+    ...(run.head?.pull?.is_trusted === false && { is_untrusted: true }),
     created_at: isoTime(run.createdAt),
     started_at: run.startedAt === null ? null : isoTime(run.startedAt),
     ended_at: run.endedAt === null ? null : isoTime(run.endedAt),

@@ -1,0 +1,224 @@
+import { upkeep, type work } from '@whoosh/contracts';
+import { until } from '@whoosh/testkit';
+import { describe, expect, test } from 'vitest';
+import { REPO } from './running-monitor.ts';
+import { RunningUpkeep } from './running-upkeep.ts';
+
+const [REVIEWS, UPDATES] = [upkeep.FIRST_REVIEW, upkeep.FAILED_UPDATES];
+const MINUTE_MS = 60_000;
+const check = (status: work.CheckResult['status']) => ({
+  checks: [{ name: 'npm test', status, exit_code: 1, output: '@ada' }],
+});
+type Person = RunningUpkeep['on']['dev'];
+
+async function open(rules: string, source: string): Promise<RunningUpkeep> {
+  const running = await RunningUpkeep.open(rules);
+  await running.until(source, () => true);
+  await running.pass();
+  return running;
+}
+
+const push = (by: Person, branch: string, text: string = crypto.randomUUID()) =>
+  by.commit(REPO, { branch, files: { version: text } });
+
+/** Waits until the source has read the present head of this pull request. */
+async function untilSeen(running: RunningUpkeep, number: number): Promise<void> {
+  const { sql, dev, clock } = running.on;
+  const isSeen = `select from upkeep_pulls where number = $1 and strpos(facts::text, $2) > 0 and coalesce(due_at, 'infinity') > $3`;
+  const { sha } = (await dev.pull(REPO, number)).head;
+  await until(async () => (await sql.query(isSeen, [number, sha, new Date(clock.now())])).rowCount === 1);
+}
+
+describe("a person's pull request", () => {
+  test('is checked when it leaves draft, and again after a quiet time, in one comment', async () => {
+    await using running = await RunningUpkeep.open('first_review: off');
+    const { dev, admin } = running.on;
+    const openPull = async (head: string, title: string) => {
+      await push(dev, head);
+      return (await dev.createPull(REPO, { head, title })).number;
+    };
+    await openPull('old', 'Before');
+    running.on.clock.advance(2_000);
+    await admin.protect(REPO, 'main', {
+      enable_push: true,
+      enable_status_check: true,
+      status_check_contexts: ['whoosh/checks'],
+    });
+    await running.setRules('first_review: proof');
+    await running.until(REVIEWS, () => true);
+    const number = await openPull('topic', 'WIP: Topic');
+    await untilSeen(running, number);
+    expect(running.heads).toEqual([]);
+
+    running.pullReport = check('failed');
+    await dev.editIssue(REPO, number, { title: 'Topic' });
+    await running.until(REVIEWS, ({ last_run: last }) => last?.result === 'reported');
+    const [{ commit }] = running.heads as [(typeof running.heads)[number]];
+    expect(
+      await Promise.all(['checks', 'proof'].map((name) => dev.statuses(REPO, commit, `whoosh/${name}`))),
+    ).toEqual([['failure'], []]);
+
+    running.pullReport = undefined;
+    await push(dev, 'topic');
+    await untilSeen(running, number);
+    await running.pass(6 * MINUTE_MS);
+    const last = await push(dev, 'topic');
+    await untilSeen(running, number);
+    await running.pass(6 * MINUTE_MS);
+    expect(running.heads).toHaveLength(1);
+    await running.pass(6 * MINUTE_MS);
+    await running.until(REVIEWS, ({ last_run: run }) => run?.result === 'failed');
+    expect(running.heads.map((head) => head.commit)).toEqual([commit, last]);
+    expect(await dev.comments(REPO, number)).toMatchObject([
+      { body: expect.stringMatching(/^\*\*Not checked.*disk is full/) },
+    ]);
+
+    await running.control(REVIEWS, 'run');
+    await until(() => running.heads.some(({ pull }) => pull?.number === 1));
+    expect(await running.tasks()).toEqual([]);
+  });
+
+  test('of an outsider needs a request or the daily allowance, and always real isolation', async () => {
+    await using running = await RunningUpkeep.open('first_review: off', { upkeep: 'unisolated' });
+    const { dev, admin } = running.on;
+    const outsider = await running.addUser('eve');
+    running.conditions.is_isolated = false;
+    for (const head of ['a', 'b', 'c']) {
+      await push(dev, head);
+      await outsider.createPull(REPO, { head, title: `WIP: ${head}` });
+    }
+    await admin.addCollaborator(REPO, 'eve', 'read');
+    await running.setRules('first_review: proof');
+    await running.until(REVIEWS, () => true);
+    await running.pass(2 * MINUTE_MS);
+    for (const number of [1, 2, 3]) await dev.editIssue(REPO, number, { title: 'Ready' });
+    await untilSeen(running, 1);
+    await running.pass(MINUTE_MS);
+    await dev.comment(REPO, 1, '@whoosh review');
+    await running.until(REVIEWS, ({ reason }) => reason?.includes('from a fork or an outsider'));
+    expect(running.heads).toEqual([]);
+    running.conditions.is_isolated = true;
+    await running.pass(10 * MINUTE_MS);
+    await running.until(REVIEWS, ({ last_run: last }) => last?.result === 'reported');
+    expect(running.heads).toMatchObject([{ pull: { number: 1, is_trusted: false } }]);
+
+    await running.setRules('first_review: proof, outsiders_per_day: 1, quiet_minutes: 0');
+    await until(
+      async () =>
+        (
+          await running.on.sql.query(
+            `select from upkeep_repositories where rules ->> 'outsiders_per_day' = '1'`,
+          )
+        ).rowCount === 1,
+    );
+    await push(dev, 'b');
+    await until(() => running.heads.length === 2);
+    await push(dev, 'c');
+    await untilSeen(running, 3);
+    await running.pass(23 * 60 * MINUTE_MS);
+    expect(running.heads).toHaveLength(2);
+    await running.pass(2 * 60 * MINUTE_MS);
+    await until(() => running.heads.length === 3);
+  });
+
+  test('gets its table at once, and its review when the budget allows it', async () => {
+    await using running = await open('first_review: review', REVIEWS);
+    const { dev } = running.on;
+    running.conditions.budget.spent_usd = 20;
+    const bot = await running.addUser('renovate');
+    for (const [by, head] of [
+      [bot, 'update'],
+      [dev, 'topic'],
+    ] as const) {
+      await push(by, head);
+      await by.createPull(REPO, { head, title: head });
+    }
+    await running.until(REVIEWS, ({ reason }) => reason?.includes('WHOOSH_BUDGET_UPKEEP'));
+    expect([(await dev.comments(REPO, 2)).length, await running.tasks()]).toEqual([1, []]);
+    running.conditions.budget.spent_usd = 0;
+    await running.pass();
+    await running.until(REVIEWS, ({ last_run: last }) => last?.task_id);
+    expect(await running.tasks()).toMatchObject([{ number: 2, goal: 'review', upkeep_source: REVIEWS }]);
+    expect(running.heads).toHaveLength(1);
+  });
+});
+
+describe('the red update of a bot', () => {
+  async function openUpdate(
+    running: RunningUpkeep,
+    bot: Person,
+    head: string,
+    version: string,
+  ): Promise<number> {
+    const commit = await push(bot, head, version);
+    const { number } = await bot.createPull(REPO, {
+      head,
+      title: `Update to ${version}`,
+      body: 'The notes.',
+    });
+    await bot.setStatus(REPO, commit, 'ci', 'failure');
+    await untilChecked(running, number);
+    return number;
+  }
+
+  async function untilChecked(running: RunningUpkeep, number: number): Promise<void> {
+    await untilSeen(running, number);
+    await running.pass(MINUTE_MS);
+    await until(
+      async () =>
+        (await running.on.sql.query(`select from upkeep_runs where step = 'checking'`)).rowCount === 0,
+    );
+  }
+
+  test('gets an agent only when it breaks a check, and only once, also after a person has closed the repair', async () => {
+    await using running = await open('failed_updates: [Renovate]', UPDATES);
+    const { dev } = running.on;
+    const bot = await running.addUser('renovate');
+    running.pullReport = check('passed');
+    await openUpdate(running, bot, 'flaky', 'v1');
+    await running.until(UPDATES, ({ last_run: last }) => last?.result === 'only_in_ci');
+    running.pullReport = check('failed_before');
+    await openUpdate(running, bot, 'innocent', 'v2');
+    await running.until(UPDATES, ({ last_run: last }) => last?.text.includes('fail on the base'));
+    running.pullReport = check('failed');
+    await openUpdate(running, dev, 'person', 'v3');
+    expect([running.heads.length, await dev.issues(REPO)]).toEqual([2, []]);
+
+    const number = await openUpdate(running, bot, 'major', 'v4');
+    const told = await running.work(UPDATES, {});
+    expect(told.request?.upkeep?.update).toEqual({
+      number,
+      commit: running.heads[2]!.commit,
+      notes: 'The notes.',
+    });
+    await dev.editIssue(REPO, number + 2, { state: 'closed' });
+    await running.until(UPDATES, ({ last_run: last }) => last?.result === 'closed');
+    await bot.editIssue(REPO, number, { state: 'closed' });
+    await openUpdate(running, bot, 'replaced', 'v4');
+    expect([running.heads.length, (await dev.issues(REPO)).length, await dev.comments(REPO, number)]).toEqual(
+      [3, 1, []],
+    );
+  });
+
+  test('waits for room without an issue, keeps its repair when it is closed, and loses it when it turns green', async () => {
+    await using running = await open('failed_updates: [renovate], open_pull_requests: 1', UPDATES);
+    const { dev } = running.on;
+    const bot = await running.addUser('renovate');
+    running.pullReport = check('failed');
+    await openUpdate(running, bot, 'one', 'v1');
+    await running.work(UPDATES, {});
+    await openUpdate(running, bot, 'two', 'v2');
+    await running.until(UPDATES, ({ reason }) => reason?.includes('open_pull_requests'));
+    expect(await dev.issues(REPO)).toHaveLength(1);
+
+    await dev.setStatus(REPO, await push(dev, 'one'), 'ci', 'success');
+    await untilChecked(running, 1);
+    await until(async () => (await dev.pull(REPO, 3)).state === 'closed');
+    await running.work(UPDATES, {});
+    await dev.editIssue(REPO, 4, { state: 'closed' });
+    await until(
+      async () => (await running.on.sql.query('select from upkeep_pulls where number = 4')).rowCount === 0,
+    );
+    expect((await dev.pull(REPO, 6)).state).toBe('open');
+  });
+});
