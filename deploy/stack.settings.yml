@@ -7,6 +7,7 @@ services:
   setup:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -31,6 +32,7 @@ services:
   pulse:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -55,6 +57,7 @@ services:
   reverb:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -88,6 +91,7 @@ services:
   monitor:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -124,6 +128,7 @@ services:
       WHOOSH_GITEA_MAX_RETRIES:
       WHOOSH_GITEA_RETRY_DELAY:
       WHOOSH_GITEA_COMMENTS:
+      WHOOSH_GITEA_LABELS:
       WHOOSH_GITEA_PROGRAMS:
       WHOOSH_GITEA_ACCEPT_OWN_LABELS:
       WHOOSH_GITEA_ACCOUNT:
@@ -149,6 +154,7 @@ services:
   composer:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -201,6 +207,7 @@ services:
   council:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -242,6 +249,7 @@ services:
   docker-proxy:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -253,6 +261,7 @@ services:
   orchestrator:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -318,6 +327,7 @@ services:
   egress:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:
@@ -331,6 +341,7 @@ services:
   gateway:
     environment:
       WHOOSH_START_WARNINGS:
+      WHOOSH_CHANGEABLE:
       LOG_LEVEL:
       WHOOSH_LOGGING_LEVEL:
       BACKBEAT_LOG_LEVEL:

@@ -1,22 +1,16 @@
 /** A person who has only the command `whoosh`: from an own Gitea server to a reviewed pull request. */
-import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { giteaProblems, repositoryRoot } from '@whoosh/devkit';
+import { giteaProblems } from '@whoosh/devkit';
+import { runWhoosh } from '../main-workflow/command-line.ts';
 import { Gitea } from '../main-workflow/gitea.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { addModelCall } from '../main-workflow/model-call.ts';
 import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
-
-interface Result {
-  readonly code: number;
-  readonly out: string;
-  readonly errors: string;
-}
 
 let gitea: OwnGitea;
 let suite: RunningWhoosh;
@@ -42,20 +36,7 @@ afterAll(async () => {
   await gitea?.[Symbol.asyncDispose]();
 });
 
-/** Runs the command in the folder of the suite, with `input` as standard input. */
-async function whoosh(args: readonly string[], input: string | Buffer = ''): Promise<Result> {
-  const env = { ...INHERITED_VARIABLES, HOME: suite.directory };
-  const main = compiledProgram(join(repositoryRoot, 'packages/cli/src/main.ts'));
-  return await new Promise((resolve) => {
-    const child = execFile(
-      process.execPath,
-      [main, ...args],
-      { cwd: suite.directory, env },
-      (error, out, errors) => resolve({ code: error === null ? 0 : Number(error.code), out, errors }),
-    );
-    child.stdin?.end(input);
-  });
-}
+const whoosh = (args: readonly string[], input?: string | Buffer) => runWhoosh(suite.directory, args, input);
 
 test('connects, and rejects a wrong token without saving it', async () => {
   const { gateway, tokens } = suite.run.file();

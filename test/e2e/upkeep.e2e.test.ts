@@ -3,6 +3,7 @@
  * real Renovate, and the services are also killed at times that the seed decides.
  */
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { afterAll, beforeAll, test } from 'vitest';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
@@ -14,11 +15,11 @@ import { playSchedule } from '../upkeep/schedule.ts';
 import { renovate, scriptedBot } from '../upkeep/update-bots.ts';
 
 const SEED = process.env['UPKEEP_CHAOS'] && Number(process.env['SEED']);
-const KILLS = { max: 6, afterMsMin: 20_000, afterMsMax: 50_000 };
+const KILLS = { max: 6, afterMsMin: 5_000, afterMsMax: 25_000 };
 const SCENE = { concurrent: true, timeout: 600_000 };
 
 let whoosh: RunningWhoosh;
-const timers: NodeJS.Timeout[] = [];
+const ended = new AbortController();
 
 function kill(): void {
   try {
@@ -28,18 +29,26 @@ function kill(): void {
   }
 }
 
+/** Each pause begins when the services are ready again, so that a slow machine gets work done too. */
+async function killAtRandom(random: Random): Promise<void> {
+  const isReady = () => whoosh.run.supervisor.processes.every(({ state }) => state === 'running');
+  for (let count = 0; count < KILLS.max; count += 1) {
+    do await delay(1_000, 0, { signal: ended.signal });
+    while (!isReady());
+    await delay(random.int(KILLS.afterMsMin, KILLS.afterMsMax), 0, { signal: ended.signal });
+    kill();
+  }
+}
+
 beforeAll(async () => {
   const agent = `'${join(import.meta.dirname, '../upkeep/upkeep-agent.sh')}' {prompt_file}`;
   const env = { ...SCRIPT_AGENT, WHOOSH_AGENT_COMMAND: agent, WHOOSH_UPKEEP: 'unisolated' };
   whoosh = await startWhoosh({ inOneProcess: true, env });
-  if (typeof SEED !== 'number') return;
-  const random = new Random(SEED);
-  for (let atMs = 0; timers.length < KILLS.max;)
-    timers.push(setTimeout(kill, (atMs += random.int(KILLS.afterMsMin, KILLS.afterMsMax))));
+  if (typeof SEED === 'number') void killAtRandom(new Random(SEED)).catch(() => undefined);
 });
 
 afterAll(async () => {
-  for (const timer of timers) clearTimeout(timer);
+  ended.abort();
   await whoosh[Symbol.asyncDispose]();
 });
 

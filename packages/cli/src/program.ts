@@ -15,6 +15,7 @@ import { addIssueCommands } from './commands/issues.ts';
 import { addLanguageModelCommand } from './commands/language-model.ts';
 import { addCouncilCommands, addTeamCommands } from './commands/owners.ts';
 import { addRepositoryCommands } from './commands/repositories.ts';
+import { addSettingCommands } from './commands/settings.ts';
 import { addStateCommands } from './commands/state.ts';
 import { addUpkeepCommands } from './commands/upkeep.ts';
 import { findConnection } from './connection/connection.ts';
@@ -30,7 +31,7 @@ interface GlobalOptions {
 }
 
 const FOOTER = `
-An ISSUE is owner/name#7, #7, or the address of the issue or of its pull request.
+An ISSUE is owner/name#7, #7, or the address of the issue or of its pull request. A repository can be its address too.
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 unavailable, 4 no permission, 5 not found.
 Completion: source <(whoosh complete bash), also for zsh and fish.`;
 
@@ -77,6 +78,7 @@ export function createProgram(terminal: Terminal, addCommands?: (program: Comman
   addStateCommands(program, run);
   addAccessCommands(program, run, terminal);
   addGiteaCommands(program, run);
+  addSettingCommands(program, run);
   addRepositoryCommands(program, run);
   addIssueCommands(program, run, 'brief');
   addIssueCommands(program, run, 'work');

@@ -22,6 +22,10 @@ import * as taskDetails from './task-details.ts';
 import * as tasks from './tasks.ts';
 import * as teams from './teams.ts';
 import * as transcripts from './transcripts.ts';
+import * as needs from './needs.ts';
+import * as organisations from './organisations.ts';
+import * as settings from './settings.ts';
+import * as tokens from './tokens.ts';
 import * as upkeep from './upkeep.ts';
 import * as usage from './usage.ts';
 import * as work from './work.ts';
@@ -41,6 +45,10 @@ const AREAS = [
   environments,
   mergeQueue,
   upkeep,
+  tokens,
+  settings,
+  organisations,
+  needs,
   briefs,
   councils,
   slurp,

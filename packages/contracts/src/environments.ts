@@ -114,6 +114,7 @@ export const startSetup = call('monitor', 'run.start_setup', {
   request: z.strictObject({ repository_id: Id }),
   reply: RunView,
   errors: ['not_found'],
+  callers: ['monitor'],
   description:
     'Prepares a checkout of the default branch as a task would, and runs its checks, without a model. Returns the open run when the repository has one',
 });

@@ -235,6 +235,7 @@ export const TokenRequest = z.strictObject({
 
 export const CreatedToken = z.object({
   token: z.string(),
+  id: z.string().optional().describe('Names it in the list of tokens'),
   user: z.string(),
   repositories: z.array(RepositoryRight),
   expires_at: Timestamp,

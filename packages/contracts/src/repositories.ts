@@ -129,6 +129,7 @@ export const addRepository = keyedCall('monitor', 'repository.add', {
   }),
   reply: RepositoryView,
   errors: ['not_found', 'conflict', 'permission_denied'],
+  callers: ['monitor'],
   description:
     'Starts to monitor a repository: creates labels, installs the webhook if allowed, and starts the first scan',
 });

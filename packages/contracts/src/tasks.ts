@@ -231,6 +231,7 @@ export const TaskRequest = z.object({
     })
     .optional()
     .describe("Set when the number of the task is that of a person's pull request"),
+  agent: z.string().optional().describe('The profile that a person has chosen for this issue'),
   upkeep: UpkeepRequest.optional().describe('Set when WHOOSH has started the work by itself'),
 });
 export type TaskRequest = z.infer<typeof TaskRequest>;

@@ -674,6 +674,15 @@ export interface MonitorInboxEntities {
   owner: string | null;
 }
 
+export interface MonitorKeyChanges {
+  changed_at: Timestamp;
+  changed_by: string;
+  id: string;
+  is_reset: boolean;
+  name: string;
+  sealed: Buffer | null;
+}
+
 export interface MonitorOutbox {
   body: Json;
   created_at: Generated<Timestamp>;
@@ -754,6 +763,15 @@ export interface OrchestratorProcessed {
   reply: Json | null;
 }
 
+export interface OrchestratorSettingChanges {
+  changed_at: Timestamp;
+  changed_by: string;
+  id: string;
+  name: string;
+  replaces: string;
+  value: string | null;
+}
+
 export interface OrderChecks {
   error: string;
   failures: Generated<number>;
@@ -824,6 +842,14 @@ export interface Repositories {
   webhook_secret_sha256: string | null;
 }
 
+export interface RepositoryPatterns {
+  created_at: Timestamp;
+  created_by: string;
+  due_at: Timestamp;
+  known: Json;
+  pattern: string;
+}
+
 export interface RepositorySecrets {
   changed_at: Timestamp;
   created_at: Timestamp;
@@ -842,6 +868,11 @@ export interface RepositorySyncLogs {
   operation: string;
   repository_id: string;
   status: string;
+}
+
+export interface RepositoryTrials {
+  due_at: Timestamp;
+  repository_id: string;
 }
 
 export interface RequestedIssues {
@@ -907,6 +938,18 @@ export interface SignInSettings {
   client_id: string | null;
   id: Generated<number>;
   sealed_secret: Buffer | null;
+}
+
+export interface SignInTokens {
+  created_at: Timestamp;
+  created_by: string | null;
+  expires_at: Timestamp | null;
+  may_write: boolean | null;
+  repositories: string[] | null;
+  revoked_at: Timestamp | null;
+  revoked_by: string | null;
+  sha256: string;
+  user_name: string;
 }
 
 export interface SlurpArtifacts {
@@ -977,6 +1020,13 @@ export interface TaskFeedback {
   source_id: string;
   task_id: string;
   whole_body: string | null;
+}
+
+export interface TaskNeedClaims {
+  event_id: string;
+  need: string;
+  receiver: string;
+  task_id: string;
 }
 
 export interface TaskRemarks {
@@ -1216,6 +1266,7 @@ export interface DB {
   monitor_history: MonitorHistory;
   monitor_inbox: MonitorInbox;
   monitor_inbox_entities: MonitorInboxEntities;
+  monitor_key_changes: MonitorKeyChanges;
   monitor_outbox: MonitorOutbox;
   monitor_processed: MonitorProcessed;
   orchestrator_history: OrchestratorHistory;
@@ -1223,22 +1274,27 @@ export interface DB {
   orchestrator_inbox_entities: OrchestratorInboxEntities;
   orchestrator_outbox: OrchestratorOutbox;
   orchestrator_processed: OrchestratorProcessed;
+  orchestrator_setting_changes: OrchestratorSettingChanges;
   order_checks: OrderChecks;
   provider_waits: ProviderWaits;
   pull_outcomes: PullOutcomes;
   repositories: Repositories;
+  repository_patterns: RepositoryPatterns;
   repository_secrets: RepositorySecrets;
   repository_sync_logs: RepositorySyncLogs;
+  repository_trials: RepositoryTrials;
   requested_issues: RequestedIssues;
   scaling_operations: ScalingOperations;
   scaling_waves: ScalingWaves;
   schema_migrations: SchemaMigrations;
   sign_in_sessions: SignInSessions;
   sign_in_settings: SignInSettings;
+  sign_in_tokens: SignInTokens;
   slurp_artifacts: SlurpArtifacts;
   slurp_forwards: SlurpForwards;
   task_attempts: TaskAttempts;
   task_feedback: TaskFeedback;
+  task_need_claims: TaskNeedClaims;
   task_remarks: TaskRemarks;
   task_results: TaskResults;
   task_rounds: TaskRounds;

@@ -8,6 +8,14 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  79: [
+    'monitor_key_changes',
+    'orchestrator_setting_changes',
+    'repository_patterns',
+    'repository_trials',
+    'sign_in_tokens',
+    'task_need_claims',
+  ],
   78: ['upkeep_pulls'],
   77: ['model_calls.upkeep_attempt', 'upkeep_repositories', 'upkeep_runs', 'upkeep_sources'],
   76: ['council_answers.draft'],

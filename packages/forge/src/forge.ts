@@ -251,6 +251,8 @@ export interface Branches {
   findFile(path: string, ref: string): Promise<string | undefined>;
   /** The paths of all files below a folder, from the root of the repository. Empty when the folder does not exist. */
   listFiles(folder: string, ref: string): Promise<string[]>;
+  /** The paths of all files of a commit. Undefined when they are too many. */
+  listPaths(commit: string): Promise<string[] | undefined>;
   /** The commit that a submodule at this path points to. */
   findSubmodule(path: string, ref: string): Promise<string | undefined>;
   /** Whether a protection rule covers this existing branch, also when the token may push to it. */

@@ -241,6 +241,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await numbersIn(bot.issues.list(), 'pulls')).toEqual([]);
     expect(await numbersIn(bot.issues.list({ withPulls: 'only' }))).toEqual([]);
     expect(await bot.pulls.listFiles(number)).toEqual([{ path: 'retry.txt', previousPath: null }]);
+    expect(await bot.branches.listPaths((await bot.pulls.find(number))!.headCommit)).toContain('retry.txt');
     expect(await bot.pulls.getDiff(number)).toContain('\n+three times\n');
     const ready = await bot.pulls.update(number, { title: 'Retry', isDraft: false });
     expect(ready).toMatchObject({ title: 'Retry', body: 'Closes #1', isDraft: false });

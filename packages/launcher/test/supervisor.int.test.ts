@@ -26,7 +26,6 @@ async function supervise(directory: string, lines: string[] = [], graceMs = 300)
     print: (line) => void lines.push(line),
     graceMs,
     policy: {
-      restartsMax: 2,
       restartsBeforeReadyMax: 2,
       stableAfterMs: 60_000,
       firstDelayMs: 5,

@@ -1,6 +1,7 @@
 export { AwakeTime } from './awake-time.ts';
 export { hasBearerToken } from './bearer-token.ts';
 export { deleteFolder } from './delete-folder.ts';
+export { diskProblem } from './disk-problem.ts';
 export { ElapsedTime } from './elapsed-time.ts';
 export { isInstalled } from './is-installed.ts';
 export { readJson, sendJson } from './json-http.ts';

@@ -50,6 +50,8 @@ export interface ServiceContext<Env> {
   readonly version: string;
   /** Settings that probably do not do what the operator expects. Pass `all` to `serveDiscovery`, so that `whoosh doctor` shows them. */
   readonly warnings: { readonly all: readonly string[]; readonly add: (warning: string) => void };
+  /** Whether the real environment sets this variable. Otherwise an administrator may change it while the service runs. */
+  readonly isFixed: (name: string) => boolean;
   /** Ends the process at once, so that its supervisor starts it again. */
   readonly crash: (message: string, cause: unknown) => never;
 }
@@ -148,7 +150,9 @@ export class Service<Schema extends EnvSchema = EnvSchema> {
     const stopping = this.#stopping.signal;
     const warnings = settingWarnings(this.#names, this.#source, env.WHOOSH_START_WARNINGS, log);
     const own = { env, log, registry, resources, readiness, stopping, admin, instance, version, warnings };
-    await this.#spec.start({ ...ofProcess, ...own });
+    const isFixed = (name: string): boolean =>
+      Boolean(this.#source[name] || this.#source[`${name}_FILE`]) && !env.WHOOSH_CHANGEABLE.includes(name);
+    await this.#spec.start({ ...ofProcess, ...own, isFixed });
     readiness.forget('started');
     if (!stopping.aborted) log.info({ admin: admin.url, instance, version }, 'service started');
   }

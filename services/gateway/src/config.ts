@@ -124,9 +124,12 @@ export const Env = z.object({
   WHOOSH_MODEL_ENDPOINTS: endpointEntries().optional(),
   /** n8n gets each event at {address}/webhook/whoosh/{event}, for example https://n8n.example.com */
   WHOOSH_N8N_BASE_URL: httpAddress().optional(),
-  /** Up to 20 other programs that get all events: name=address, separated by commas. */
+  /**
+   * Up to 20 chats and programs: name=address, separated by commas. An address that begins with slack+, mattermost+, discord+, matrix+ or
+   * ntfy+ gets a message when a person is needed. Any other one gets all events.
+   */
   WHOOSH_RECEIVERS: receiverList().optional(),
-  /** Required for both, at least 32 characters: signs the webhooks. */
+  /** Required for n8n and for receivers of all events, at least 32 characters: signs the webhooks. */
   WHOOSH_RECEIVERS_SECRET: secret({ lengthMin: WEBHOOK_SECRET_LENGTH_MIN }).optional(),
   /** Required, at least 32 characters: signs the access tokens. */
   WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_LENGTH_MIN }),
@@ -143,7 +146,9 @@ export const Env = z.object({
 export type Env = z.infer<typeof Env>;
 
 export function problems(env: Partial<Env>): string[] {
-  const hasReceiver = env.WHOOSH_N8N_BASE_URL !== undefined || (env.WHOOSH_RECEIVERS ?? []).length > 0;
+  const hasReceiver =
+    env.WHOOSH_N8N_BASE_URL !== undefined ||
+    (env.WHOOSH_RECEIVERS ?? []).some(({ chat }) => chat === undefined);
   const unsigned =
     'WHOOSH_RECEIVERS_SECRET: missing. It signs the webhooks for WHOOSH_N8N_BASE_URL and WHOOSH_RECEIVERS. Set any text of at least 32 characters';
   return [
@@ -176,7 +181,11 @@ export interface GatewayConfig {
   readonly serviceTokens: readonly string[];
 }
 
-export function gatewayConfig(env: Env, cluster: string): GatewayConfig {
+export function gatewayConfig(
+  env: Env,
+  cluster: string,
+  isFixed: (name: string) => boolean = () => true,
+): GatewayConfig {
   return {
     cluster,
     backbeatAgentId: env.WHOOSH_BACKBEAT_AGENT_ID,
@@ -187,7 +196,7 @@ export function gatewayConfig(env: Env, cluster: string): GatewayConfig {
     webhooksPerSecond: WEBHOOKS_PER_SECOND_MAX,
     webhookPath: env.WHOOSH_GITEA_WEBHOOK_PATH,
     webhookSecrets: revealed(env.WHOOSH_GITEA_WEBHOOK_TOKEN, env.WHOOSH_GITEA_WEBHOOK_TOKEN_PREVIOUS),
-    gitea: giteaAccess(env),
+    gitea: giteaAccess(env, isFixed('WHOOSH_GITEA_TOKEN')),
     endpoints: endpointsOf(env),
     receivers: receiversOf(env),
     receiversSecret: env.WHOOSH_RECEIVERS_SECRET?.reveal() ?? '',
@@ -212,9 +221,10 @@ export function knownSecrets(config: GatewayConfig): string[] {
   ].filter((one): one is string => one !== undefined && one !== '');
 }
 
-function giteaAccess(env: Env): GatewayConfig['gitea'] {
+/** Only the monitor knows a token that an administrator can replace. */
+function giteaAccess(env: Env, isTokenFixed: boolean): GatewayConfig['gitea'] {
   const { WHOOSH_GITEA_BASE_URL: baseUrl, WHOOSH_GITEA_GIT_TOKEN: own, WHOOSH_GITEA_TOKEN: shared } = env;
-  const token = (own ?? shared)?.reveal();
+  const token = (own ?? (isTokenFixed ? shared : undefined))?.reveal();
   return baseUrl === undefined || token === undefined ? undefined : { baseUrl, token };
 }
 

@@ -45,6 +45,10 @@ import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
 import { limitEvents, limitTranscript } from './scope/limited-sources.ts';
 import { RepositoryFinder } from './scope/repository-finder.ts';
+import { Receivers } from './receivers/receivers.ts';
+import { LiveSettings } from './settings/live-settings.ts';
+import { ProviderKeys } from './settings/provider-keys.ts';
+import { TokenRecords } from './sign-in/token-records.ts';
 import { LimitedTokens } from './sign-in/limited-tokens.ts';
 import { Sessions } from './sign-in/sessions.ts';
 import { spanForwarder } from './spans/span-forwarder.ts';
@@ -66,6 +70,10 @@ export interface GatewayOptions {
   readonly stopping: AbortSignal;
   /** The collector of the services, for the spans of agents. Undefined when tracing is off. */
   readonly collector: string | undefined;
+  /** Whether the real environment sets a variable. Default: none. */
+  readonly isFixed?: (name: string) => boolean;
+  /** The last problem of the deliveries to a receiver. */
+  readonly receiverProblem?: (name: string) => string | undefined;
   /** The folder of the built web page. */
   readonly pageDirectory: string;
 }
@@ -171,6 +179,15 @@ function createApp({ config, log }: GatewayOptions, metrics: GatewayMetrics): Ex
   return app;
 }
 
+function identifyCallers({ bus, config: { jwtSecrets: jwt, serviceTokens } }: GatewayOptions) {
+  const people = {
+    tokens: new LimitedTokens(bus, jwt[0] ?? ''),
+    sessions: new Sessions(bus),
+    records: new TokenRecords(bus),
+  };
+  return { people, authenticator: new Authenticator({ jwt, serviceTokens }, people) };
+}
+
 /** Creates the HTTP application and its subscriptions. Does not read the event stream yet, and does not open a port. */
 export function buildGateway(options: GatewayOptions): Gateway {
   const { bus, config, listener, log, version } = options;
@@ -190,19 +207,23 @@ export function buildGateway(options: GatewayOptions): Gateway {
     webhooksPerSecond: config.webhooksPerSecond,
     onRefused: (limit) => metrics.refusedByRate.inc({ limit }),
   });
-  const tokens = new LimitedTokens(bus, config.jwtSecrets[0] ?? '');
-  const sessions = new Sessions(bus);
-  const authenticator = new Authenticator(
-    { jwt: config.jwtSecrets, serviceTokens: config.serviceTokens },
-    { tokens, sessions },
-  );
+  const { people, authenticator } = identifyCallers(options);
+  const keys = new ProviderKeys(bus, config.endpoints, options.isFixed);
+  const { endpoints } = keys;
   const authenticate = authenticator.middleware((path) => path === REGISTER_PATH, limits.checkAddress);
 
   const app = createApp(options, metrics);
   // Before all readers of bodies: a relayed request can be large and take an hour.
   const credentials = new ForgeCredentials(bus, config.gitea);
   const git = { content: giteaContent, credentials, signer: options.signer };
-  const relays = serveRelays({ ...options, ...git, authenticator, limit: limits.general, metrics });
+  const relays = serveRelays({
+    ...options,
+    ...git,
+    endpoints,
+    authenticator,
+    limit: limits.general,
+    metrics,
+  });
   const checks = [authenticate, limits.general];
   const archives = serveArchives({ bus, checks, ending: endOfRelays(options.stopping) });
   app.use(relays.router, archives, limitReadTime(config.readTimeoutMs));
@@ -217,7 +238,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
   app.use(serveStreams({ ...options, feed, finder, beats, metrics, checks }));
   const webhook = { format: giteaWebhooks, path: config.webhookPath, secrets: config.webhookSecrets };
   app.use(serveWebhook({ ...webhook, bus, log, metrics, limits }));
-  const mask = secretMask(() => [...knownSecrets(config), credentials.lastToken ?? '']);
+  const mask = secretMask(() => [...knownSecrets(config), ...keys.secrets, credentials.lastToken ?? '']);
   app.use(
     serveRoutes(ROUTES, {
       caller: busCaller(bus, config.cluster),
@@ -229,12 +250,14 @@ export function buildGateway(options: GatewayOptions): Gateway {
           config.receivers.map(({ name }) => name),
         ),
         readHistory: (query) => readHistory(bus, query),
-        checkProviders: () => checkProviders(config.endpoints),
-        checkProfiles: (how) => checkProfiles({ bus, endpoints: config.endpoints }, how),
+        checkProviders: async () => checkProviders(await endpoints()),
+        checkProfiles: async (how) => checkProfiles({ bus, endpoints: await endpoints() }, how),
+        settings: new LiveSettings(bus, keys),
+        receivers: new Receivers(config.receivers, options.receiverProblem),
         transcripts: new TranscriptStore(bus, mask),
         mask,
-        tokens,
-        sessions,
+        ...people,
+        identifyToken: (token) => authenticator.identifyToken(token),
         forwardSpans: spanForwarder(options.collector, log),
       },
       finder,

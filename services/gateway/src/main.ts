@@ -25,12 +25,12 @@ await runService({
   env: Env,
   check: problems,
   start: async (context) => {
-    const { env, log, registry, resources, readiness, stopping, tracing, version } = context;
+    const { env, log, registry, resources, readiness, stopping, tracing, version, isFixed } = context;
     const signer = env.WHOOSH_GIT_SIGNING_KEY && (await openSigner(env.WHOOSH_GIT_SIGNING_KEY.reveal()));
     if (signer) log.info(signer.key, 'commits of agents are signed');
     const bus = resources.use(await connectBus({ ...serviceBusOptions('gateway', context), readiness }));
     await bus.ensureStreams(['WHOOSH_EVENTS', 'WHOOSH_INBOX', 'WHOOSH_DEAD', 'WHOOSH_TRANSCRIPTS']);
-    const config = gatewayConfig(env, clusterName(env));
+    const config = gatewayConfig(env, clusterName(env), isFixed);
     const listener = env.WHOOSH_BACKBEAT_ENABLED
       ? resources.use(
           await listenToBeats({ bus, clusterId: config.cluster, log, signatures: signaturePolicy(env) }),
@@ -46,6 +46,8 @@ await runService({
         registry,
         version,
         stopping,
+        isFixed,
+        receiverProblem: (name) => sent.problemOf(name),
         collector: tracing.collector,
         pageDirectory: fileURLToPath(new URL('../page-dist', import.meta.url)),
       }),

@@ -3,6 +3,10 @@ import { type DeadLetters } from './dead-letters/dead-letters.ts';
 import { type BeatSubscriber } from './events/beat-subscriber.ts';
 import { type PulseStatusCache } from './events/pulse-status-cache.ts';
 import { type HistoryQuery, type readHistory } from './history/history-reader.ts';
+import { type Identity } from './http/request-state.ts';
+import { type Receivers } from './receivers/receivers.ts';
+import { type LiveSettings } from './settings/live-settings.ts';
+import { type TokenRecords } from './sign-in/token-records.ts';
 import { type LimitedTokens } from './sign-in/limited-tokens.ts';
 import { type Sessions } from './sign-in/sessions.ts';
 import { type TranscriptStore } from './transcripts/transcript-store.ts';
@@ -19,7 +23,11 @@ export interface RouteContext {
     readonly principal: Principal;
   }): Promise<gateway.ProfileCheck[]>;
   readonly tokens: LimitedTokens;
+  readonly records: TokenRecords;
+  readonly identifyToken: (token: string) => Promise<Identity>;
   readonly sessions: Sessions;
+  readonly settings: LiveSettings;
+  readonly receivers: Receivers;
   readonly transcripts: TranscriptStore;
   /** Masks the secrets that this process knows, and those with a known form. */
   readonly mask: (text: string) => string;

@@ -2,7 +2,7 @@ import { type RequestHandler, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
 import { git } from '@whoosh/contracts';
 import { type ForgeContent } from '@whoosh/forge';
-import { type GatewayConfig } from './config.ts';
+import { type Endpoint } from './model/endpoints.ts';
 import { type ForgeCredentials } from './git/forge-credentials.ts';
 import { serveGit } from './git/serve-git.ts';
 import { type Signer } from './git/signer.ts';
@@ -21,7 +21,7 @@ export interface Relays {
 /** Serves git and the APIs of model providers to agents, which have neither tokens nor keys for them. */
 export function serveRelays(options: {
   readonly bus: Bus;
-  readonly config: Pick<GatewayConfig, 'endpoints'>;
+  readonly endpoints: () => Promise<readonly Endpoint[]>;
   readonly content: ForgeContent;
   readonly credentials: ForgeCredentials;
   readonly signer: Signer | undefined;
@@ -31,11 +31,11 @@ export function serveRelays(options: {
   readonly metrics: GatewayMetrics;
   readonly stopping: AbortSignal;
 }): Relays {
-  const { config, content, credentials, signer, metrics, stopping, ...others } = options;
+  const { endpoints, content, credentials, signer, metrics, stopping, ...others } = options;
   const relayed = { ...others, ending: endOfRelays(stopping) };
   const models = new ModelRelay({
     ...relayed,
-    endpoints: config.endpoints,
+    endpoints,
     onCall: (provider, status) => metrics.modelCalls.inc({ provider, status }),
   });
   options.bus.serve(git.getSigningKey, () => Promise.resolve({ key: signer?.key ?? null }));

@@ -59,6 +59,8 @@ export const MonitorEnv = z.object({
   WHOOSH_GITEA_RETRY_DELAY: duration('2s'),
   /** false: WHOOSH writes no comments on issues, attaches no screenshots, and councils ask nothing. */
   WHOOSH_GITEA_COMMENTS: flag(true),
+  /** The labels that a new repository gets. own: only the three that WHOOSH reads. standard: also bug, wontfix and five more. */
+  WHOOSH_GITEA_LABELS: z.enum(['standard', 'own']).default('standard'),
   /** Logins of bots, beside well-known ones such as `renovate` and those that end in `-bot`. They never direct agents or approve. `!login` counts as a person. */
   WHOOSH_GITEA_PROGRAMS: list(),
   /** Labels that the token's own user sets start agents too. Only for trying WHOOSH with a personal token. */
@@ -165,6 +167,8 @@ export interface MonitorSettings {
   readonly gitea: {
     /** From the environment. Undefined: an administrator connects Gitea on the page. */
     readonly access: Connection | undefined;
+    /** `whoosh up` has stored it, so an administrator may replace its token. */
+    readonly isAccessChangeable?: boolean;
     /** These encrypt the connection of the page and the secrets of repositories. The current key is first. Without one, neither can be stored. */
     readonly secretKeys: readonly Secret[];
     /** Of a second user, who approves pull requests or requests changes. Undefined: reviews of agents are comments. */
@@ -190,6 +194,7 @@ export interface MonitorSettings {
   readonly filesMax: number;
   /** Whether the steps of a merged plan become issues. */
   readonly createsIssues: boolean;
+  readonly labels?: MonitorEnv['WHOOSH_GITEA_LABELS'] | undefined;
   readonly upkeep?: MonitorEnv['WHOOSH_UPKEEP'] | undefined;
   /** How long a council waits for the reply to its question. */
   readonly questionWaitMs: number;
@@ -209,7 +214,10 @@ const CHECK_INTERVAL_MS = 15_000;
 /** Rights are at most 20 s old in the monitor. The gateway and its streams add 7 s, and people are promised 30 s. */
 const RIGHTS_INTERVAL_MS = 5_000;
 
-export function monitorSettings(env: MonitorEnv): MonitorSettings {
+export function monitorSettings(
+  env: MonitorEnv,
+  isFixed: (name: string) => boolean = () => true,
+): MonitorSettings {
   const { WHOOSH_GITEA_WEBHOOK_URL: url, WHOOSH_GITEA_WEBHOOK_TOKEN: secret } = env;
   const {
     WHOOSH_GITEA_BASE_URL: baseUrl,
@@ -220,6 +228,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     retention: tableRetention(env),
     gitea: {
       access: baseUrl === undefined || token === undefined ? undefined : { baseUrl, token },
+      isAccessChangeable: !isFixed('WHOOSH_GITEA_TOKEN'),
       secretKeys: [env.WHOOSH_SECRET_KEY, env.WHOOSH_SECRET_KEY_PREVIOUS].filter((key) => key !== undefined),
       reviewerToken: env.WHOOSH_GITEA_REVIEWER_TOKEN,
       retriesMax: env.WHOOSH_GITEA_MAX_RETRIES,
@@ -230,6 +239,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     eagerFilter: env.WHOOSH_GITEA_EAGER_FILTER,
     fullRescan: env.WHOOSH_GITEA_FULL_RESCAN,
     commenting: env.WHOOSH_GITEA_COMMENTS,
+    labels: env.WHOOSH_GITEA_LABELS,
     triggers: {
       bots: env.WHOOSH_GITEA_PROGRAMS,
       acceptOwnUser: env.WHOOSH_GITEA_ACCEPT_OWN_LABELS,

@@ -11,7 +11,9 @@ await runService({
     const { env, resources, version } = context;
     const connected = await connectService('monitor', context);
     const { bus } = connected;
-    const monitor = resources.use(await startMonitor({ ...connected, settings: monitorSettings(env) }));
+    const monitor = resources.use(
+      await startMonitor({ ...connected, settings: monitorSettings(env, context.isFixed) }),
+    );
     bus.serveDiscovery({
       version,
       description: 'Reads Gitea and keeps tasks in step with issues',

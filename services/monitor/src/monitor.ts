@@ -55,7 +55,15 @@ export async function wireFloors(
   const probes = { [FORGE]: () => forge.getServer() };
   const inbox = resources.use(new Inbox({ service: 'monitor', db, bus, log, registry, probes }));
   const { filesMax, branchPrefix, publicUrl, pollIntervalMs, commenting: isCommenting } = settings;
-  const common = { ...repositories, installation, filesMax, branchPrefix, pollIntervalMs, isCommenting };
+  const common = {
+    ...repositories,
+    installation,
+    filesMax,
+    branchPrefix,
+    pollIntervalMs,
+    isCommenting,
+    labelSet: settings.labels,
+  };
 
   await repairStates(service);
   const tasks = wireTasks(service, {
@@ -100,6 +108,7 @@ export async function wireFloors(
     ...intake,
     forge,
     webhook: settings.webhook,
+    labelSet: settings.labels,
     checkIntervalMs: settings.checkIntervalMs,
     onRead: upkeep.repositoryRead,
   });

@@ -32,6 +32,8 @@ import { isAccountSeed } from './nats-auth/account-key.ts';
 import { budget } from './usage/settings.ts';
 import { egressEnv } from '@whoosh/lifecycle/egress';
 
+const DISCOVERY_SERVICE_DEFAULT = 'chorus';
+
 const JWT_SECRET_CHARACTERS_MIN = 32;
 const AGENT_HOST = fileURLToPath(new URL('../../agent-host/src/main.ts', import.meta.url));
 const SPARE_HOST = fileURLToPath(new URL('../../agent-host/src/spare.ts', import.meta.url));
@@ -79,7 +81,7 @@ export const Env = z.object({
    */
   DISCOVERY_METHOD: z.enum(DISCOVERY_METHODS).default('auto'),
   /** Their service, with or without the name of its stack. */
-  WHOOSH_DISCOVERY_SERVICE: z.string().min(1).default('chorus'),
+  WHOOSH_DISCOVERY_SERVICE: z.string().min(1).default(DISCOVERY_SERVICE_DEFAULT),
   /** Their network, if it is not WHOOSH_DOCKER_NETWORK. */
   WHOOSH_DISCOVERY_NETWORK: z.string().min(1).optional(),
   /**
@@ -334,6 +336,9 @@ export function discoverySettings(env: Env): DiscoverySettings {
   return {
     method: env.WHOOSH_DOCKER_ENABLED ? env.DISCOVERY_METHOD : 'dns',
     service: env.WHOOSH_DISCOVERY_SERVICE,
+    ...(env.WHOOSH_AGENT_RUNTIME === 'process' &&
+      env.DISCOVERY_METHOD === 'auto' &&
+      env.WHOOSH_DISCOVERY_SERVICE === DISCOVERY_SERVICE_DEFAULT && { skipsDns: true }),
     network: env.WHOOSH_DISCOVERY_NETWORK ?? env.WHOOSH_DOCKER_NETWORK,
   };
 }

@@ -3,10 +3,12 @@ import { programProblem } from '@whoosh/agent-profiles/program';
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type deployments, type gateway } from '@whoosh/contracts';
 import { type Database, databaseHealth } from '@whoosh/db';
-import { isInstalled } from '@whoosh/lifecycle';
+import { diskProblem, isInstalled } from '@whoosh/lifecycle';
+import { sandboxMemoryMib } from '@whoosh/lifecycle/config';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { type ChosenRuntime } from './choose-runtime.ts';
+import { type Env, stateDirectory, workDirectory } from './config.ts';
 
 export interface HealthOptions {
   readonly bus: Pick<Bus, 'isConnected'>;
@@ -14,8 +16,22 @@ export interface HealthOptions {
   readonly relay: Pick<OutboxRelay, 'lagSeconds'>;
   readonly inbox: Pick<Inbox, 'health'>;
   readonly runtime: ChosenRuntime;
-  readonly profiles: readonly Pick<AgentProfile, 'id' | 'command'>[];
+  readonly profiles: () => readonly Pick<AgentProfile, 'id' | 'command'>[];
   readonly sandbox?: gateway.SandboxHealth;
+  /** Of the data and of the work of agents. */
+  readonly folders?: readonly string[];
+}
+
+/** What the report has when agents run on this machine. */
+export function localState(env: Env): Pick<HealthOptions, 'sandbox' | 'folders'> {
+  const sandbox = {
+    is_on: env.WHOOSH_SANDBOX === 'on',
+    memory_mib_max: sandboxMemoryMib(env.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
+    processes_max: env.WHOOSH_SANDBOX_PROCESSES_MAX,
+    egress: env.WHOOSH_AGENT_EGRESS ?? 'packages',
+    added: [...env.WHOOSH_SANDBOX_PATHS, ...env.WHOOSH_SANDBOX_PORTS.map((port) => `port ${port}`)],
+  };
+  return { sandbox, folders: [stateDirectory(env), workDirectory(env)] };
 }
 
 /** Reports the database, the connection to NATS, the runtime, and events that could not be handled. */
@@ -27,21 +43,24 @@ export function healthReporter({
   runtime,
   profiles,
   sandbox,
+  folders = [],
 }: HealthOptions): () => Promise<HealthReport> {
   return async () => {
     const runtimeState = await stateOf(runtime);
     // In a swarm, the image of the agents has the programs.
     const programs = runtimeState === 'process' ? missingPrograms(profiles) : {};
+    const disk = runtimeState === 'process' ? await diskProblem(folders) : undefined;
     const { state, statistics } = await databaseHealth(db);
     const isConnected = bus.isConnected();
     const events = state === 'ok' ? await inbox.health() : undefined;
     return {
-      status: isConnected && events?.isDegraded === false ? 'ok' : 'degraded',
+      status: isConnected && events?.isDegraded === false && disk === undefined ? 'ok' : 'degraded',
       dependencies: {
         database: state,
         bus: isConnected ? 'ok' : 'disconnected',
         runtime: runtimeState,
         ...programs,
+        ...(disk !== undefined && { disk }),
       },
       details: {
         database: statistics,
@@ -67,7 +86,7 @@ async function stateOf({
 /** The coding agents that this machine cannot start, each with the reason. */
 function missingPrograms(profiles: HealthOptions['profiles']): Record<string, string> {
   return Object.fromEntries(
-    profiles.flatMap((profile) => {
+    profiles().flatMap((profile) => {
       const problem = programProblem(profile, (program) => isInstalled(program, process.env['PATH']));
       return problem === undefined ? [] : [[`agent ${profile.id}`, problem]];
     }),

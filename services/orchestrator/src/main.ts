@@ -10,7 +10,6 @@ import {
   natsServers,
   type Secret,
   tableRetention,
-  sandboxMemoryMib,
 } from '@whoosh/lifecycle/config';
 import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
@@ -19,10 +18,11 @@ import { AgentKeys } from './credentials/agent-keys.ts';
 import { DockerClient } from './docker/docker-client.ts';
 import { dockerAddress } from './docker/docker-env.ts';
 import { DockerMetrics } from './docker/docker-metrics.ts';
-import { healthReporter } from './health.ts';
+import { healthReporter, localState } from './health.ts';
 import { admitAgents } from './nats-auth/admit-agents.ts';
 import { startOrchestrator } from './orchestrator.ts';
 import { chooseRuntime } from './choose-runtime.ts';
+import { changeableSettings } from './settings/changeable-settings.ts';
 import { unusedPrices } from './usage/price-warnings.ts';
 import { usageSettings } from './usage/settings.ts';
 
@@ -32,7 +32,8 @@ await runService({
   service,
   env: Env,
   check: problems,
-  start: async ({ env, log, registry, resources, readiness, stopping, instance, version, warnings }) => {
+  start: async (context) => {
+    const { env, log, registry, resources, readiness, stopping, instance, version, warnings } = context;
     const database = databaseConfig(env);
     await migrateOnStart(database, { log, signal: stopping, readiness });
     const db = openDatabase(database, { service, log, registry, readiness });
@@ -101,6 +102,7 @@ await runService({
       jwtSecret,
       profiles,
       usage,
+      changeable: changeableSettings(env, context.isFixed, runtime.runtime?.kind === 'process'),
       instance,
       stopping,
       log,
@@ -108,19 +110,8 @@ await runService({
     });
     const { relay, inbox } = resources.use(orchestrator);
     const description = 'Registers agents and runs the agents that councils and teams need';
-    const sandbox = {
-      is_on: env.WHOOSH_SANDBOX === 'on',
-      memory_mib_max: sandboxMemoryMib(env.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
-      processes_max: env.WHOOSH_SANDBOX_PROCESSES_MAX,
-      egress: env.WHOOSH_AGENT_EGRESS ?? 'packages',
-      added: [...env.WHOOSH_SANDBOX_PATHS, ...env.WHOOSH_SANDBOX_PORTS.map((port) => `port ${port}`)],
-    };
-    const health = healthReporter({ bus, db, relay, inbox, runtime, profiles, sandbox });
-    bus.serveDiscovery({
-      warnings: warnings.all,
-      version,
-      description,
-      health,
-    });
+    const parts = { bus, db, relay, inbox, runtime, profiles: orchestrator.profiles };
+    const health = healthReporter({ ...parts, ...localState(env) });
+    bus.serveDiscovery({ warnings: warnings.all, version, description, health });
   },
 });

@@ -30,6 +30,8 @@ import { type DockerClient } from './docker/docker-client.ts';
 import { findEntities } from './history/find-entities.ts';
 import { startOwnClaims } from './own-claims/start-own-claims.ts';
 import { startPresence } from './presence/start-presence.ts';
+import { LiveSettings, type SettingsOptions } from './settings/live-settings.ts';
+import { startSettings } from './settings/start-settings.ts';
 import { deployRun } from './runs/deploy-run.ts';
 import { type AgentRuntime } from './runtime/agent-runtime.ts';
 import { WorkFolderCleaner, type WorkFolders } from './runtime/process/work-folder-cleaner.ts';
@@ -73,6 +75,8 @@ export interface OrchestratorOptions {
   /** The coding agents that teams can use. */
   readonly profiles: readonly AgentProfile[];
   readonly usage: UsageSettings;
+  /** What an administrator may change. Default: only the budgets. */
+  readonly changeable?: Omit<SettingsOptions, 'limits' | 'profiles'>;
   /** Agents without work that are kept ready, by role. */
   readonly poolSizes?: ReadonlyMap<string, number> | undefined;
   /** The licence server that a health gate of scaling asks. */
@@ -92,13 +96,14 @@ export interface OrchestratorOptions {
 export interface RunningOrchestrator extends AsyncDisposable {
   readonly relay: OutboxRelay;
   readonly inbox: Inbox;
+  readonly profiles: () => readonly AgentProfile[];
 }
 
 const service = 'orchestrator';
 
 /** Starts each subject of the service. They stop in the opposite order. */
 export async function startOrchestrator(options: OrchestratorOptions): Promise<RunningOrchestrator> {
-  const { bus, db, databaseUrl, beat, self, runtime, profiles, image, log, registry, retention } = options;
+  const { bus, db, databaseUrl, beat, self, runtime, image, log, registry, retention } = options;
   const { clock = systemClock, clockOffsetMs = systemClockOffsetMs } = options;
   await using resources = new AsyncDisposableStack();
   const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'orchestrator', log }));
@@ -122,6 +127,10 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   resources.use(supervise('work of the jobs', (signal) => workWatch.run(signal), { log }));
   const writing = { ...base, writer, types, newId, agents, workWatch };
 
+  const live = openSettings(options);
+  const { profiles, limits } = live;
+  resources.use(await startSettings({ ...writing, live, stopping: options.stopping }));
+
   const { cluster, signatures, keys, docker, discovery, poolSizes, kachingUrl, workFolders } = options;
   const { repositoryImages = [] } = options;
   const presence = startPresence(
@@ -129,19 +138,11 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
     resources,
   );
   const onChanged = presence.track.bind(presence);
-  await startAgents({ ...writing, deployments, profiles, tokens, onChanged, stopping: options.stopping });
+  startAgents({ ...writing, deployments, profiles, tokens, onChanged });
   const withLastClaim = presence.withLastClaim.bind(presence);
   resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim }));
-  resources.use(
-    startUsage({
-      ...base,
-      db,
-      retention,
-      usage: options.usage,
-      profiles: options.profiles,
-      isIsolated: options.isIsolated,
-    }),
-  );
+  const { usage, isIsolated } = options;
+  resources.use(startUsage({ ...base, db, retention, usage, limits, profiles: profiles(), isIsolated }));
   bus.serve(
     history.listOrchestratorHistory,
     listHistory({ ...options, service, findEntities: findEntities(db) }),
@@ -180,7 +181,19 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   if (self !== undefined) startOwnClaims({ ...base, self, locks }, resources);
   await bus.flush();
   const running = resources.move();
-  return { relay, inbox, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return { relay, inbox, profiles, [Symbol.asyncDispose]: () => running.disposeAsync() };
+}
+
+function openSettings({ db, usage, profiles, changeable }: OrchestratorOptions): LiveSettings {
+  return new LiveSettings(db, {
+    agent: {},
+    isFixed: (name) => name.startsWith('WHOOSH_AGENT'),
+    readProfiles: () => ({ profiles, problems: [], warnings: [] }),
+    programProblem: () => undefined,
+    ...changeable,
+    limits: usage.limits,
+    profiles,
+  });
 }
 
 function openEntities(options: OrchestratorOptions, clock: Clock, locks: LockConnection) {

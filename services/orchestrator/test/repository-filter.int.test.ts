@@ -99,7 +99,7 @@ test('deployments and agents belong to the repository of their task or run, and 
 });
 
 async function spend(taskId: string, repository: string, usd: number): Promise<void> {
-  const ledger = new UsageLedger(db, {});
+  const ledger = new UsageLedger(db, () => ({}));
   const charge = { cost: usd * 1_000_000, hasUnknownPrice: true };
   const call = { id: newId(), agentId: 'a', taskId, briefId: taskId, repository, model: `model-${usd}` };
   await ledger.reserve({ ...call, ...charge, provider: 'anthropic', isFree: false }, NOW);

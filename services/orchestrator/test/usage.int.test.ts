@@ -68,7 +68,7 @@ describe('50 agents that call models at once', () => {
     async (seed) => {
       const limit = fromUsd(2);
       const taskId = newId();
-      const ledger = new UsageLedger(db, { ...NO_LIMITS, task: limit });
+      const ledger = new UsageLedger(db, () => ({ ...NO_LIMITS, task: limit }));
       let served = 0;
       const largestCalls = await Promise.all(
         Array.from({ length: 50 }, async (_, agent) => {
@@ -102,7 +102,7 @@ describe('50 agents that call models at once', () => {
 
 test('a call that one budget rejects reserves nothing in the others', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, { ...NO_LIMITS, task: 100 });
+  const ledger = new UsageLedger(db, () => ({ ...NO_LIMITS, task: 100 }));
   await expect(ledger.reserve(newCall(taskId, 101), NOW)).rejects.toThrow(CallError);
   expect((await summary(NO_LIMITS, taskId)).budgets['repository']?.reserved_usd).toBe(0);
   await ledger.reserve(newCall(taskId, 100), NOW);
@@ -112,7 +112,7 @@ test('a call that one budget rejects reserves nothing in the others', async () =
 test.each(['total', 'day', 'repository', 'task'] as const)(
   'with a %s limit of 0, not even a free call is allowed',
   async (scope) => {
-    const ledger = new UsageLedger(db, { ...NO_LIMITS, [scope]: 0 });
+    const ledger = new UsageLedger(db, () => ({ ...NO_LIMITS, [scope]: 0 }));
     await expect(ledger.reserve({ ...newCall(newId(), 0), isFree: true }, NOW)).rejects.toThrow(
       `WHOOSH_BUDGET_${scope.toUpperCase()}`,
     );
@@ -122,7 +122,7 @@ test.each(['total', 'day', 'repository', 'task'] as const)(
 test('councils and steps share the budget of their project, and each council has that of a task', async () => {
   const [briefId, stepId] = [newId(), newId()];
   const limits = { task: 100, project: 250 };
-  const ledger = new UsageLedger(db, limits);
+  const ledger = new UsageLedger(db, () => limits);
   const read = (more: BudgetLimits = {}, filter = {}) =>
     readSummary(db, { ...limits, ...more }, { brief_id: briefId, by: 'task', ...filter }, NOW);
   for (const planNumber of [undefined, 2]) {
@@ -147,7 +147,7 @@ test('councils and steps share the budget of their project, and each council has
 test('upkeep has a monthly budget within the others, and each run of a schedule has that of a task', async () => {
   const taskId = newId();
   const limits = { task: 100, upkeep: 250 };
-  const ledger = new UsageLedger(db, limits);
+  const ledger = new UsageLedger(db, () => limits);
   for (const upkeepAttempt of [1, 2]) {
     const call = { ...newCall(taskId, 100), upkeepAttempt };
     await ledger.reserve(call, NOW);
@@ -163,7 +163,7 @@ test('upkeep has a monthly budget within the others, and each run of a schedule 
 
 test('repeated requests reserve and settle once', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, NO_LIMITS);
+  const ledger = new UsageLedger(db, () => NO_LIMITS);
   const call = newCall(taskId, 1_000);
   const areNew = await Promise.all([ledger.reserve(call, NOW), ledger.reserve(call, NOW)]);
   expect(areNew.filter(Boolean)).toEqual([true]);
@@ -181,7 +181,7 @@ test('repeated requests reserve and settle once', async () => {
 
 test('a call counts in the day and month in which it began', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, NO_LIMITS);
+  const ledger = new UsageLedger(db, () => NO_LIMITS);
   const call = newCall(taskId, 1_000);
   await ledger.reserve(call, NOW);
   await ledger.settle(call.id, costing(500), NOW + HOUR_MS);
@@ -193,7 +193,7 @@ test('a call counts in the day and month in which it began', async () => {
 
 test('a reservation that was never settled counts in full', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, NO_LIMITS);
+  const ledger = new UsageLedger(db, () => NO_LIMITS);
   const call = newCall(taskId, 1_000);
   await ledger.reserve(call, NOW);
   while ((await ledger.expire(NOW, NOW + HOUR_MS)) > 0);
@@ -210,7 +210,7 @@ test('a reservation that was never settled counts in full', async () => {
 
 test('a budget stays used up when its calls are deleted', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, { task: 100 });
+  const ledger = new UsageLedger(db, () => ({ task: 100 }));
   const call = newCall(taskId, 100);
   await ledger.reserve(call, NOW);
   await ledger.settle(call.id, costing(100), NOW);
@@ -222,7 +222,7 @@ test('a budget stays used up when its calls are deleted', async () => {
 
 test('a free call passes a budget that is exceeded', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, { task: 100 });
+  const ledger = new UsageLedger(db, () => ({ task: 100 }));
   const call = newCall(taskId, 100);
   await ledger.reserve(call, NOW);
   await ledger.settle(call.id, costing(150), NOW);
@@ -235,7 +235,7 @@ test('a free call passes a budget that is exceeded', async () => {
 
 test('a call that was not served does not count, is recognised when it is repeated, and is deleted soon', async () => {
   const taskId = newId();
-  const ledger = new UsageLedger(db, NO_LIMITS);
+  const ledger = new UsageLedger(db, () => NO_LIMITS);
   const [refused, free] = [newCall(taskId, 1_000), newCall(taskId, 0)];
   for (const call of [refused, free]) await ledger.reserve(call, NOW);
   const tokens = { input: 0, cache_read: 0, cache_write: 0, output: 0 };
@@ -253,7 +253,7 @@ test('a call that was not served does not count, is recognised when it is repeat
 });
 
 test('the costs of tasks come day by day, and the day of an unsettled call stays open', async () => {
-  const ledger = new UsageLedger(db, NO_LIMITS);
+  const ledger = new UsageLedger(db, () => NO_LIMITS);
   const [taskId, first] = [newId(), Date.parse('2001-05-01T23:00:00Z')];
   const spend = async (cost: number, at: number, more?: Partial<Settlement>) => {
     const call = newCall(taskId, cost);

@@ -79,6 +79,7 @@ function valuesByName(ids: Ids): Readonly<Record<string, readonly string[]>> {
     after: ['0'],
     version: ['1'],
     consumer: ['monitor'],
+    pattern: ['acme/*'],
   };
 }
 

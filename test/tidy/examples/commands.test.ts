@@ -1,9 +1,10 @@
-/** Each `whoosh …` and `make …` in the Markdown files must parse. Nothing is carried out. */
+/** Each `whoosh …` and `make …` in the Markdown files, and in the advice of messages, `doctor` and the page, must parse. Nothing is carried out. */
 import { join } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { expect, test, vi } from 'vitest';
 import { unknownVariableWarnings } from '@whoosh/lifecycle/config';
 import { ROOT, trackedFiles } from '../repository.ts';
+import { ADVICE, findAdvice } from './advice.ts';
 import { BLOCKS, CODE_SPANS, read } from './markdown.ts';
 
 const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
@@ -114,6 +115,24 @@ test('each command in a code span parses', () => {
       problemsOf(text, false).map((problem) => `${place}: ${text}: ${problem}`),
     ),
   ).toEqual([]);
+});
+
+test('each command that the product recommends parses', () => {
+  expect(ADVICE.length).toBeGreaterThan(100);
+  expect(
+    ADVICE.flatMap(({ place, text }) =>
+      problemsOf(text, false).map((problem) => `${place}: ${text}: ${problem}`),
+    ),
+  ).toEqual([]);
+});
+
+test.each([
+  "const advice = 'Run `whoosh task show 7 --repo a/b`.';",
+  'const advice = `Run \\`whoosh repos stup ${names.join(` `)}\\`.`;',
+  'const advice = <p>Run <code>whoosh repos stup {name}</code>.</p>;',
+  "const advice = 'whoosh docter';",
+])('the wrong advice in %s is found', (source) => {
+  expect(findAdvice('a.tsx', source).flatMap(({ text }) => problemsOf(text, false))).toHaveLength(1);
 });
 
 test.each([

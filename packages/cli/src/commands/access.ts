@@ -1,12 +1,14 @@
 /** `whoosh connect` and `whoosh token`: which WHOOSH the command uses, and as whom. */
-import type { gateway } from '@whoosh/contracts';
+import type { gateway, tokens } from '@whoosh/contracts';
 import { parseDurationMs } from '@whoosh/stdx/duration';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { checkedUrl, saveConnection } from '../connection/connection.ts';
 import { type Context } from '../context.ts';
 import { describeReach } from '../domain/session-text.ts';
-import { fields } from '../domain/table.ts';
+import { fields, table } from '../domain/table.ts';
+import { day } from '../domain/words.ts';
+import { checkedName } from '../rest/find-entity.ts';
 import { RestClient } from '../rest/rest-client.ts';
 import { type Terminal } from '../terminal.ts';
 import { type Run } from './command.ts';
@@ -28,7 +30,9 @@ export function addAccessCommands(program: Command, run: Run, terminal: Terminal
     .argument('<address>', 'of the page, such as https://whoosh.example.com')
     .description('save address and token of WHOOSH; the token is read from standard input')
     .action(async (address: string) => connect(terminal, address));
-  const group = program.command('token').description('show as whom the command works, and create tokens');
+  const group = program
+    .command('token')
+    .description('show as whom the command works; create, list and revoke tokens');
   run(
     group
       .command('show', { isDefault: true })
@@ -44,6 +48,17 @@ export function addAccessCommands(program: Command, run: Run, terminal: Terminal
       .option('--write', 'it may also start, stop and retry work, and write to agents')
       .option('--expires <duration>', 'such as 12h; at most 90d', '30d'),
     createToken,
+  );
+  run(
+    group.command('list').description('list the tokens that have not expired; for administrators'),
+    listTokens,
+  );
+  run(
+    group
+      .command('revoke')
+      .argument('[id]', 'from the list; without it, the token itself is read from standard input')
+      .description('end a token; for administrators'),
+    revokeToken,
   );
   addSignInCommands(program, run);
 }
@@ -91,7 +106,7 @@ async function createToken(
     );
   const created = await rest.send<gateway.CreatedToken>('POST', '/api/v1/tokens', {
     user: options.user,
-    repositories: options.repository.flatMap((names) => names.split(',')),
+    repositories: options.repository.flatMap((names) => names.split(',')).map(checkedName),
     may_write: options.write === true,
     expires_in_seconds: Math.floor(ms / 1_000),
   });
@@ -99,4 +114,32 @@ async function createToken(
   terminal.writeError(
     `It reaches ${describeReach(created)} until ${created.expires_at}. WHOOSH cannot show it again.`,
   );
+}
+
+async function listTokens({ rest, terminal, print }: Context): Promise<void> {
+  const { items } = await rest.get<{ items: tokens.TokenView[] }>('/api/v1/tokens');
+  const rows = items.map(
+    ({ id, user, repositories, may_write: mayWrite, expires_at: until, revoked_by: by }) => [
+      id,
+      user,
+      by === null ? `valid${until === null ? '' : ` until ${day(until)}`}` : `revoked by ${by}`,
+      repositories === null ? '-' : `${mayWrite ? 'writes' : 'reads'} ${repositories.join(', ')}`,
+    ],
+  );
+  const empty =
+    'There is none on record. `whoosh token revoke` also takes any other token, on standard input.';
+  print(items, rows.length === 0 ? empty : table(['ID', 'USER', 'STATE', 'RIGHTS'], rows, terminal));
+}
+
+async function revokeToken({ rest, terminal, print }: Context, [id]: readonly string[]): Promise<void> {
+  const advice = 'Name an id from `whoosh token list`, or give the token on standard input.';
+  // The text can be a token, which must not get into an address or an error.
+  if (id !== undefined && !/^[0-9a-f]{12}$/.test(id)) throw new CliError(EXIT.usage, advice);
+  const view =
+    id === undefined
+      ? await rest.send<tokens.TokenView>('POST', '/api/v1/revoked-tokens', {
+          token: await readToken(terminal, advice),
+        })
+      : await rest.send<tokens.TokenView>('DELETE', `/api/v1/tokens/${id}`);
+  print(view, `The token ${view.id} of ${view.user} is revoked.`);
 }

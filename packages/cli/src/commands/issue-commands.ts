@@ -4,7 +4,7 @@ import type { tasks } from '@whoosh/contracts';
 import type { Command } from 'commander';
 import { type Context } from '../context.ts';
 import { parseReference } from '../domain/reference.ts';
-import { findRepository, findTask } from '../rest/find-entity.ts';
+import { findRepositoryOfIssue, findTask } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
 
@@ -52,7 +52,7 @@ async function findIssue(
 ): Promise<{ id: string | null; number: number | null }> {
   const reference = parseReference(text);
   if (reference?.kind === 'issue')
-    return { id: (await findRepository(rest, reference.repository)).id, number: reference.number };
+    return { id: (await findRepositoryOfIssue(rest, reference)).id, number: reference.number };
   const { repository_id: id, number } = await findTask(rest, text);
   return { id, number };
 }

@@ -1,12 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import type { repositories } from '@whoosh/contracts';
+import type { organisations, repositories } from '@whoosh/contracts';
+import { repositoryPattern } from '@whoosh/stdx/repository-name';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
+import { introductionText } from '../domain/introduction-text.ts';
 import { table } from '../domain/table.ts';
 import { words } from '../domain/words.ts';
-import { findRepository } from '../rest/find-entity.ts';
+import { checkedName, findRepository } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
+import { addPattern, introduce, type PatternOptions, PATTERNS_PATH, unfollow } from './patterns.ts';
 import { addQueueCommand } from './merge-queue.ts';
 import { addSecretCommands } from './secrets.ts';
 import { addSetupCommand } from './setup.ts';
@@ -25,12 +28,23 @@ export function addRepositoryCommands(program: Command, run: Run): void {
   );
   const name = '<owner/name>';
   run(
-    group.command('add').argument(name).description('watch a repository, and wait for its first scan'),
+    group
+      .command('add')
+      .argument(name, "or its address; for many: an organisation, or a pattern such as 'acme/shop-*'")
+      .description('watch repositories, and show what WHOOSH recognises in them')
+      .option('--dry-run', 'with a pattern: only show the repositories, and the work that would start')
+      .option('--yes', 'with a pattern: do not ask')
+      .option('--follow', 'with a pattern: also add later repositories that match'),
     add,
   );
   run(
-    group.command('remove').argument(name).description('watch it no longer, and delete its secrets'),
-    async (context, [full]) => {
+    group
+      .command('remove')
+      .argument(name)
+      .description('watch it no longer, and delete its secrets; or follow a pattern no longer'),
+    async (context, [full = '']) => {
+      const pattern = repositoryPattern(full);
+      if (pattern !== undefined) return await unfollow(context, pattern);
       const { id, full_name: removed } = await findRepository(context.rest, full);
       context.print(
         await context.rest.send('DELETE', `${PATH}/${id}`),
@@ -50,19 +64,47 @@ export function addRepositoryCommands(program: Command, run: Run): void {
 
 async function list({ rest, terminal, print }: Context): Promise<void> {
   const items = await rest.list<Repository>(PATH, { limit: LIST_MAX });
+  // Only for administrators, and not with an older WHOOSH.
+  const optional = <Item>(path: string) =>
+    rest.get<{ items: Item[] }>(path).then(
+      (all) => all.items,
+      (): Item[] => [],
+    );
+  const trials = await optional<organisations.Trial>('/api/v1/repository-trials');
+  const patterns = await optional<organisations.PatternView>(PATTERNS_PATH);
+  const checksOf = ({ id }: Repository) =>
+    words(trials.find((trial) => trial.repository_id === id)?.status ?? '-');
   const rows = items
     .filter(({ removed_at: removedAt }) => removedAt === null)
-    .map((one) => [one.full_name, words(one.sync_status), one.webhook, one.sync_error ?? one.url]);
+    .map((one) => [
+      one.full_name,
+      words(one.sync_status),
+      one.webhook,
+      checksOf(one),
+      one.sync_error ?? one.url,
+    ]);
   const empty = 'There is none yet. Add one with `whoosh repos add OWNER/NAME`.';
-  print(
-    items,
-    rows.length === 0 ? empty : table(['REPOSITORY', 'STATE', 'WEBHOOK', 'ADDRESS'], rows, terminal),
-  );
+  const lines = [
+    rows.length === 0
+      ? empty
+      : table(['REPOSITORY', 'STATE', 'WEBHOOK', 'CHECKS', 'ADDRESS'], rows, terminal),
+    ...patterns.map(
+      ({ pattern, by }) => `WHOOSH adds later repositories that match ${pattern}, as ${by} has chosen.`,
+    ),
+  ];
+  print(items, lines.join('\n'));
 }
 
-async function add(context: Context, [fullName = '']: readonly string[]): Promise<void> {
-  const { id } = await context.rest.send<Repository>('POST', PATH, { full_name: fullName }, randomUUID());
+async function add(context: Context, [text = '']: readonly string[], options: PatternOptions): Promise<void> {
+  const pattern = repositoryPattern(text);
+  if (pattern !== undefined) return await addPattern(context, pattern, options);
+  const request = { full_name: checkedName(text) };
+  if (options.dryRun ?? options.follow)
+    throw new CliError(EXIT.usage, `--dry-run and --follow need a pattern, such as '${request.full_name}*'.`);
+  const { id, full_name: name } = await context.rest.send<Repository>('POST', PATH, request, randomUUID());
   await waitForScan(context, id);
+  const found = await introduce(context, id);
+  if (!context.isJson) context.terminal.write(introductionText(name, found));
 }
 
 export function warnOfObstacle(

@@ -69,7 +69,8 @@ async function setUp(context: Context, [fullName]: readonly string[], options: O
 async function findLastRun({ rest }: Context, path: string): Promise<environments.RunSummary> {
   const query = { kind: 'setup', limit: 1 };
   const [last] = (await rest.get<{ items: environments.RunSummary[] }>(`${path}/runs`, query)).items;
-  if (last === undefined) throw new CliError(EXIT.notFound, 'There is no run yet. Start one without --last.');
+  if (last === undefined)
+    throw new CliError(EXIT.notFound, 'No run has begun yet. Start one now without --last.');
   return last;
 }
 

@@ -117,6 +117,7 @@ async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
     briefs: stagesOf(unfinished),
     stuck: attentionOf(unfinished),
     rights: connection?.checks ?? [],
+    giteaChangeProblem: connection?.change_problem,
     connection,
   };
 }

@@ -20,6 +20,8 @@ export interface Observed {
   >[];
   /** What the token of WHOOSH may do in Gitea. */
   readonly rights: readonly gitea.GiteaCheck[];
+  /** Why `whoosh gitea connect` would be refused. */
+  readonly giteaChangeProblem?: string | null | undefined;
   readonly connection?: Pick<gitea.GiteaConnectionView, 'user' | 'account' | 'server'> | undefined;
   /** A text says why they could not be checked. */
   readonly models: readonly gateway.ProfileCheck[] | string;
@@ -38,7 +40,7 @@ export function diagnose(observed: Observed): Finding[] {
     ofComponent('NATS', components.nats, 'connected', 'Check NATS_URL, and that a nats-server runs.'),
     databaseFinding(health),
     beatFinding(observed.beat),
-    giteaFinding(components.gitea, observed.rights),
+    giteaFinding(components.gitea, observed),
     ...serverFinding(observed.connection?.server),
     ...accountFinding(observed.connection),
     signInFinding(observed.signIn),
@@ -183,11 +185,11 @@ function databaseFinding({ components: { database } }: gateway.HealthDetails): F
 
 function giteaFinding(
   component: gateway.HealthDetails['components']['gitea'],
-  rights: Observed['rights'],
+  { rights, giteaChangeProblem: changeProblem }: Pick<Observed, 'rights' | 'giteaChangeProblem'>,
 ): Finding {
   const check = 'Gitea';
   const missing = rights.filter(({ problem }) => problem !== null);
-  const advice = 'Check it with `whoosh gitea`. Connect a server with `whoosh gitea connect ADDRESS`.';
+  const advice = `Check it with \`whoosh gitea\`. ${changeProblem ?? 'Connect a server with `whoosh gitea connect ADDRESS`.'}`;
   // The rights were checked just now. The component has the result of an earlier request, or none after a new connection.
   if (missing.length === 0) {
     return ofComponent(check, component, `connected to ${component.endpoint ?? 'Gitea'}`, advice);
@@ -197,7 +199,8 @@ function giteaFinding(
     state: missing.every(({ is_optional: isOptional }) => isOptional === true) ? 'warning' : 'problem',
     text: missing.map(({ problem }) => problem).join(' '),
     advice: missing.some((check) => check.is_token_rejected === true)
-      ? 'Set the new token with `whoosh gitea connect ADDRESS`, or in WHOOSH_GITEA_TOKEN.'
+      ? (changeProblem ??
+        `Create a new token in Gitea, and give it to \`whoosh gitea connect ${component.endpoint ?? 'ADDRESS'}\`.`)
       : advice,
   };
 }
@@ -312,7 +315,7 @@ function sandboxFinding(sandbox: gateway.SandboxHealth | undefined): Finding[] {
 
 function agentFinding(profiles: Observed['profiles']): Finding {
   if (profiles.length === 0) {
-    const advice = 'Tasks wait. Set WHOOSH_AGENT, for example to claude.';
+    const advice = 'Tasks wait. Choose one, such as `whoosh settings set agent claude`.';
     return { check: 'coding agent', state: 'problem', text: 'none is configured', advice };
   }
   const names = profiles.map(

@@ -31,9 +31,13 @@ const NAMES_SHOWN_MAX = 5;
 /** What a person sees who is limited to these repositories. */
 export function limitText(repositories: readonly { readonly full_name: string }[]): string {
   if (repositories.length === 0) return 'no work and no agents, because you may read no repository of WHOOSH';
+  return `only the work and the agents of ${someNames(repositories)}`;
+}
+
+export function someNames(repositories: readonly { readonly full_name: string }[]): string {
   const names = repositories.slice(0, NAMES_SHOWN_MAX).map(({ full_name: name }) => name);
   const more = repositories.length - names.length;
-  return `only the work and the agents of ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 const CLOCK = new Intl.DateTimeFormat('sv', { timeStyle: 'medium' });

@@ -1,5 +1,7 @@
 /** Finds what a user names on the command line. */
 import type { agents, briefs, gateway, repositories, taskDetails, tasks } from '@whoosh/contracts';
+import { repositoryName } from '@whoosh/stdx/repository-name';
+import { someNames } from '../domain/words.ts';
 import { CliError, EXIT } from '../cli-error.ts';
 import { parseReference, type Reference } from '../domain/reference.ts';
 import { type RestClient } from './rest-client.ts';
@@ -10,11 +12,17 @@ const TASKS_SEARCHED_MAX = 400;
 
 type Repository = repositories.RepositoryView;
 type Task = tasks.TaskView;
+type IssueName = { readonly repository: string | undefined; readonly number: number };
 export type LimitedSession = gateway.Session & {
   readonly repositories: NonNullable<gateway.Session['repositories']>;
 };
 
-export async function findRepository(rest: RestClient, name: string | undefined): Promise<Repository> {
+export async function findRepository(
+  rest: RestClient,
+  text: string | undefined,
+  hint = 'Use --repo OWNER/NAME',
+): Promise<Repository> {
+  const name = text === undefined ? undefined : checkedName(text);
   const all = await rest.list<Repository>('/api/v1/repositories', { limit: REPOSITORIES_MAX });
   const added = all.filter(({ removed_at: removedAt }) => removedAt === null);
   const [only, ...others] = name === undefined ? added : added.filter((one) => isSame(one.full_name, name));
@@ -29,13 +37,28 @@ export async function findRepository(rest: RestClient, name: string | undefined)
       EXIT.notFound,
       `WHOOSH does not know ${name}. Add it with \`whoosh repos add ${name}\`.`,
     );
-  const names = added.map(({ full_name: each }) => each).join(', ');
+  const names = someNames(added);
   throw new CliError(
     EXIT.usage,
     only === undefined
       ? 'There is no repository yet. Add one with `whoosh repos add OWNER/NAME`.'
-      : `Which repository? Use --repo, or OWNER/NAME#NUMBER: ${names}`,
+      : `Which repository? ${hint}. WHOOSH has ${names}.`,
   );
+}
+
+/** Accepts an address too. */
+export function checkedName(text: string): string {
+  const name = repositoryName(text);
+  if (name !== undefined) return name;
+  throw new CliError(EXIT.usage, `${text} names no repository. Use OWNER/NAME, or its address.`);
+}
+
+/** For a command that takes an issue, and so has no --repo. */
+export function findRepositoryOfIssue(
+  rest: RestClient,
+  { repository, number }: IssueName,
+): Promise<Repository> {
+  return findRepository(rest, repository, `Write OWNER/NAME#${number}`);
 }
 
 function isSame(one: string, other: string): boolean {
@@ -91,11 +114,9 @@ function unlessMissing(error: unknown): undefined {
 }
 
 /** The task of an issue, or the one whose pull request has this number. Undefined when there is none yet. */
-export async function taskOfIssue(
-  rest: RestClient,
-  { repository, number }: { readonly repository: string | undefined; readonly number: number },
-): Promise<Task | undefined> {
-  const { id: repository_id } = await findRepository(rest, repository);
+export async function taskOfIssue(rest: RestClient, issue: IssueName): Promise<Task | undefined> {
+  const { number } = issue;
+  const { id: repository_id } = await findRepositoryOfIssue(rest, issue);
   const [task] = await rest.list<Task>('/api/v1/tasks', { repository_id, number, limit: 1 });
   if (task !== undefined) return task;
   const newest = await rest.list<Task>('/api/v1/tasks', { repository_id, limit: TASKS_SEARCHED_MAX });

@@ -27,6 +27,7 @@ import {
   ownChecks,
 } from './domain/protections.ts';
 import { type RepositoryScope } from './scope.ts';
+import { readTree } from './trees.ts';
 
 /** In base64. Larger files cannot be read. */
 const FILE_BYTES_MAX = 8 * 1_048_576;
@@ -122,6 +123,13 @@ export class GiteaBranches implements Branches {
         (type === 'dir' ? folders : files).push(path);
     }
     return files;
+  }
+
+  async listPaths(commit: string): Promise<string[] | undefined> {
+    const entries = await readTree(this.#scope, commit, true);
+    return (
+      entries && [...entries.values()].flatMap(({ type, path }) => (type === 'tree' ? [] : path)).toSorted()
+    );
   }
 
   async findSubmodule(path: string, ref: string): Promise<string | undefined> {

@@ -15,15 +15,17 @@ const TreeDocument = z.object({ tree: listOf(EntryDocument), total_count: z.numb
 /**
  * The entries of one folder by their names. Undefined when it has too many.
  * @param sha of a tree or a commit
+ * @param isRecursive also those of all folders below it, by their paths
  */
 export async function readTree(
   scope: RepositoryScope,
   sha: string,
+  isRecursive = false,
 ): Promise<Map<string, TreeEntry> | undefined> {
   const entries = new Map<string, TreeEntry>();
   for (let page = 1; page <= TREE_PAGES_MAX; page++) {
     const { tree, total_count: total } = await scope.api.get(
-      await scope.path(`git/trees/${sha}?page=${page}`),
+      await scope.path(`git/trees/${sha}?page=${page}${isRecursive ? '&recursive=true' : ''}`),
       TreeDocument,
     );
     for (const entry of tree) entries.set(entry.path, entry);

@@ -72,6 +72,7 @@ export function memoryBranches(context: Context): Branches {
     findFile: (path, ref) => filesAt(ref)?.get(path),
     listFiles: (folder, ref) =>
       [...(filesAt(ref)?.keys() ?? [])].filter((path) => path.startsWith(`${folder}/`)).toSorted(),
+    listPaths: (commit) => [...(filesAt(commit)?.keys() ?? [])].toSorted(),
     findSubmodule: () => void context.open(),
     isProtected,
     getSignatureRule(name) {

@@ -23,6 +23,7 @@ export function addLauncherCommands(program: Command): void {
   );
   addUp(program);
   addRunCommands(program);
+  addServiceCommands(program);
   addDataCommands(program);
   addStackCommands(program);
 }
@@ -108,6 +109,18 @@ function addUp(program: Command): void {
     .option('--no-input', 'never ask, also on a terminal')
     .addHelpText('after', UP_HELP);
   run(up, async () => (await import('./up.ts')).up);
+}
+
+function addServiceCommands(program: Command): void {
+  const group = program.command('service').description('let systemd start WHOOSH with this machine');
+  run(
+    group.command('install').description('write a unit for your user; it needs no root'),
+    async () => (await import('./service.ts')).install,
+  );
+  run(
+    group.command('uninstall').description('delete this unit'),
+    async () => (await import('./service.ts')).uninstall,
+  );
 }
 
 function addRunCommands(program: Command): void {

@@ -1,5 +1,6 @@
 /** `whoosh up`: completes the settings, and starts WHOOSH or applies the changes to the running one. */
 import { CliError, EXIT } from '@whoosh/cli/error';
+import { diskProblem } from '@whoosh/lifecycle';
 import { commandLine } from '../command-line.ts';
 import { createHome, findHome, type Home, type HomeOptions, loadSettings } from '../home/home.ts';
 import { printOnStdout as print } from '../progress.ts';
@@ -13,6 +14,7 @@ import { startInBackground } from '../up/detach.ts';
 import { openDialog } from '../up/dialog.ts';
 import { isLoopback, listenAddress } from '../up/domain/addresses.ts';
 import { secondStart, type Started, type UpFlags } from '../up/domain/decisions.ts';
+import { changeableNames } from '../up/domain/layers.ts';
 import { Draft } from '../up/draft.ts';
 import { agentPath, firstProfile } from '../up/questions/agent.ts';
 import { askAll } from '../up/questions/ask-all.ts';
@@ -29,6 +31,8 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   if (home.isCheckout && flags.once === true)
     Object.assign(process.env, await sandboxOfDemo(process.env, print));
   if (home.isCheckout) return await (flags.once === true ? demo(home) : runDev(home).catch(failOnStdout));
+  const full = await diskProblem([home.directory]);
+  if (full !== undefined) throw new CliError(EXIT.failed, full);
   const running = await findRunning(home, print);
   if (running !== undefined && running.started === undefined)
     throw new Error(`Another command runs WHOOSH with this data. Stop it with ${commandLine('down')}.`);
@@ -36,6 +40,7 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const isDetached = flags.detach ?? running?.started?.isDetached ?? false;
   const started = await describeStart(home, draft.env, shell, isDetached);
   applySettings(draft);
+  process.env['WHOOSH_CHANGEABLE'] = changeableNames(shell, home.isSample).join(',');
   const settings = settingsOf(home);
   if (running !== undefined && flags.once === true)
     throw new Error(`The sample runs. Stop it with ${commandLine('down')}.`);
@@ -63,7 +68,8 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const isAdded = await finishStart(home, file, draft, print);
   if (home.isSample && (await ownAgents(settings.env)).length === 0)
     print('Each start of the demo makes new work. `whoosh logs --sample --follow whoosh` shows it.');
-  print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.`);
+  const hint = home.isSample ? '' : ' `whoosh service install` starts it with the machine.';
+  print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.${hint}`);
   requireAdded(isAdded);
 }
 

@@ -1,5 +1,5 @@
 /** Writes the output of a process to a file of limited size. Keeps one older file. */
-import { closeSync, mkdirSync, openSync, renameSync, statSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, renameSync, statSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 const bytesMaxDefault = 8 * 1024 * 1024;
@@ -9,6 +9,7 @@ export class BoundedLog {
   readonly #bytesMax: number;
   #file: number;
   #bytes = 0;
+  #lostBytes = 0;
   #tail = '';
 
   /** Starts a new file. Renames the file of the previous run to `<path>.1`. */
@@ -27,11 +28,22 @@ export class BoundedLog {
     return new BoundedLog(path, bytesMaxDefault, true);
   }
 
+  /** A full disk must not end the writer. The file says later how much it lacks. */
   write(chunk: Buffer): void {
     this.#tail = (this.#tail + chunk.toString()).slice(-2_000);
-    if (this.#bytes + chunk.length > this.#bytesMax) this.#rotate();
-    writeSync(this.#file, chunk);
-    this.#bytes += chunk.length;
+    try {
+      if (this.#bytes + chunk.length > this.#bytesMax) this.#rotate();
+      if (this.#lostBytes > 0)
+        this.#bytes += writeSync(
+          this.#file,
+          `\n${this.#lostBytes} bytes of this log could not be written.\n`,
+        );
+      const written = writeSync(this.#file, chunk);
+      this.#bytes += written;
+      this.#lostBytes = chunk.length - written;
+    } catch {
+      this.#lostBytes += chunk.length;
+    }
   }
 
   /** The last lines, for error messages. */
@@ -44,9 +56,11 @@ export class BoundedLog {
   }
 
   #rotate(): void {
+    // After a rotation that has failed, the file has its new name already.
+    if (existsSync(this.path)) renameSync(this.path, `${this.path}.1`);
+    const next = openSync(this.path, 'a', 0o600);
     closeSync(this.#file);
-    renameSync(this.path, `${this.path}.1`);
-    this.#file = openSync(this.path, 'a', 0o600);
+    this.#file = next;
     this.#bytes = 0;
   }
 }

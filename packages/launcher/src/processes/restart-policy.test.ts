@@ -1,28 +1,19 @@
 import { expect, test } from 'vitest';
 import { nextRestart, restartPolicy } from './restart-policy.ts';
 
-test('doubles the delay up to the maximum, and then stops restarting', () => {
-  const delays: number[] = [];
-  let attempt = 0;
-  for (;;) {
-    const restart = nextRestart(restartPolicy, { attempt, ranMs: 100, wasReady: true });
-    if (!restart.again) break;
-    attempt = restart.attempt;
-    delays.push(restart.delayMs);
-  }
-  expect(delays).toEqual([250, 500, 1_000, 2_000, 4_000, 8_000]);
+test('doubles the delay up to the maximum, and goes on restarting a process that was ready', () => {
+  const restarts = [0, 1, 2, 5, 6, 5_000].map((attempt) =>
+    nextRestart(restartPolicy, { attempt, ranMs: 100, wasReady: true }),
+  );
+  expect(restarts.map((restart) => restart.again && restart.delayMs)).toEqual([
+    250, 500, 1_000, 8_000, 15_000, 15_000,
+  ]);
 });
 
 test('forgets earlier restarts after a long run', () => {
-  const last = restartPolicy.restartsMax;
-  expect(nextRestart(restartPolicy, { attempt: last, ranMs: 60_000, wasReady: true })).toEqual({
-    again: true,
-    attempt: 1,
-    delayMs: 250,
-  });
-  expect(nextRestart(restartPolicy, { attempt: last, ranMs: 59_999, wasReady: true })).toEqual({
-    again: false,
-  });
+  const after = (ranMs: number) => nextRestart(restartPolicy, { attempt: 6, ranMs, wasReady: true });
+  expect(after(60_000)).toEqual({ again: true, attempt: 1, delayMs: 250 });
+  expect(after(59_999)).toEqual({ again: true, attempt: 7, delayMs: 15_000 });
 });
 
 test('restarts a process that was never ready fewer times', () => {

@@ -1,8 +1,10 @@
 /** Decides whether and when a process that ended by itself is started again. */
 
 export interface RestartPolicy {
-  readonly restartsMax: number;
-  /** The limit for a process that was never ready: a restart does not correct a wrong setting. */
+  /**
+   * The limit for a process that was never ready: a restart does not correct a wrong setting.
+   * One that was ready has no limit, since its cause can end by itself, as a full disk does.
+   */
   readonly restartsBeforeReadyMax: number;
   /** After this run time, earlier restarts no longer count. */
   readonly stableAfterMs: number;
@@ -11,11 +13,10 @@ export interface RestartPolicy {
 }
 
 export const restartPolicy: RestartPolicy = {
-  restartsMax: 6,
   restartsBeforeReadyMax: 2,
   stableAfterMs: 60_000,
   firstDelayMs: 250,
-  delayMaxMs: 8_000,
+  delayMaxMs: 15_000,
 };
 
 export type Restart =
@@ -32,7 +33,7 @@ export interface Ended {
 
 export function nextRestart(policy: RestartPolicy, { attempt, ranMs, wasReady }: Ended): Restart {
   const next = ranMs >= policy.stableAfterMs ? 1 : attempt + 1;
-  if (next > (wasReady ? policy.restartsMax : policy.restartsBeforeReadyMax)) return { again: false };
+  if (!wasReady && next > policy.restartsBeforeReadyMax) return { again: false };
   return {
     again: true,
     attempt: next,

@@ -43,6 +43,8 @@ export class SupervisedProcess {
   readonly log: BoundedLog;
   restarts = 0;
   state: ProcessState = 'starting';
+  /** Since its last start. */
+  hasSeenFullDisk = false;
   readonly #print: PrintLine;
   readonly #policy: RestartPolicy;
   readonly #changed: () => Promise<void>;
@@ -103,6 +105,11 @@ export class SupervisedProcess {
     if (!polite) this.#print(`  ! ${this.spec.name} did not end within ${graceMs / 1_000} s and was killed`);
   }
 
+  /** Ends it in order, so that it is started again. */
+  restart(): void {
+    void this.#process?.stop();
+  }
+
   /** The process is not started again. */
   kill(): void {
     this.#stopping.abort();
@@ -112,10 +119,14 @@ export class SupervisedProcess {
   async #spawn(): Promise<OwnedProcess> {
     const { file, args = [], nodeArgs = [], env, input, cwd, uid, gid, stopSignal } = this.spec;
     const script = /\.[mc]?[jt]s$/.test(file);
+    this.hasSeenFullDisk = false;
     const started = await OwnedProcess.start({
       file: script ? process.execPath : file,
       args: script ? [...nodeArgs, file, ...args] : args,
-      onOutput: (chunk) => this.log.write(chunk),
+      onOutput: (chunk) => {
+        this.hasSeenFullDisk ||= chunk.includes('no space left on device');
+        this.log.write(chunk);
+      },
       ...(env === undefined ? {} : { env }),
       ...(input === undefined ? {} : { input }),
       ...(cwd === undefined ? {} : { cwd }),
@@ -124,7 +135,8 @@ export class SupervisedProcess {
     });
     this.state = 'starting';
     this.#process = started;
-    await this.#changed();
+    // On a full disk, a process must run although the state file lacks it.
+    await (this.#wasReady ? this.#changed().catch(() => {}) : this.#changed());
     return started;
   }
 

@@ -32,6 +32,7 @@ import { openSecrets, type DevSecrets } from './secrets.ts';
 import { signJwt } from './sign-jwt.ts';
 import { startSignInLink } from './sign-in-link.ts';
 import { sandboxEnvironment } from './sandbox-environment.ts';
+import { watchDisk } from './watch-disk.ts';
 
 const tokenLifetimeSeconds = 24 * 60 * 60;
 const tokenRenewalMs = 60 * 60 * 1_000;
@@ -151,12 +152,14 @@ async function startEverything(
   const renewal = setInterval(() => {
     if (Date.now() - renewedAtMs > tokenRenewalMs) void renew().catch(() => {});
   }, renewalCheckMs);
+  const disk = watchDisk(supervisor, [settings.directory, settings.dataDirectory], print);
   return {
     supervisor,
     operatorToken: settings.hasSample ? secrets.gitea_token.value : undefined,
     file: () => current,
     async [Symbol.asyncDispose]() {
       clearInterval(renewal);
+      disk[Symbol.dispose]();
       await link[Symbol.asyncDispose]();
       supervisor.onRecovery = undefined;
       // From now on other programs can get these ports.

@@ -1,4 +1,6 @@
 /** What a start prints when WHOOSH is ready. */
+import { introductionText } from '@whoosh/cli/introduction';
+import { type organisations, type settings } from '@whoosh/contracts';
 import { join } from 'node:path';
 import { readSwitch } from '@whoosh/lifecycle/config';
 import { type Home } from '../home/home.ts';
@@ -59,6 +61,7 @@ export async function finishStart(
   const rest = new Rest(file.gateway, file.tokens.admin);
   const isAdded = await addRepositories(rest, draft, print);
   await printProblems(file, process.env, print);
+  await printChanged(rest, print);
   const { public_url: publicUrl } = file;
   if (publicUrl !== undefined && !(await answers(publicUrl)))
     print(
@@ -93,6 +96,16 @@ export async function finishStart(
   return isAdded;
 }
 
+/** They win over the answers and the settings file, until those get another value. */
+async function printChanged(rest: Rest, print: PrintLine): Promise<void> {
+  const { items = [] } = (await rest.get<settings.Settings>('/api/v1/settings').catch(() => undefined)) ?? {};
+  const names = items.filter(({ source }) => source === 'changed').map(({ name }) => name);
+  if (names.length > 0)
+    print(
+      `An administrator has changed ${names.join(', ')}. \`whoosh settings\` shows the values that count.`,
+    );
+}
+
 async function signInText(rest: Rest): Promise<string> {
   if (!readSwitch(process.env, 'WHOOSH_SIGN_IN', true))
     return 'with tokens only; --sign-in lets people use Gitea';
@@ -114,8 +127,12 @@ async function addRepositories(rest: Rest, draft: Draft, print: PrintLine): Prom
   let isAdded = true;
   for (const name of wanted) {
     try {
-      await rest.post('/api/v1/repositories', { full_name: name });
+      const { id } = await rest.post<{ id: string }>('/api/v1/repositories', { full_name: name });
       print(`WHOOSH watches ${name}.`);
+      const found = await rest
+        .post<organisations.Introduction>(`/api/v1/repositories/${id}/introduction`, {})
+        .catch(() => undefined);
+      if (found !== undefined) print(introductionText(name, found));
     } catch (cause) {
       if (cause instanceof RestFailure && cause.status === 409) continue;
       isAdded = false;

@@ -14,7 +14,7 @@ import { type Started } from './domain/decisions.ts';
 import { type Variables } from './domain/layers.ts';
 
 const SETTING =
-  /^(?:WHOOSH_(?!URL$|TOKEN(?:_FILE)?$|HOME$|START_WARNINGS$)|BACKBEAT_|NATS_(?!SERVER_)|DEV_(?!DIRECTORY)|LOG_LEVEL$)/;
+  /^(?:WHOOSH_(?!URL$|TOKEN(?:_FILE)?$|HOME$|START_WARNINGS$|CHANGEABLE$)|BACKBEAT_|NATS_(?!SERVER_)|DEV_(?!DIRECTORY)|LOG_LEVEL$)/;
 const NAMES_FILES = /_FILES?$|^WHOOSH_MODEL_PRICES$/;
 const START_MS_MAX = 10 * 60_000;
 const POLL_MS = 250;

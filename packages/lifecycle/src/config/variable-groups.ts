@@ -4,6 +4,7 @@ import {
   duration,
   flag,
   integer,
+  list,
   number,
   optionalDuration,
   port,
@@ -146,6 +147,8 @@ export const adminEnv = {
   WHOOSH_ADMIN_PORTS_FILE: z.string().optional(),
   /** Warnings about the settings, for `whoosh doctor`. The command that starts the services sets it. Do not set it here. */
   WHOOSH_START_WARNINGS: z.string().optional(),
+  /** Set by `whoosh up`: the variables that come from its stored answers or its settings file, so that `whoosh settings` may change them. */
+  WHOOSH_CHANGEABLE: list(),
   /** With a token, /metrics answers only requests with the header `Authorization: Bearer TOKEN`. */
   WHOOSH_METRICS_TOKEN: secret().optional(),
   WHOOSH_METRICS_TOKEN_PREVIOUS: secret().optional(),

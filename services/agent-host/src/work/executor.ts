@@ -32,7 +32,7 @@ import { failureOf } from './reason-of.ts';
 import { endOfWork, type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
-import { planDifferences } from '../domain/plan-differences.ts';
+import { comparePlan } from './compare-plan.ts';
 import { reproducedPrompt } from '../domain/plan-prompts.ts';
 import { mayGiveUp, runTestOfAgent } from './reproducer.ts';
 import { updateProblems } from './dependency-update.ts';
@@ -405,17 +405,6 @@ class Executor {
     return this.#isDone && checks.every((check) => check?.status !== 'failed');
   }
 
-  async #comparePlan(head: string): Promise<ExecutorResult['plan_differences']> {
-    const { plan, reproduction } = this.#task;
-    if (plan === undefined) return undefined;
-    const changes = await this.#round.git.repository.changes(await this.#prepared.branch.origin(head), head);
-    return planDifferences(
-      plan,
-      changes.map(({ path }) => path),
-      reproduction?.diff,
-    );
-  }
-
   /** @param saved after a failure: the unfinished work that was pushed */
   async #result(saved?: string | null): Promise<ExecutorResult> {
     const { branch, baseBranch, rules, start, missing, steps } = this.#prepared;
@@ -435,11 +424,12 @@ class Executor {
       ...this.#points.notices,
       ...missing,
       ...failedStepNotices(steps, present?.namedSteps),
-      ...agentNotice(rules.agent, this.#round.profile.id),
+      ...agentNotice(rules.agent, this.#round.profile.id, this.#task.request?.agent),
     ];
     const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);
     const proof = head === null ? undefined : await this.#prover.proofOf(head, this.#task);
-    const differences = head === null ? undefined : await this.#comparePlan(head);
+    const differences =
+      head === null ? undefined : await comparePlan(this.#round, this.#prepared, this.#task, head);
     const hasNewTitle =
       title !== undefined && title !== this.#task.rounds.findLast((round) => round.title)?.title;
     return {

@@ -55,6 +55,8 @@ export interface KnownCaller {
    * sign-in has ended or the rights are unknown. Results are cached, so streams can ask for each event.
    */
   readonly readRights?: () => Promise<Rights>;
+  /** Event streams end when this becomes true. */
+  readonly isRevoked?: () => Promise<boolean>;
   /** Names the sign-in of a person who has signed in with Gitea. */
   readonly sessionKey?: string;
 }

@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { type needs } from '@whoosh/contracts';
 
 /** Another program that gets all events as webhooks. */
 export interface Receiver {
@@ -7,6 +8,8 @@ export interface Receiver {
   readonly url: string;
   /** n8n has one address per event, and answers 404 when no active workflow uses it. */
   readonly isN8n: boolean;
+  /** A chat gets a message when a person is needed, instead of the events. */
+  readonly chat?: needs.ChatFormat;
 }
 
 export interface OutgoingEvent {
@@ -19,6 +22,7 @@ export interface OutgoingEvent {
 }
 
 export interface WebhookRequest {
+  readonly method?: 'PUT';
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }

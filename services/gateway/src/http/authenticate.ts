@@ -14,6 +14,7 @@ import {
 } from '../domain/identity.ts';
 import { type LimitedTokens } from '../sign-in/limited-tokens.ts';
 import { type Sessions } from '../sign-in/sessions.ts';
+import { type TokenRecords } from '../sign-in/token-records.ts';
 import { stateOf, type Identity } from './request-state.ts';
 
 export interface AuthSecrets {
@@ -25,6 +26,7 @@ export interface AuthSecrets {
 interface People {
   readonly tokens: Pick<LimitedTokens, 'rightsReader'>;
   readonly sessions: Pick<Sessions, 'identify'>;
+  readonly records?: Pick<TokenRecords, 'isRevoked'>;
 }
 
 /** The allowed difference between the clocks of two machines. */
@@ -56,14 +58,24 @@ export class Authenticator {
     if (token === undefined) return { known: false, why: 'malformed' };
     if (!token.startsWith(signIn.SESSION_TOKEN_PREFIX)) return this.identifyToken(token, takesJoinTokens);
     const digest = tokenDigest(token);
-    const caller =
-      callerOfServiceToken(digest, this.#serviceDigests) ??
-      (await this.#people.sessions.identify(digest, beforeSearch));
+    if (callerOfServiceToken(digest, this.#serviceDigests)) return this.identifyToken(token);
+    const caller = await this.#people.sessions.identify(digest, beforeSearch);
     return caller ? { known: true, caller, digest } : { known: false, why: 'ended' };
   }
 
   async identifyToken(token: string | undefined, takesJoinTokens = false): Promise<Identity> {
     if (token === undefined) return { known: false, why: 'missing' };
+    const identity = await this.#verify(token, takesJoinTokens);
+    const { records } = this.#people;
+    // The token of an agent ends with its seat.
+    if (records === undefined || !identity.known || !isRevocable(identity.caller)) return identity;
+    const isRevoked = () => records.isRevoked(token);
+    return (await isRevoked())
+      ? { known: false, why: 'revoked' }
+      : { ...identity, caller: { ...identity.caller, isRevoked } };
+  }
+
+  async #verify(token: string, takesJoinTokens: boolean): Promise<Identity> {
     const digest = tokenDigest(token);
     if (looksLikeJwt(token)) return this.#fromJwt(token, digest, (claims) => this.#callerOf(claims));
     const caller = callerOfServiceToken(digest, this.#serviceDigests);
@@ -131,4 +143,8 @@ export class Authenticator {
 function isInTime({ nbf = 0, exp = 0 }: JWTPayload): boolean {
   const now = Date.now() / 1_000;
   return nbf <= now && now < exp;
+}
+
+export function isRevocable({ principal }: KnownCaller): boolean {
+  return principal.kind === 'user' || principal.kind === 'service';
 }

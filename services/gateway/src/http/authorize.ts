@@ -10,6 +10,7 @@ const SENTENCES = {
   malformed: 'The Authorization header is invalid. Send `Authorization: Bearer <token>`.',
   unknown: 'The token is invalid.',
   ended: SESSION_ENDED,
+  revoked: 'The token was revoked. Ask an administrator for a new one.',
   expired: 'The token has expired. Ask an operator for a new one.',
 } as const;
 

@@ -5,7 +5,10 @@ import { type KnownCaller } from '../domain/identity.ts';
 /** The caller, or the reason why the token is not valid. */
 export type Identity =
   | { readonly known: true; readonly caller: KnownCaller; readonly digest: Buffer }
-  | { readonly known: false; readonly why: 'missing' | 'malformed' | 'unknown' | 'expired' | 'ended' };
+  | {
+      readonly known: false;
+      readonly why: 'missing' | 'malformed' | 'unknown' | 'expired' | 'ended' | 'revoked';
+    };
 
 /** What the handlers before a route store about a request. */
 export interface RequestState {

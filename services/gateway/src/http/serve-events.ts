@@ -44,7 +44,7 @@ export interface EventStreamOptions {
 export function serveEvents(options: EventStreamOptions): RequestHandler {
   let open = 0;
   return async (request, response) => {
-    const { expiresAtMs, principal, readRights } = authorize(options.who, request, response, {
+    const { expiresAtMs, principal, readRights, isRevoked } = authorize(options.who, request, response, {
       limited: 'filtered',
     });
     if (limitedSeatOf(principal) !== undefined)
@@ -73,6 +73,7 @@ export function serveEvents(options: EventStreamOptions): RequestHandler {
         isGone,
         beats,
         expiresAtMs,
+        isRevoked,
         isLimited,
       });
     } finally {
@@ -88,6 +89,7 @@ interface StreamRequest {
   readonly isGone: boolean;
   readonly beats: BeatSubscriber | undefined;
   readonly expiresAtMs: number | undefined;
+  readonly isRevoked: (() => Promise<boolean>) | undefined;
   readonly isLimited: boolean;
 }
 
@@ -112,7 +114,10 @@ class Reader {
     this.#start(wanted);
     const cleanups: (() => void)[] = [];
     try {
-      const beating = setInterval(() => this.#send(SSE_HEARTBEAT), HEARTBEAT_MS);
+      const beating = setInterval(() => {
+        this.#send(SSE_HEARTBEAT);
+        void wanted.isRevoked?.().then((isRevoked) => isRevoked && this.#end());
+      }, HEARTBEAT_MS);
       cleanups.push(() => clearInterval(beating));
       cleanups.push(this.#endAt(wanted.expiresAtMs));
       const stop = () => this.#end();

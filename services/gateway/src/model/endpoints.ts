@@ -109,7 +109,7 @@ export function findEndpoint(
   );
   const missing =
     name === provider
-      ? `The gateway has no key for ${provider}. Set WHOOSH_${provider.toUpperCase()}_API_KEY.`
+      ? `The gateway has no key for ${provider}. An administrator stores one: \`whoosh settings set WHOOSH_${provider.toUpperCase()}_API_KEY\`.`
       : `The gateway has no endpoint ${name}. ${nearest === undefined ? '' : `Did you mean ${nearest}? `}Add it to ${SETTING}.`;
   throw new CallError(
     'disabled',

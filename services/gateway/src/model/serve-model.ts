@@ -55,7 +55,7 @@ interface ModelCall {
 
 export interface ModelRelayOptions {
   readonly bus: Bus;
-  readonly endpoints: readonly Endpoint[];
+  readonly endpoints: () => Promise<readonly Endpoint[]>;
   readonly authenticator: Authenticator;
   readonly limit: RequestHandler;
   readonly log: Log;
@@ -108,7 +108,11 @@ export class ModelRelay {
       if (route === undefined) {
         throw new CallError('not_found', `WHOOSH does not relay ${request.method} ${request.path}.`);
       }
-      const endpoint = findEndpoint(this.#options.endpoints, provider, request.get(RELAY_HEADERS.endpoint));
+      const endpoint = findEndpoint(
+        await this.#options.endpoints(),
+        provider,
+        request.get(RELAY_HEADERS.endpoint),
+      );
       // Before the wait for a free slot, which can be longer than the time limit of other requests.
       const signal = relaySignal(request, response, this.#options.ending);
       await this.#running.run(principal.id, response, async () => {

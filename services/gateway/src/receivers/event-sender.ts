@@ -1,10 +1,12 @@
 import { AckPolicy, type Consumer, DeliverPolicy, JetStreamApiError, type JsMsg } from '@nats-io/jetstream';
 import { headersOfMessage, type Bus, ORIGINAL_SUBJECT_HEADER } from '@whoosh/bus';
-import { eventReceiver, retrySubject, STREAMS } from '@whoosh/contracts';
-import { type Backoff, backoffMs, LogThrottle } from '@whoosh/stdx';
+import { CallError, eventReceiver, needs, retrySubject, STREAMS } from '@whoosh/contracts';
+import { type Backoff, backoffMs, LogThrottle, sha256Hex } from '@whoosh/stdx';
 import { type Counter, type Log } from '@whoosh/lifecycle/telemetry';
-import { eventNameOf, type Receiver, webhookRequest } from '../domain/webhook-request.ts';
-import { type NextStep, nextStep, PAUSE, RETRY } from '../domain/webhook-result.ts';
+import { chatRequest, taskInNeed } from '../domain/chat-request.ts';
+import { GATEWAY } from '../domain/identity.ts';
+import { eventNameOf, type OutgoingEvent, type Receiver, webhookRequest } from '../domain/webhook-request.ts';
+import { type NextStep, nextStep, PAUSE, RETRY, type WebhookResult } from '../domain/webhook-result.ts';
 import { postEvent } from './post-event.ts';
 import { ReceiverState } from './receiver-state.ts';
 
@@ -90,11 +92,11 @@ export class EventSender {
       body: message.data,
       traceparent: headers['traceparent'],
     };
-    const request = webhookRequest(receiver, event, { secret, atMs: Date.now() });
-    const result = await postEvent(request, message.data, {
-      isN8n: receiver.isN8n,
-      signal: this.#requests.signal,
-    });
+    const how = { isN8n: receiver.isN8n, signal: this.#requests.signal };
+    const result = receiver.chat
+      ? await this.#tell(receiver.chat, event, message)
+      : await postEvent(webhookRequest(receiver, event, { secret, atMs: Date.now() }), message.data, how);
+    if (result === undefined) return;
     if (this.#requests.signal.aborted && result.kind === 'unreachable') {
       message.nak();
       return;
@@ -102,6 +104,40 @@ export class EventSender {
     const attempts = message.info.deliveryCount;
     const step = nextStep(result, { attempts, ageMs: Date.now() - message.time.getTime() });
     await this.#follow(step, message, { subject, headers, event: event.name, attempts });
+  }
+
+  /** Undefined when nothing was sent. Then the message is settled. A repeated attempt sends all needs of its event again. */
+  async #tell(
+    format: needs.ChatFormat,
+    event: OutgoingEvent,
+    message: JsMsg,
+  ): Promise<WebhookResult | undefined> {
+    const { bus, receiver, retry = RETRY } = this.#options;
+    const id = event.name.startsWith('task.') ? taskInNeed(message.string()) : undefined;
+    let items: readonly needs.Need[] = [];
+    try {
+      const claim = { receiver: receiver.name, event_id: event.id };
+      if (id !== undefined)
+        ({ items } = await bus.call(needs.claimNeeds, { id, ...claim }, { principal: GATEWAY }));
+    } catch (cause) {
+      if (!(cause instanceof CallError)) throw cause;
+      if (cause.code !== 'not_found') {
+        message.nak(backoffMs(retry, message.info.deliveryCount, Math.random()));
+        return undefined;
+      }
+    }
+    let result: WebhookResult | undefined;
+    for (const need of items) {
+      message.working();
+      const request = chatRequest(format, receiver.url, need, sha256Hex(JSON.stringify([event.id, need])));
+      result = await postEvent(request, Buffer.from(request.body), {
+        isN8n: false,
+        signal: this.#requests.signal,
+      });
+      if (nextStep(result, { attempts: 1, ageMs: 0 }).kind !== 'done') break;
+    }
+    if (result === undefined) message.ack();
+    return result;
   }
 
   async #follow(
@@ -176,7 +212,10 @@ export class EventSender {
     const { jsm } = this.#options.bus;
     const changeable = {
       description: 'Webhooks for another program',
-      filter_subjects: ['whoosh.v1.event.>', retrySubject(this.#names.consumer)],
+      filter_subjects: [
+        `whoosh.v1.event.${this.#options.receiver.chat ? 'task.' : ''}>`,
+        retrySubject(this.#names.consumer),
+      ],
       ack_wait: ACK_WAIT_MS * NANOS_PER_MS,
       max_deliver: -1,
       max_ack_pending: WAITING_MAX,

@@ -8,14 +8,14 @@ const ANSWER_BYTES_MAX = 4_096;
 
 /** Sends one event. Every failure is a result. Follows no redirect, because it could lead to an address that no operator has set. */
 export async function postEvent(
-  { url, headers }: WebhookRequest,
+  { url, headers, method }: WebhookRequest,
   body: Uint8Array,
   { isN8n, signal }: { readonly isN8n: boolean; readonly signal: AbortSignal },
 ): Promise<WebhookResult> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   try {
     const response = await fetch(url, {
-      method: 'POST',
+      method: method ?? 'POST',
       headers,
       body: Buffer.from(body),
       redirect: 'manual',

@@ -12,6 +12,7 @@ type SendOptions = Omit<EventSenderOptions, 'receiver' | 'attempts'> & {
 export interface SentEvents extends AsyncDisposable {
   /** `ok` or the last problem, by receiver. */
   states(): Record<string, string>;
+  problemOf(name: string): string | undefined;
 }
 
 /** Sends all events to all receivers, to each at its own pace, until the result is disposed. */
@@ -30,6 +31,7 @@ export function sendEvents({ receivers, stopping, registry, ...options }: SendOp
     supervise(`receiver ${receiver.name}`, (signal) => sender.run(signal), { log: options.log, stopping }),
   );
   return {
+    problemOf: (name) => senders.find(({ receiver }) => receiver.name === name)?.sender.state.problem,
     states: () =>
       Object.fromEntries(
         senders.map(({ receiver, sender }) => [`receiver ${receiver.name}`, sender.state.problem ?? 'ok']),

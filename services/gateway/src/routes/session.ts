@@ -1,7 +1,10 @@
 import * as z from 'zod';
-import { gateway } from '@whoosh/contracts';
+import { CallError, gateway, tokens } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
-import { ownRoute, type Route } from './route.ts';
+import { isRevocable } from '../http/authenticate.ts';
+import { callRoute, ownRoute, type Route } from './route.ts';
+
+const TOKEN_CHARACTERS_MAX = 8_192;
 
 export const SESSION_ROUTES: readonly Route[] = [
   ownRoute('get', '/api/v1/session', {
@@ -37,14 +40,69 @@ export const SESSION_ROUTES: readonly Route[] = [
     status: 201,
     message: 'Token created',
     description:
-      'Creates a token that is limited to some repositories. WHOOSH does not store it, so it is valid until it expires or the JWT secret is replaced',
+      'Creates a token that is limited to some repositories. WHOOSH stores only its digest, so it cannot show it again',
     request: gateway.TokenRequest,
     reply: gateway.CreatedToken,
     errors: ['not_found', 'conflict'],
-    handle: async ({ user, repositories, may_write: mayWrite, expires_in_seconds: seconds }, context) => {
+    handle: async (
+      { user, repositories, may_write: mayWrite, expires_in_seconds: seconds },
+      context,
+      principal,
+    ) => {
       const expiresAtMs = (Math.floor(Date.now() / 1_000) + seconds) * 1_000;
       const created = await context.tokens.create({ user, repositories, mayWrite, expiresAtMs });
-      return { ...created, user, expires_at: new Date(expiresAtMs).toISOString() };
+      const facts = { user, expires_at: new Date(expiresAtMs).toISOString() };
+      const names = created.repositories.map(({ full_name: name }) => name);
+      const record = { ...facts, repositories: names, may_write: mayWrite, is_revoked: false };
+      return {
+        ...created,
+        ...facts,
+        id: (await context.records.record(created.token, record, principal)).id,
+      };
+    },
+  }),
+  callRoute('get', '/api/v1/tokens', tokens.listTokens, {
+    who: 'admin',
+    operation: 'listTokens',
+    message: 'Tokens',
+  }),
+  ownRoute('delete', '/api/v1/tokens/{id}', {
+    who: 'admin',
+    operation: 'revokeToken',
+    params: { id: 'id' },
+    message: 'Token revoked',
+    description: tokens.revokeToken.description,
+    request: z.strictObject({ id: tokens.TokenId }),
+    reply: tokens.TokenView,
+    errors: ['not_found'],
+    handle: ({ id }, context, principal) => context.records.revoke(id, principal),
+  }),
+  ownRoute('post', '/api/v1/revoked-tokens', {
+    who: 'admin',
+    operation: 'revokeTokenByValue',
+    message: 'Token revoked',
+    description:
+      'Revokes a token that is not in the list: one of an earlier release, of an administrator, or of a service',
+    request: z.strictObject({ token: z.string().min(1).max(TOKEN_CHARACTERS_MAX) }),
+    reply: tokens.TokenView,
+    errors: ['failed_precondition'],
+    handle: async ({ token }, context, principal) => {
+      const identity = await context.identifyToken(token);
+      if (!identity.known || !isRevocable(identity.caller))
+        throw new CallError(
+          'failed_precondition',
+          'This is no valid token of a person or a service, so there is nothing to revoke.',
+        );
+      const { principal: owner, expiresAtMs } = identity.caller;
+      const expiry = expiresAtMs === undefined ? null : new Date(expiresAtMs).toISOString();
+      const facts = {
+        user: owner.id,
+        expires_at: expiry,
+        repositories: null,
+        may_write: null,
+        is_revoked: true,
+      };
+      return await context.records.record(token, facts, principal);
     },
   }),
 ];

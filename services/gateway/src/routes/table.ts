@@ -19,6 +19,8 @@ import { SPAN_ROUTES } from './spans.ts';
 import { TASK_ROUTES } from './tasks.ts';
 import { TEAM_ROUTES } from './teams.ts';
 import { TRANSCRIPT_ROUTES } from './transcripts.ts';
+import { ORGANISATION_ROUTES } from './organisations.ts';
+import { SETTING_ROUTES } from './settings.ts';
 import { UPKEEP_ROUTES } from './upkeep.ts';
 import { USAGE_ROUTES } from './usage.ts';
 import { type Route } from './route.ts';
@@ -35,6 +37,7 @@ export const ROUTES: readonly TaggedRoute[] = [
   ...tagged('access', SIGN_IN_ROUTES),
   ...tagged('repositories', GITEA_ROUTES),
   ...tagged('repositories', REPOSITORY_ROUTES),
+  ...tagged('repositories', ORGANISATION_ROUTES),
   ...tagged('repositories', RUN_ROUTES),
   ...tagged('repositories', SECRET_ROUTES),
   ...tagged('repositories', UPKEEP_ROUTES),
@@ -53,6 +56,7 @@ export const ROUTES: readonly TaggedRoute[] = [
   ...tagged('usage', USAGE_ROUTES),
   ...tagged('usage', INSIGHT_ROUTES),
   ...tagged('usage', PROVIDER_ROUTES),
+  ...tagged('usage', SETTING_ROUTES),
   ...tagged('history', HISTORY_ROUTES),
   ...tagged('dead letters', DEAD_LETTER_ROUTES),
   ...tagged('backbeat', BACKBEAT_ROUTES),

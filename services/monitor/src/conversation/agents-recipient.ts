@@ -15,6 +15,8 @@ import {
   type UserComment,
 } from './domain/user-comment.ts';
 import { type Recipient, type RouterDeps } from './route-comments.ts';
+import { type Bus } from '@whoosh/bus';
+import { findChosenAgent } from './chosen-agent.ts';
 import { commandsIn } from './domain/commands.ts';
 
 /** The earlier comments that a reply brings along. */
@@ -28,7 +30,7 @@ interface Reading extends AttemptContext {
 }
 
 export function agentsRecipient(
-  deps: RouterDeps & StoreFeedbackDeps,
+  deps: RouterDeps & StoreFeedbackDeps & { readonly bus: Bus },
   { due, task, remote, all, offsetMs }: Reading,
   first: Context,
 ): Recipient {
@@ -42,6 +44,11 @@ export function agentsRecipient(
     return (
       isOnIssue && updatedAt <= createdAt && commandsIn(body, first.names).some(({ name }) => name !== own)
     );
+  };
+  const choosesOtherAgent = async ({ number, body, createdAt, updatedAt }: UserComment): Promise<boolean> => {
+    const isNew = number === task.number && updatedAt <= createdAt;
+    const agent = isNew ? await findChosenAgent(deps.bus, [body], first.names) : undefined;
+    return agent !== undefined && agent !== task.work.request?.agent;
   };
   const taken = new Map<UserComment, NewFeedback>();
   let upgrade: Promise<number | undefined> | undefined;
@@ -74,7 +81,7 @@ export function agentsRecipient(
     expectsAnswer: async (comment) =>
       mentions(comment.body, first.names) && !isRequest(comment) && !(await isLeftByUpgrade(comment)),
     async receive(comment, known) {
-      if (isForIntake(comment)) return {};
+      if (isForIntake(comment) || (await choosesOtherAgent(comment))) return {};
       let before = known.get(comment);
       if (before === undefined && isRequest(comment)) {
         // The attempt has begun with this comment, so only an edit is news.

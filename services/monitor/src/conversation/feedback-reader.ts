@@ -1,4 +1,5 @@
 /** Gives the agents of an attempt what people say on its issue and pull request, and shows each author that it has arrived. */
+import { type Bus } from '@whoosh/bus';
 import { type Forge, type PullRequest, type Review } from '@whoosh/forge';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type TeamState } from '../tasks/domain/team-state.ts';
@@ -13,6 +14,7 @@ import { routeComments, type RouterDeps } from './route-comments.ts';
 const REMEMBERED_MAX = 10_000;
 
 export interface FeedbackReaderDeps extends RouterDeps, StoreFeedbackDeps {
+  readonly bus: Bus;
   /** The second user, who writes the reviews of agents. */
   readonly reviewer: Forge | undefined;
 }

@@ -1,5 +1,5 @@
 import { type Forge } from '@whoosh/forge';
-import { duplicateLabelIds, missingLabels } from './domain/labels.ts';
+import { duplicateLabelIds, type LabelSet, missingLabels } from './domain/labels.ts';
 import { type Repository } from './domain/repository.ts';
 
 /**
@@ -9,11 +9,15 @@ import { type Repository } from './domain/repository.ts';
 export async function ensureLabels(
   forge: Forge,
   { giteaId }: Pick<Repository, 'giteaId'>,
+  wanted?: LabelSet,
 ): Promise<{ created: string[]; present: string[] }> {
   const { labels } = forge.repository(giteaId);
   const own = await labels.list();
   const shared = await labels.listInherited();
-  const missing = missingLabels([...own, ...shared].map(({ name }) => name));
+  const missing = missingLabels(
+    [...own, ...shared].map(({ name }) => name),
+    wanted,
+  );
   for (const label of missing) await labels.create(label);
   if (missing.length > 0) {
     // Labels that existed before stay, even as duplicates: a person made them, and issues may have them.

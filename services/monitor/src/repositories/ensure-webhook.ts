@@ -2,10 +2,12 @@ import { type Forge, ForgeError, type Webhook } from '@whoosh/forge';
 import { sha256Hex } from '@whoosh/stdx';
 import { type Service } from '../base/service.ts';
 import { type MonitorSettings } from '../config.ts';
+import { type LabelSet } from './domain/labels.ts';
 import { type Repository, type RepositoryInput } from './domain/repository.ts';
 import { repositoryType } from './entity.ts';
 
 export interface WebhookDeps extends Pick<Service, 'writer' | 'clock' | 'log'> {
+  readonly labelSet?: LabelSet | undefined;
   readonly forge: Forge;
   readonly webhook: MonitorSettings['webhook'];
 }

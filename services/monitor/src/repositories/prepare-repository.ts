@@ -42,7 +42,7 @@ export async function prepareLabels(deps: WebhookDeps, repository: Repository): 
   const { forge, log } = deps;
   let text: string | undefined;
   try {
-    await ensureLabels(forge, repository);
+    await ensureLabels(forge, repository, deps.labelSet);
   } catch (error) {
     if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
     log.warn({ err: error, repository: repository.fullName }, 'labels not created');

@@ -27,6 +27,7 @@ export interface RepositoryIntake {
 
 interface Needs extends RepositoryIntake, Pick<MonitorSettings, 'webhook' | 'checkIntervalMs'> {
   readonly forge: Forge;
+  readonly labelSet: MonitorSettings['labels'];
   readonly onRead: RepositoryCheckerOptions['onRead'];
 }
 

@@ -22,7 +22,7 @@ import * as sourceStore from './source-store.ts';
 import { type Place, SourceWork, type UpkeepDeps } from './source-work.ts';
 
 /** Nothing tells that a queue has become empty, or that the orchestrator is back. */
-const WAIT_INTERVAL_MS = 30_000;
+const WAIT_INTERVAL_MS = 10_000;
 
 /** Each returns when to look again, if that is sooner than usual. */
 const WATCHING: Readonly<Record<string, (work: SourceWork) => Promise<Instant | undefined>>> = {

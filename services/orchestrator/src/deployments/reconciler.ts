@@ -29,7 +29,8 @@ import { type DeploymentStore } from './store.ts';
 import { type OutageWatch } from './outage-watch.ts';
 import { findRepositoryImage } from './repository-image.ts';
 
-export interface ReconcilerOptions extends Profiles {
+export interface ReconcilerOptions {
+  readonly profiles: () => Profiles;
   readonly bus: Pick<Bus, 'call'>;
   readonly runtime: AgentRuntime;
   /** The image of an agent whose repository, role and profile name none. */
@@ -66,7 +67,6 @@ const ACTOR = { by: 'orchestrator' };
 export class Reconciler {
   readonly #options: ReconcilerOptions;
   readonly #wakeSignal = new WakeSignal();
-  readonly #agentsMax: ReadonlyMap<string, number>;
   /** The deployments whose steps are being taken. */
   readonly #busy = new Map<string, Promise<void>>();
   /** Failed steps of a deployment since the last successful one. */
@@ -77,7 +77,6 @@ export class Reconciler {
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    this.#agentsMax = new Map([...options.profiles].map(([id, profile]) => [id, profile.agents_max]));
   }
 
   /** Starts the next pass now. Any number of calls during a pass lead to one more pass. */
@@ -108,7 +107,9 @@ export class Reconciler {
       const unfinished = await deployments.unfinished();
       this.#isStarting = unfinished.some(isStarting);
       const byId = new Map(unfinished.map((deployment) => [deployment.id, deployment]));
-      const agentsMax = this.#agentsMax;
+      const agentsMax = new Map(
+        [...this.#options.profiles().profiles].map(([id, one]) => [id, one.agents_max]),
+      );
       const silent = await this.#silent();
       for (const steps of plan({
         deployments: unfinished,
@@ -233,7 +234,7 @@ export class Reconciler {
     const { clock, beatMs, runtime, keys, deployments } = this.#options;
     const wanted = await deployments.find(id);
     if (wanted === undefined) return;
-    const choice = chooseStart(wanted, this.#options, await this.#councilRole(wanted));
+    const choice = chooseStart(wanted, this.#options.profiles(), await this.#councilRole(wanted));
     const { profile, problem } = choice;
     const allowed = runtime.kind === 'swarm' ? this.#options.repositoryImages : [];
     const repositoryImage = await findRepositoryImage(this.#options.bus, wanted, allowed);

@@ -14,11 +14,11 @@ import { hasUnfinishedDeployments } from './store.ts';
 
 export interface DeploymentsOptions extends Omit<
   ReconcilerOptions,
-  'runtime' | 'profiles' | 'councilProfile' | 'metrics' | 'outages' | 'watched'
+  'runtime' | 'profiles' | 'metrics' | 'outages' | 'watched'
 > {
   readonly bus: Bus;
   readonly runtime: AgentRuntime | undefined;
-  readonly profiles: readonly AgentProfile[];
+  readonly profiles: () => readonly AgentProfile[];
   readonly clockOffsetMs: () => number;
   readonly workWatch: WorkWatch;
   readonly registry: Registry;
@@ -44,8 +44,10 @@ export function startDeployments(
     metrics,
     outages,
     watched,
-    profiles: new Map(profiles.map((profile) => [profileAgentId(profile), profile])),
-    councilProfile: profiles[0],
+    profiles: () => ({
+      profiles: new Map(profiles().map((profile) => [profileAgentId(profile), profile])),
+      councilProfile: profiles()[0],
+    }),
   });
   resources.use(supervise('reconciler', (signal) => reconciler.run(signal), { log }));
   resources.use(

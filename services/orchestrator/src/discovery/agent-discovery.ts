@@ -15,6 +15,8 @@ export interface DiscoverySettings {
   readonly method: (typeof DISCOVERY_METHODS)[number];
   readonly service: string;
   readonly network: string;
+  /** Only Docker answers such a name, so a WHOOSH outside of it asks nobody unless it is configured. */
+  readonly skipsDns?: boolean;
 }
 
 export interface DiscoveryOptions {
@@ -91,7 +93,8 @@ export class AgentDiscovery {
   async #findByDns(): Promise<Pick<Discovery, 'agents' | 'method'>> {
     const { settings, clock } = this.#options;
     const known = new Map(this.#last.agents.map((agent) => [agent.id, agent]));
-    const found = agentsOfAddresses(await resolveAgents(settings.service), settings.service, clock.now());
+    const addresses = settings.skipsDns === true ? [] : await resolveAgents(settings.service);
+    const found = agentsOfAddresses(addresses, settings.service, clock.now());
     // DNS does not tell when an agent was started.
     return { method: 'dns', agents: found.map((agent) => known.get(agent.id) ?? agent) };
   }

@@ -13,7 +13,7 @@ export interface RunsOptions {
   readonly writer: EntityWriter;
   readonly types: AgentEntity & DeploymentEntity;
   readonly deployments: DeploymentStore;
-  readonly profiles: readonly AgentProfile[];
+  readonly profiles: () => readonly AgentProfile[];
   readonly clock: Clock;
   readonly newId: () => string;
   readonly runtime: Deployment['runtime'];
@@ -54,7 +54,7 @@ export function deployRun(options: RunsOptions) {
 async function wantOf(options: RunsOptions, request: Request): Promise<Want> {
   const { run_id: id, kind, project, like } = request;
   const requester = like === undefined ? undefined : await options.deployments.find(like);
-  const configured = options.profiles.map(profileAgentId);
+  const configured = options.profiles().map(profileAgentId);
   const wished = requester?.profileAgentId ?? request.profile_agent_id;
   const agentId = agentIdOf(kind, 0, id);
   return {

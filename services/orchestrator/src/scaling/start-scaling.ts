@@ -26,7 +26,7 @@ export interface ScalingOptions {
   readonly beatMs: () => number | undefined;
   readonly runtime: Pick<AgentRuntime, 'kind' | 'unavailable'>;
   readonly image: string;
-  readonly profiles: readonly AgentProfile[];
+  readonly profiles: () => readonly AgentProfile[];
   readonly poolSizes?: ReadonlyMap<string, number> | undefined;
   readonly kachingUrl?: string | undefined;
   readonly agents: AgentStore;
@@ -46,7 +46,7 @@ export interface ScalingOptions {
 /** Starts and stops agents that belong to no council or team: on request, and to keep the pool ready. */
 export function startScaling(options: ScalingOptions): AsyncDisposable {
   const { poolSizes = new Map(), kachingUrl, log, onDeployments } = options;
-  const [profile] = options.profiles;
+  const [profile] = options.profiles();
   const operations = new ScalingOperations({ ...options, profile, runtime: options.runtime.kind });
   const gates = new HealthGates({ ...options, kachingUrl });
   const pool = new Pool({ ...options, sizes: profile === undefined ? new Map() : poolSizes, operations });

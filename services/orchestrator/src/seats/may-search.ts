@@ -3,7 +3,7 @@ import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 
 export interface SearchOptions {
-  readonly profiles: readonly AgentProfile[];
+  readonly profiles: () => readonly AgentProfile[];
   readonly agents: Pick<AgentStore, 'find'>;
   readonly deployments: Pick<DeploymentStore, 'find'>;
 }
@@ -13,7 +13,9 @@ export async function maySearch(
   { profiles, agents, deployments }: SearchOptions,
   agentId: string,
 ): Promise<boolean> {
-  const searching = profiles.filter((profile) => profile.web_search === true).map(profileAgentId);
+  const searching = profiles()
+    .filter((profile) => profile.web_search === true)
+    .map(profileAgentId);
   if (searching.length === 0) return false;
   const deploymentId = (await agents.find(agentId))?.deploymentId;
   const deployment = deploymentId ? await deployments.find(deploymentId) : undefined;

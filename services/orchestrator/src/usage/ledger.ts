@@ -48,10 +48,10 @@ export interface Spent {
  */
 export class UsageLedger {
   readonly #db: Kysely<DB>;
-  readonly #limits: BudgetLimits;
+  readonly #limits: () => BudgetLimits;
   readonly #onSpent: (spent: Spent) => void;
 
-  constructor(db: Kysely<DB>, limits: BudgetLimits, onSpent: (spent: Spent) => void = () => undefined) {
+  constructor(db: Kysely<DB>, limits: () => BudgetLimits, onSpent: (spent: Spent) => void = () => undefined) {
     this.#db = db;
     this.#limits = limits;
     this.#onSpent = onSpent;
@@ -122,7 +122,7 @@ export class UsageLedger {
     { cost, isFree }: Charge,
     at: Instant,
   ): Promise<void> {
-    const limit = this.#limits[scope];
+    const limit = this.#limits()[scope];
     const reserved =
       limit === 0
         ? undefined

@@ -29,6 +29,8 @@ export interface UsageOptions {
   readonly log: Log;
   readonly registry: Registry;
   readonly usage: UsageSettings;
+  /** As they are now. Default: those of `usage`. */
+  readonly limits?: () => UsageSettings['limits'];
   readonly profiles: readonly AgentProfile[];
   readonly retention?: Retention | undefined;
   /** Whether agents run in a sandbox or in a container. */
@@ -43,11 +45,12 @@ export function startUsage({
   log,
   registry,
   usage: settings,
+  limits = () => settings.limits,
   profiles,
   retention,
   isIsolated = false,
 }: UsageOptions): AsyncDisposable {
-  const { limits, prices } = settings;
+  const { prices } = settings;
   const metrics = new UsageMetrics(registry);
   const ledger = new UsageLedger(db, limits, (spent) => metrics.add(spent));
   for (const warning of priceWarnings(prices, profiles, clock.now())) log.warn(warning);
@@ -85,11 +88,11 @@ export function startUsage({
     return Promise.resolve({ source, ...(source === 'unknown' && { fix }) });
   });
   bus.serve(usage.usageSummary, async (filter) =>
-    readSummary(db, limits, filter, clock.now(), ownersInMonitor(bus)),
+    readSummary(db, limits(), filter, clock.now(), ownersInMonitor(bus)),
   );
   bus.serve(upkeep.getConditions, async () => ({
     is_isolated: isIsolated,
-    budget: await readUpkeepBudget(db, limits, clock.now()),
+    budget: await readUpkeepBudget(db, limits(), clock.now()),
   }));
 
   const { historyMs } = retention ?? RETENTION_DEFAULT;

@@ -16,8 +16,8 @@ export async function stopOrphanedPostgres(
 ): Promise<void> {
   const file = join(dataDir, 'postmaster.pid');
   const pid = Number.parseInt(await readFile(file, 'utf8').catch(() => ''), 10);
-  if (!Number.isInteger(pid) || pid <= 1) return;
-  const identity = await identityOf(pid);
+  // A power loss can leave the file empty, and PostgreSQL then refuses to start.
+  const identity = pid > 1 ? await identityOf(pid) : undefined;
   const command = identity === undefined ? undefined : await commandLineOf(pid);
   if (identity === undefined || command?.includes(`-D ${dataDir} `) !== true) {
     await rm(file, { force: true });

@@ -1,4 +1,5 @@
 /** Reads addresses as people type them. Each function throws an error that says what is wrong. */
+import { repositoryName as readName } from '@whoosh/stdx/repository-name';
 
 const WILDCARDS = new Set(['0.0.0.0', '[::]']);
 const PORT_MAX = 65_535;
@@ -44,9 +45,7 @@ export function listenFor(publicUrl: string): string | undefined {
 
 /** Accepts `owner/name`, and the address of a repository's page or of its clone. */
 export function repositoryName(text: string): string {
-  const path = text.trim().replace(/(?:\.git)?\/*$/, '');
-  const form = /^(?:https?:|ssh:|git@)/.test(path) ? /[/:]([\w.-]+\/[\w.-]+)$/ : /^([\w.-]+\/[\w.-]+)$/;
-  const name = form.exec(path)?.[1];
-  if (name === undefined || /(?:^|\/)\.+(?:\/|$)/.test(name)) throw new Error('Use the form owner/name.');
+  const name = readName(text);
+  if (name === undefined) throw new Error('Use the form owner/name.');
   return name;
 }

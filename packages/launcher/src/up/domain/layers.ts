@@ -1,4 +1,5 @@
 /** How flags, the environment and remembered answers combine. */
+import { settings } from '@whoosh/contracts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -44,4 +45,11 @@ export function overlay(base: Variables, top: Variables): Record<string, string>
 export function overridden(base: Variables, top: Variables): string[] {
   const result = overlay(base, top);
   return Object.keys(withValues(base)).filter((name) => result[name] !== base[name]);
+}
+
+/** What an administrator may change while WHOOSH runs: all of these that the real environment does not set. The sample makes its own token. */
+export function changeableNames(shell: Variables, isSample: boolean): string[] {
+  const ofAgent = ['WHOOSH_AGENT_COMMAND', 'WHOOSH_AGENT_PROVIDER', 'WHOOSH_AGENT_LOGIN'];
+  const names = [...settings.NAMES, ...ofAgent, ...(isSample ? [] : ['WHOOSH_GITEA_TOKEN'])];
+  return names.filter((name) => !shell[name] && !shell[`${name}_FILE`]);
 }

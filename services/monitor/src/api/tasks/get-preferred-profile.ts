@@ -1,4 +1,4 @@
-import { RULES_FILE } from '@whoosh/agent-profiles';
+import { profileAgentId, RULES_FILE } from '@whoosh/agent-profiles';
 import { preferredProfile } from '@whoosh/agent-profiles/read';
 import { type HandlerOf } from '@whoosh/bus';
 import { type work } from '@whoosh/contracts';
@@ -18,8 +18,10 @@ export function getPreferredProfile({ db, forge }: Shared): HandlerOf<typeof wor
     const file = readRulesFile(source);
     // An invalid file switches no review off. The agent host reports what is wrong with it.
     const review = typeof file === 'string' ? undefined : file.review;
+    const chosen = current.request?.agent;
     return {
-      profile_agent_id: preferredProfile(source ?? '') ?? null,
+      profile_agent_id:
+        chosen === undefined ? (preferredProfile(source ?? '') ?? null) : profileAgentId({ id: chosen }),
       ...imageIn(source),
       ...(review !== undefined && { review }),
       ...(current.request?.pull?.is_trusted === false && { needs_container: true }),

@@ -1,5 +1,6 @@
 /** Checks who has made a trigger event and where, and finds its goal. */
 import { type PullRequest } from '@whoosh/forge';
+import { findChosenAgent } from '../../conversation/chosen-agent.ts';
 import { type UserComment } from '../../conversation/domain/user-comment.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { isFromBefore } from '../../tasks/domain/issue-text.ts';
@@ -23,7 +24,7 @@ import { type Discussion } from './read-discussion.ts';
 import * as triggerEventStore from './store.ts';
 import { commandsIn, requestOf } from '../../conversation/domain/commands.ts';
 
-export type AuthorizerDeps = Pick<Shared, 'db' | 'access'>;
+export type AuthorizerDeps = Pick<Shared, 'bus' | 'db' | 'access'>;
 
 export interface AuthorizedCommand extends Command {
   readonly mention: UserComment | undefined;
@@ -84,11 +85,13 @@ export class Authorizer {
       if (issue.pullRequest !== null) return 'command_on_pull';
       if (task?.step !== undefined) return 'command_on_step';
     }
-    const intent = issueCommand ? 'request' : intentOfTriggerEvent(triggerEvent, issue.title, names);
+    const texts = triggerEvent.userComments.map(({ body }) => body);
+    const agent = await findChosenAgent(this.#deps.bus, texts, names);
+    const intent = issueCommand ? 'request' : intentOfTriggerEvent(triggerEvent, issue.title, names, agent);
     if (issue.state === 'closed' && intent !== 'question')
       return known === undefined || !isMention ? 'closed' : 'ignored';
     const pull = issue.pullRequest === null ? undefined : await (this.#pull ??= this.#readPull());
-    const command = { ...triggerEvent, intent, goal: goalFor(intent, pull), mention, pull };
+    const command = { ...triggerEvent, intent, goal: goalFor(intent, pull), mention, pull, agent };
     if (pull !== undefined) return this.#withHead(command, pull, known?.head);
     return issueCommand ? { ...command, issueCommand, goal: requestOf(issueCommand).goal } : command;
   }

@@ -97,10 +97,16 @@ export async function prepareStart(
     ...(warning !== undefined && { warning }),
     ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
   };
-  if (pull) return { content: { ...content, baseBranch: pull.baseBranch }, trigger };
   const read = readOnce(deps, repository.giteaId);
+  if (pull)
+    return {
+      content: { ...content, baseBranch: pull.baseBranch },
+      trigger: await read.chooseAgent(trigger, content),
+    };
   const checked =
-    goal === 'change' ? await checkRepository(read, trigger, content, timeline.closedBy) : trigger;
+    goal === 'change'
+      ? await checkRepository(read, trigger, content, timeline.closedBy)
+      : await read.chooseAgent(trigger, content);
   const asked = {
     taskId: task?.id,
     isStep: task?.step !== undefined,

@@ -197,6 +197,7 @@ export class TriggerEventCheck {
     return {
       goal,
       isPlan: work.request?.asks_for === 'plan',
+      agent: work.request?.agent,
       gesture: kind,
       entry: triggerEntry ?? 0,
       at: this.#all.find(({ entry }) => entry === triggerEntry)?.at,

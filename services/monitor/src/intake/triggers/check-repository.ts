@@ -15,11 +15,12 @@ import { listOpenAsIssues, readClosing } from '../../repositories/issues/open-pu
 import { type Content } from '../../tasks/domain/content.ts';
 import { type Trigger } from '../../tasks/domain/trigger.ts';
 import { type Shared } from '../../tasks/shared.ts';
+import { chooseAgent } from './choose-agent.ts';
 import { checkSigningKey } from './check-signing-key.ts';
 
 const PROBLEM_CHARACTERS_MAX = 1_000;
 
-export interface ReaderDeps extends Pick<Shared, 'bus' | 'forge'> {
+export interface ReaderDeps extends Pick<Shared, 'bus' | 'forge' | 'access'> {
   /** The operator's setting. */
   readonly branchPrefix: string;
 }
@@ -39,6 +40,7 @@ export interface RepositoryReader {
   readonly openPulls: () => Promise<Issue[]>;
   readonly ensureDefault: () => Promise<void>;
   readonly base: (name: string) => Promise<Base>;
+  readonly chooseAgent: (trigger: Trigger, content: Pick<Content, 'labels' | 'body'>) => Promise<Trigger>;
 }
 
 /** Makes each request only once, so use the result for one batch of issues. */
@@ -55,6 +57,7 @@ export function readOnce(
     ownUser: () => deps.forge.getOwnUser(),
     openPulls: () => (pulls ??= listOpenAsIssues(remote)),
     ensureDefault: () => (ensured ??= ensureDefaultBranch(remote)),
+    chooseAgent: (trigger, content) => chooseAgent(deps, trigger, content),
     base: (name) => bases.getOrInsertComputed(name, () => readBase(deps, remote, name)),
   };
 }
@@ -92,11 +95,14 @@ export function prefetch(
 /** Returns the trigger as it starts work, or one that says why nothing starts. An empty repository gets its default branch. */
 export async function checkRepository(
   read: RepositoryReader,
-  trigger: Trigger,
-  { number, title, baseBranch }: Pick<Content, 'number' | 'title' | 'baseBranch'>,
+  given: Trigger,
+  content: Pick<Content, 'number' | 'title' | 'baseBranch' | 'labels' | 'body'>,
   closedBy: readonly number[],
 ): Promise<Trigger> {
   const { remote } = read;
+  const { number, title, baseBranch } = content;
+  const trigger = await read.chooseAgent(given, content);
+  if (trigger.kind !== given.kind) return trigger;
   const refused = { kind: 'other', refused: null } as const;
   const repository = await remote.get();
   const obstacle = findObstacle(repository);

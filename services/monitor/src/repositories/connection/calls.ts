@@ -5,11 +5,12 @@ import { CallError, type gitea as contract, principalName } from '@whoosh/contra
 import { type Connection, type Forge, ForgeError, isForgeError } from '@whoosh/forge';
 import { type Service } from '../../base/service.ts';
 import { type MonitorSettings } from '../../config.ts';
+import { recordChange } from '../secrets/provider-keys.ts';
 import { readAccount } from '../access/own-account.ts';
 import * as repositoryStore from '../store.ts';
 import { type GiteaConnection } from './gitea-connection.ts';
 
-interface Dependencies extends Pick<Service, 'db' | 'log' | 'clock'> {
+interface Dependencies extends Pick<Service, 'db' | 'log' | 'clock' | 'newId'> {
   readonly connection: GiteaConnection;
   readonly webhook: MonitorSettings['webhook'];
   readonly triggers: MonitorSettings['triggers'];
@@ -36,6 +37,12 @@ export function setConnection(deps: Dependencies): HandlerOf<typeof contract.set
       throw new CallError('failed_precondition', connection.changeProblem);
     }
     const access = { baseUrl: deps.rootAddress(baseUrl), token: new Secret(token) };
+    const { startAddress = baseUrl } = connection;
+    if (deps.rootAddress(startAddress) !== access.baseUrl)
+      throw new CallError(
+        'failed_precondition',
+        `WHOOSH was started for ${startAddress}, so only the token can change. For another address, run \`whoosh up --gitea ADDRESS\`.`,
+      );
     const forge = deps.open(access).within(ctx.signal);
     const checkingRights = checkRights(deps, forge);
     const checkingServer = checkServer(deps, forge, access.baseUrl);
@@ -46,6 +53,7 @@ export function setConnection(deps: Dependencies): HandlerOf<typeof contract.set
     await checkingServer;
     const by = principalName(ctx);
     await connection.save(access, by, clock.now());
+    await recordChange(deps, deps.db, { name: 'WHOOSH_GITEA_TOKEN', by });
     log.info({ by, address: access.baseUrl }, 'gitea connection changed');
     return view(deps, rights);
   };

@@ -21,12 +21,18 @@ export interface ConnectionSubject {
 
 /** A forge that is given replaces that of the settings and of the page. */
 export async function wireConnection(
-  { bus, db, clock, log, metrics, stopping }: Service,
+  { bus, db, clock, newId, log, metrics, stopping }: Service,
   { gitea, webhook, triggers }: Pick<MonitorSettings, 'gitea' | 'webhook' | 'triggers'>,
   { forge: given, reviewer }: { readonly forge?: Forge; readonly reviewer?: Forge },
 ): Promise<ConnectionSubject> {
-  const { access: fromEnvironment, secretKeys, reviewerToken, ...limits } = gitea;
-  const connection = new GiteaConnection({ db, log, fromEnvironment, secretKeys });
+  const {
+    access: fromEnvironment,
+    isAccessChangeable: isChangeable,
+    secretKeys,
+    reviewerToken,
+    ...limits
+  } = gitea;
+  const connection = new GiteaConnection({ db, log, fromEnvironment, isChangeable, secretKeys });
   const options = {
     ...limits,
     log,
@@ -39,7 +45,7 @@ export async function wireConnection(
   // Trying a connection must not change the health or the metrics of the one in use.
   const open = (current: Connection): Forge =>
     given ?? openGitea({ ...limits, log, connection: { current } });
-  const calls = { db, log, clock, connection, webhook, triggers, open, rootAddress: giteaAddress };
+  const calls = { db, log, clock, newId, connection, webhook, triggers, open, rootAddress: giteaAddress };
   bus.serve(contract.getConnection, getConnection(calls));
   bus.serve(contract.setConnection, setConnection(calls));
   bus.serve(contract.readCredentials, readCredentials(calls));

@@ -7,6 +7,9 @@ export interface StandardLabel {
   readonly description: string;
 }
 
+/** `own`: only those that WHOOSH reads. */
+export type LabelSet = 'standard' | 'own';
+
 export const { BRIEF_LABEL, WORK_LABEL } = tasks;
 
 export const STANDARD_LABELS: readonly StandardLabel[] = [
@@ -35,8 +38,13 @@ export function isChorusLabel(name: string): boolean {
  * The standard labels that a repository lacks. `presentNames` contains the labels of the organisation too, because they work
  * on issues. Names are compared without case, so `Bzzz-Task` gets no second label beside it.
  */
-export function missingLabels(presentNames: readonly string[]): readonly StandardLabel[] {
-  return STANDARD_LABELS.filter(({ name }) => !tasks.hasLabel(presentNames, name));
+export function missingLabels(
+  presentNames: readonly string[],
+  wanted: LabelSet = 'standard',
+): readonly StandardLabel[] {
+  const isWanted = (name: string) =>
+    wanted === 'standard' || isChorusLabel(name) || name === briefs.PROJECT_BRANCH_LABEL;
+  return STANDARD_LABELS.filter(({ name }) => isWanted(name) && !tasks.hasLabel(presentNames, name));
 }
 
 /** The duplicates to delete after two replicas created the same label: all ids but the lowest of each standard name. */

@@ -1,6 +1,7 @@
 import { Secret } from '@whoosh/lifecycle/config';
 import { principalName, secrets as contract } from '@whoosh/contracts';
 import { type Service } from '../../base/service.ts';
+import { readKeys, serveProviderKeys } from './provider-keys.ts';
 import { SecretStore } from './store.ts';
 
 /** While a key is replaced, a replica with the former key can still store values. */
@@ -21,6 +22,8 @@ export function wireSecrets(service: Service, keys: readonly Secret[]): Pick<Sec
     log.info({ by: principalName(ctx), repository_id: id, variable: name }, 'repository secret deleted');
     return { name };
   });
-  if (keys.length > 1) every('secret keys', RESEAL_INTERVAL_MS, () => store.reseal());
+  serveProviderKeys(service, keys);
+  if (keys.length > 1)
+    every('secret keys', RESEAL_INTERVAL_MS, () => store.reseal().then(() => readKeys(service, keys)));
   return store;
 }

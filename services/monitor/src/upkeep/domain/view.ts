@@ -10,7 +10,8 @@ const WAITS: Readonly<Record<Wait, string>> = {
   untrusted_code:
     'A pull request from a fork or an outsider waits. Its code runs only in a sandbox: `whoosh up --sandbox`.',
   orchestrator: 'The orchestrator does not answer, or its version has no upkeep.',
-  budget: "Upkeep's budget of this month is used up. An operator can raise WHOOSH_BUDGET_UPKEEP.",
+  budget:
+    "Upkeep's budget of this month is used up. An administrator can raise it: `whoosh settings set WHOOSH_BUDGET_UPKEEP AMOUNT`.",
   queue: 'Other tasks wait for a free slot, and go first.',
   pull_requests:
     'Upkeep has as many open pull requests here as `open_pull_requests` allows. Merge or close one.',

@@ -58,7 +58,7 @@ const NAMES: Readonly<Record<BudgetScope, string>> = {
 export function exhaustedText(scope: BudgetScope, limit: number): string {
   const dollars = `$${toUsd(limit).toFixed(2)}`;
   const rest = limit === 0 ? 'allows no model calls' : `of ${dollars} is used up`;
-  return `The ${NAMES[scope]} ${rest}. An operator can raise WHOOSH_BUDGET_${scope.toUpperCase()}.`;
+  return `The ${NAMES[scope]} ${rest}. An administrator can raise it: \`whoosh settings set WHOOSH_BUDGET_${scope.toUpperCase()} AMOUNT\`.`;
 }
 
 const MILLIONTHS = 1_000_000;

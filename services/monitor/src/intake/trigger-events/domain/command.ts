@@ -2,6 +2,7 @@
 import { type tasks } from '@whoosh/contracts';
 import { type ReactionTarget } from '@whoosh/forge';
 import { truncateUtf8 } from '@whoosh/stdx';
+import { withoutChoice } from '../../../conversation/domain/agent-choice.ts';
 import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
 import { type UserComment, commentIdOf } from '../../../conversation/domain/user-comment.ts';
 import { type TriggerEvent, TEXT_ENTRY } from './trigger-event.ts';
@@ -18,6 +19,8 @@ export interface Command extends TriggerEvent {
   readonly goal: tasks.TaskGoal;
   /** Set when a line of the mention is one. */
   readonly issueCommand?: IssueCommand | undefined;
+  /** The profile that a line of the mention chooses. */
+  readonly agent?: string | undefined;
   /** The head commit at the time of the trigger event. Undefined on an issue. */
   readonly head?: string | undefined;
 }
@@ -54,8 +57,11 @@ export function intentOfTriggerEvent(
   { userComments }: TriggerEvent,
   title: string,
   names: readonly string[],
+  agent?: string,
 ): Intent {
-  const words = userComments.filter(({ body }) => mentions(body, names)).map(({ body }) => ownWords(body));
+  const words = userComments
+    .filter(({ body }) => mentions(body, names))
+    .map(({ body }) => ownWords(agent === undefined ? body : withoutChoice(body, agent)));
   const intent = intentOf(words.join('\n'));
   if (intent !== 'bare') return intent;
   if (userComments.some(({ kind }) => kind === 'line_comment')) return 'unsure';

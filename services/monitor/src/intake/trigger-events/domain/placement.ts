@@ -17,6 +17,8 @@ export type Phase = 'running' | 'resting' | 'completed' | 'stopped' | 'failed';
 export interface Attempt {
   readonly goal: tasks.TaskGoal;
   readonly isPlan?: boolean;
+  /** The profile that a person has chosen. */
+  readonly agent?: string | undefined;
   readonly gesture: TriggerEventKind;
   /** The timeline entry of its trigger event. The time is undefined when somebody has deleted the trigger event. */
   readonly entry: number;
@@ -80,7 +82,8 @@ export function placeCommand(command: Command, attempt: Attempt | undefined, rel
   if (attempt === undefined) return 'start';
   const { name } = command.issueCommand ?? {};
   const isOwn = name === undefined || name === (attempt.goal === 'change' ? 'go' : attempt.isPlan && 'plan');
-  if (!isOwn) return placeOtherWork(attempt);
+  const isOtherAgent = (command.agent ?? attempt.agent) !== attempt.agent && command.entry > attempt.entry;
+  if (!isOwn || isOtherAgent) return placeOtherWork(attempt);
   // Earlier comments belong to the instructions of an attempt.
   if (command.entry < attempt.entry && attempt.goal === 'change') return 'join';
   return hasWords(command)

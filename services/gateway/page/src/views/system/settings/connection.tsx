@@ -65,7 +65,7 @@ export function Connection({
       {view && view.source !== 'none' && <Checks view={view} />}
       {needsForm && <ConnectForm isBusy={isBusy} address={view.base_url ?? ''} onConnect={connect} />}
       {view?.change_problem && <p class="hint">{view.change_problem}</p>}
-      {view?.source === 'page' && !isEditing && (
+      {view?.change_problem === null && view.source !== 'none' && !isEditing && (
         <button type="button" onClick={() => setEditing(true)}>
           Change connection
         </button>

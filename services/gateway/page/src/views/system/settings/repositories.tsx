@@ -1,13 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { repositories } from '@whoosh/contracts';
+import type { organisations, repositories } from '@whoosh/contracts';
 import { messageOf } from '../../../live/api.ts';
 import type { LiveData } from '../../../live/live-data.ts';
 import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
-import { useParts } from '../../../live/use-resource.ts';
+import { useParts, useResource } from '../../../live/use-resource.ts';
 import { type Repository } from '../../../live/views.ts';
 import { EmptyList, ErrorAlert } from '../../../parts/bits.tsx';
 import { AddRepository } from './add-repository.tsx';
+import { type Added, AddedList, addOne } from './added.tsx';
 import { Connection } from './connection.tsx';
 import { SecretsDialog } from './secrets.tsx';
 import { SetupDialog } from './setup.tsx';
@@ -24,6 +25,7 @@ export function RepositoriesView({ live }: { live: LiveData }) {
   const mayChange = isAdmin(live.session.value);
   const [connections, setConnections] = useState(0);
   const [isConnected, setConnected] = useState(true);
+  const trials = useTrials(live, mayChange, present.length);
   return (
     <div class="repositories">
       {mayChange && (
@@ -38,6 +40,7 @@ export function RepositoriesView({ live }: { live: LiveData }) {
           Agents work in the repositories that an admin adds here.
         </EmptyList>
       )}
+      {isConnected && <AddRepository live={live} />}
       {present.map((repository) => (
         <section key={repository.id} class="card">
           <header>
@@ -49,15 +52,41 @@ export function RepositoriesView({ live }: { live: LiveData }) {
             <RepositoryStatus repository={repository} />
           </header>
           <RepositoryProblems repository={repository} />
+          {trials.has(repository.id) && <p class="hint">{trials.get(repository.id)}</p>}
           {mayChange && <RepositoryActions live={live} repository={repository} />}
         </section>
       ))}
       {isConnected && mayChange && (
         <AvailableRepositories key={connections} live={live} present={present.length} />
       )}
-      {isConnected && <AddRepository live={live} />}
     </div>
   );
+}
+
+const TRIAL_EVERY_MS = 5_000;
+const TRIAL_TEXTS: Readonly<Record<organisations.Trial['status'], string>> = {
+  queued: 'A run of its checks is queued.',
+  waiting: 'A run of its checks starts.',
+  running: 'Its checks run.',
+  passed: 'Its checks have passed on the default branch.',
+  failed: 'The run of its checks has failed. Setup shows why.',
+  no_checks: 'It has no checks that WHOOSH knows.',
+};
+
+/** The last run of the checks, by repository. No event tells its end. */
+function useTrials(live: LiveData, isAllowed: boolean, count: number): ReadonlyMap<string, string> {
+  const [looks, setLooks] = useState(0);
+  const path = isAllowed ? '/api/v1/repository-trials' : undefined;
+  const { data } = useResource<{ items: organisations.Trial[] }>(live, path, `${count} ${looks}`);
+  useEffect(() => {
+    const isOpen = data?.items.some(({ status }) => ['queued', 'waiting', 'running'].includes(status));
+    const timer =
+      isOpen || looks < count
+        ? setTimeout(() => setLooks(Math.max(looks + 1, count)), TRIAL_EVERY_MS)
+        : undefined;
+    return () => clearTimeout(timer);
+  }, [data, looks, count]);
+  return new Map(data?.items.map(({ repository_id: id, status }) => [id, TRIAL_TEXTS[status]]));
 }
 
 function RepositoryActions({ live, repository }: { live: LiveData; repository: Repository }) {
@@ -88,6 +117,7 @@ export function AvailableRepositories({ live, present }: { live: LiveData; prese
   const [items, setItems] = useState<readonly Available[]>();
   const [error, setError] = useState('');
   const [busy, setBusy] = useState('');
+  const [added, setAdded] = useState<readonly Added[]>([]);
   useEffect(() => {
     const load = async () => {
       try {
@@ -103,7 +133,7 @@ export function AvailableRepositories({ live, present }: { live: LiveData; prese
   const add = async (name: string) => {
     setBusy(name);
     try {
-      await live.api.post('/api/v1/repositories', { full_name: name });
+      setAdded([await addOne(live, name)]);
       setError('');
       await live.load('repositories');
     } catch (cause) {
@@ -115,6 +145,7 @@ export function AvailableRepositories({ live, present }: { live: LiveData; prese
   return (
     <section class="card available" aria-busy={items === undefined && error === ''}>
       <h3>In Gitea</h3>
+      <AddedList added={added} />
       <ErrorAlert error={error} />
       {items === undefined && !error && <p class="hint">Loading …</p>}
       {items !== undefined && others.length === 0 && (

@@ -4,12 +4,18 @@ import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
 import { CostsView } from './costs.tsx';
 import { RepositoriesView } from './repositories.tsx';
+import { ReceiversView } from './receivers.tsx';
 import { SignInSettings } from './sign-in.tsx';
+import { TokensView } from './tokens.tsx';
+import { ValuesView } from './values.tsx';
 
 const PAGES = [
   { id: 'repositories', name: 'Repositories', View: RepositoriesView, isForAdmins: false },
   { id: 'sign-in', name: 'Sign-in', View: SignInSettings, isForAdmins: true },
+  { id: 'tokens', name: 'Tokens', View: TokensView, isForAdmins: true },
   { id: 'costs', name: 'Budgets and costs', View: CostsView, isForAdmins: false },
+  { id: 'values', name: 'Limits, agent and keys', View: ValuesView, isForAdmins: true },
+  { id: 'messages', name: 'Messages', View: ReceiversView, isForAdmins: true },
 ];
 
 export function SettingsView({ live, page }: { live: LiveData; page: string | undefined }) {

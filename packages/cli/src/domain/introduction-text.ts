@@ -1,0 +1,50 @@
+/** What `whoosh repos add` says before and after it adds repositories. */
+import type { organisations } from '@whoosh/contracts';
+import { count } from './words.ts';
+
+export function previewText(items: readonly organisations.Match[]): string {
+  const wanted = items.filter(({ is_added: isAdded, obstacle }) => !isAdded && obstacle === null);
+  const lines = items.flatMap(
+    ({ full_name: name, is_added: isAdded, obstacle, issues, issue_count: all }) => [
+      isAdded
+        ? `  ${name} is added already`
+        : obstacle === null
+          ? `+ ${name}`
+          : `! ${name} is left out. ${obstacle}`,
+      ...issues.map(({ number, title }) => `      #${number} ${title}`),
+      ...(all > issues.length ? [`      … and ${all - issues.length} more`] : []),
+    ],
+  );
+  const issues = wanted.reduce((sum, match) => sum + match.issue_count, 0);
+  const work =
+    issues === 0
+      ? 'No issue would start work.'
+      : `${count(issues, 'labelled issue')} would start paid work at once.`;
+  return [...lines, '', `${wanted.length} of ${items.length} can be added. ${work}`]
+    .join('\n')
+    .replace(/^\n/, '');
+}
+
+export function labelsText(labels: readonly string[]): string {
+  return `WHOOSH creates these labels where they are missing: ${labels.join(', ')}.`;
+}
+
+export function checksText({ checks, problem }: organisations.Introduction): string {
+  if (problem !== null) return `Nothing is recognised: ${problem}`;
+  return checks.length === 0 ? 'It has no checks that WHOOSH knows.' : `Checks: ${checks.join(', ')}`;
+}
+
+export function introductionText(name: string, found: organisations.Introduction): string {
+  const { recognised, checks, labels, problem, is_trial_queued: isQueued } = found;
+  const next = isQueued
+    ? `A run tries them on the default branch: \`whoosh repos setup ${name} --last\`.`
+    : `To try them on the default branch, run \`whoosh repos setup ${name}\`.`;
+  return [
+    ...(labels.length === 0 ? [] : [labelsText(labels)]),
+    ...(recognised.length === 0 ? [] : ['Recognised:', ...recognised.map((line) => `  ${line}`)]),
+    checksText(found),
+    ...(problem !== null
+      ? []
+      : [checks.length > 0 ? next : 'Name them in .whoosh.yaml, such as `checks: [make test]`.']),
+  ].join('\n');
+}

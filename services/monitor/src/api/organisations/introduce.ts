@@ -1,0 +1,107 @@
+/** What WHOOSH recognises in a new repository, and the queue for a first run of its checks: the table `repository_trials`. */
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import { type HandlerOf } from '@whoosh/bus';
+import { environments, organisations, upkeep } from '@whoosh/contracts';
+import { type ForgeRepository } from '@whoosh/forge';
+import { filesToRead, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
+import { isoTime } from '@whoosh/stdx';
+import { sql } from 'kysely';
+import { type LabelSet, missingLabels } from '../../repositories/domain/labels.ts';
+import * as repositoryStore from '../../repositories/store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+
+/** Of all repositories. The checks of a whole organisation must leave the machine to tasks. */
+const TRIALS_AT_ONCE_MAX = 2;
+const RETRY_MS = 60_000;
+const IS_TRIAL = sql<boolean>`kind = 'setup' and head is null`;
+
+type Recognised = Pick<organisations.Introduction, 'recognised' | 'checks' | 'problem'>;
+
+export function introduceRepository(
+  deps: Shared,
+  labelSet: LabelSet | undefined,
+): HandlerOf<typeof organisations.introduceRepository> {
+  const { bus, db, forge, clock } = deps;
+  return async ({ id }, ctx) => {
+    const { giteaId } = await repositoryStore.get(db, id);
+    const found = await recognise(forge.within(ctx.signal).repository(giteaId), isoTime(clock.now()));
+    // Nobody has asked for this run, so the code of the repository runs only in isolation.
+    const conditions =
+      found.checks.length === 0 ? undefined : await bus.call(upkeep.getConditions, {}).catch(() => undefined);
+    const isQueued = conditions?.is_isolated === true;
+    const trial = db
+      .insertInto('repository_trials')
+      .values({ repository_id: id, due_at: new Date(clock.now()) });
+    if (isQueued) await trial.onConflict((conflict) => conflict.doNothing()).execute();
+    return {
+      ...found,
+      labels: missingLabels([], labelSet).map(({ name }) => name),
+      is_trial_queued: isQueued,
+    };
+  };
+}
+
+async function recognise(remote: ForgeRepository, now: string): Promise<Recognised> {
+  const nothing = (problem: string): Recognised => ({ recognised: [], checks: [], problem });
+  const { defaultBranch, isEmpty } = await remote.get();
+  const commit = isEmpty ? undefined : await remote.branches.findCommit(defaultBranch);
+  if (commit === undefined) return nothing('It has no commit yet.');
+  const [paths, source] = await Promise.all([
+    remote.branches.listPaths(commit),
+    remote.branches.findFile(RULES_FILE, commit),
+  ]);
+  const file = readRulesFile(source);
+  if (typeof file === 'string') return nothing(`Its ${RULES_FILE} is invalid: ${file}.`);
+  if (paths === undefined) return nothing('It has too many files to read them through the API of Gitea.');
+  const read = async (path: string) => [path, (await remote.branches.findFile(path, commit)) ?? ''] as const;
+  const texts = new Map(await Promise.all(filesToRead(paths).map(read)));
+  const { recognised, checks } = planEnvironment(file, { paths, texts }, now);
+  return { recognised: [...recognised], checks: checks.map(({ name }) => name), problem: null };
+}
+
+export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared): void {
+  bus.serve(organisations.listTrials, async () => {
+    const { rows } = await sql<organisations.Trial>`
+      select distinct on (repository_id) repository_id, status from (
+        select repository_id, 'queued' as status, 'infinity'::timestamptz as at from repository_trials
+        union all
+        select repository_id,
+          case when status = 'passed' and report -> 'checks' = '[]' then 'no_checks' when status = 'outdated' then 'failed' else status end,
+          created_at
+        from environment_runs where ${IS_TRIAL}
+      ) as each order by repository_id, at desc`.execute(db);
+    return { items: rows };
+  });
+  const mayStart = (now: number) => sql<boolean>`due_at <= ${new Date(now)}
+    and (select count(*) from environment_runs where not is_released and ${IS_TRIAL}) < ${TRIALS_AT_ONCE_MAX}`;
+  const lock = lockFor('monitor-scans');
+  const startNext = async (): Promise<void> => {
+    const now = clock.now();
+    const next = await db
+      .selectFrom('repository_trials')
+      .selectAll()
+      .where(mayStart(now))
+      .orderBy('due_at')
+      .executeTakeFirst();
+    if (next === undefined || !(await lock.tryAcquire())) return;
+    const { repository_id: id } = next;
+    await db
+      .updateTable('repository_trials')
+      .where('repository_id', '=', id)
+      .set({ due_at: new Date(now + RETRY_MS) })
+      .execute();
+    try {
+      const principal = { kind: 'system', id: 'monitor', role: 'service' } as const;
+      if ((await repositoryStore.get(db, id)).removedAt === null)
+        await bus.call(environments.startSetup, { repository_id: id }, { principal });
+      await db.deleteFrom('repository_trials').where('repository_id', '=', id).execute();
+    } catch (err) {
+      log.warn({ err, repository_id: id }, 'first run of the checks not started, trying again');
+    }
+  };
+  whileWork(
+    'first runs',
+    (now) => sql`exists (select from repository_trials where ${mayStart(now)})`,
+    startNext,
+  );
+}

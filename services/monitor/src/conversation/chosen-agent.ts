@@ -1,0 +1,20 @@
+import { type Bus } from '@whoosh/bus';
+import { agents, LIST_ITEMS_MAX } from '@whoosh/contracts';
+import { namesInLines } from './domain/agent-choice.ts';
+
+/** The names of the profiles that the operator offers. */
+export async function listOffered(bus: Bus): Promise<string[]> {
+  const { items } = await bus.call(agents.listAgents, { source: 'profile', limit: LIST_ITEMS_MAX });
+  return items.map(({ agent_id: id }) => id.replace(/^profile:/, '')).toSorted();
+}
+
+/** The last line of these texts that chooses an agent. A text without such a line costs no call. */
+export async function findChosenAgent(
+  bus: Bus,
+  texts: readonly string[],
+  names: readonly string[],
+): Promise<string | undefined> {
+  const named = texts.flatMap((text) => namesInLines(text, names));
+  const offered = named.length === 0 ? [] : await listOffered(bus);
+  return named.findLast((name) => offered.includes(name));
+}

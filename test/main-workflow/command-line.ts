@@ -1,0 +1,26 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { repositoryRoot } from '@whoosh/devkit';
+import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
+
+export interface CommandResult {
+  readonly code: number;
+  readonly out: string;
+  readonly errors: string;
+}
+
+/** Runs the command `whoosh` with `home` as its folder and home, and `input` as standard input. */
+export function runWhoosh(
+  home: string,
+  args: readonly string[],
+  input: string | Buffer = '',
+): Promise<CommandResult> {
+  const env = { ...INHERITED_VARIABLES, HOME: home };
+  const main = compiledProgram(join(repositoryRoot, 'packages/cli/src/main.ts'));
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, [main, ...args], { cwd: home, env }, (error, out, errors) =>
+      resolve({ code: error === null ? 0 : Number(error.code), out, errors }),
+    );
+    child.stdin?.end(input);
+  });
+}

@@ -1,0 +1,23 @@
+/** The commands that the source code recommends: in messages, `doctor`, alerts and the page. */
+import { trackedFiles } from '../repository.ts';
+import { type Example, read } from './markdown.ts';
+
+const SOURCE =
+  /^(?:(?:packages|services)\/[^/]+\/(?:page\/)?src\/.*(?<!\.test)\.tsx?|deploy\/.*\.(?:ya?ml|json))$/;
+/** In a code span, an element or a string of its own. */
+const COMMAND = /(?:`|<code>\s*|['"])(whoosh [^`'"<\n]*)/g;
+/** A value that the program fills in, with one level of braces in it. */
+const VALUE = /\$?\{(?:[^{}\n]|\{[^{}\n]*\})*\}/g;
+
+export function findAdvice(file: string, source: string): Example[] {
+  return source.split('\n').flatMap((line, at) => {
+    const from = line.search(/whoosh [a-z$-]/);
+    if (from < 0) return [];
+    const plain = (line.slice(0, from) + line.slice(from).replaceAll(VALUE, 'VALUE')).replaceAll('\\', '');
+    return Array.from(plain.matchAll(COMMAND), ([, text = '']) => ({ place: `${file}:${at + 1}`, text }));
+  });
+}
+
+export const ADVICE: readonly Example[] = trackedFiles()
+  .filter((file) => SOURCE.test(file))
+  .flatMap((file) => findAdvice(file, read(file)));
