@@ -63,7 +63,7 @@ test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engin
 test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (needs Debian's chromium-headless-shell or chromium, or CHROMIUM_BIN=)
 	$(NODE) test/page/run.ts
 
-test-install: ## Install the tarball and the git address with npm as a user, and open a pull request with each
+test-install: ## Install the tarball and the git address with npm as a user, open a pull request with each, and follow the tutorials
 	$(NODE) test/install/run.ts
 
 test-machines: ## Deploy to three Docker Engines, and lose the primary of PostgreSQL and a machine (needs root)

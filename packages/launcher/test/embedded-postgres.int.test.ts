@@ -48,7 +48,7 @@ test('keeps committed data when its owner was killed', async () => {
   expect(await query(server.url, 'select n from kept')).toEqual([{ n: 7 }]);
 });
 
-test('ignores a stale postmaster.pid whose pid belongs to another process', async () => {
+test('ignores a stale postmaster.pid that is empty, or whose pid belongs to another process', async () => {
   await using directory = await temporaryDirectory();
   const options = {
     dataDir: join(directory.path, 'data'),
@@ -59,9 +59,11 @@ test('ignores a stale postmaster.pid whose pid belongs to another process', asyn
   {
     await using _server = await startEmbeddedPostgres(options);
   }
-  await writeFile(join(options.dataDir, 'postmaster.pid'), `${process.pid}\n${options.dataDir}\n1\n5432\n`);
-  await using server = await startEmbeddedPostgres(options);
-  expect(await query(server.url, 'select 1 as one')).toEqual([{ one: 1 }]);
+  for (const content of ['', `${process.pid}\n${options.dataDir}\n1\n5432\n`]) {
+    await writeFile(join(options.dataDir, 'postmaster.pid'), content);
+    await using server = await startEmbeddedPostgres(options);
+    expect(await query(server.url, 'select 1 as one')).toEqual([{ one: 1 }]);
+  }
 });
 
 test('does not start with the data of another version', async () => {

@@ -131,7 +131,7 @@ async function buildStep(
   }
   if (changed.length === 0) return { outcome: 'no_change', summary: 'The files of this step exist already.' };
   const summary = `The built-in agent wrote ${changed.join(', ')} from its script, and did not run them.`;
-  return { outcome: 'done', kind: 'feature', title: step.title, summary };
+  return { outcome: 'done', kind: 'kind' in step ? step.kind : 'feature', title: step.title, summary };
 }
 
 async function reviewStep(folder: string, step: SampleStep): Promise<object> {

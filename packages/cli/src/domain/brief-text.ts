@@ -1,5 +1,6 @@
 /** A brief for the terminal, and when there is nothing more to follow. */
 import type { briefs, project, tasks } from '@whoosh/contracts';
+import { CRITERION_WORDS, stepWord } from '@whoosh/contracts/words';
 import { type End } from './end.ts';
 import { withoutMarkup } from './plain-text.ts';
 import { drawGraph } from './step-graph.ts';
@@ -11,8 +12,6 @@ type Task = Pick<tasks.TaskView, 'status' | 'stuck' | 'url' | 'pull_request'>;
 
 /** `plan`: until the first plan waits for its review. `end`: until the project is done or needs a person. */
 export type Until = 'plan' | 'end';
-
-const OUTCOMES = { passed: 'passes', failed: 'fails', unknown: 'not verified', for_person: 'for a person' };
 
 export function stageText({ stage, text }: project.BriefSummary): string {
   return `${words(stage)}: ${text}`;
@@ -135,7 +134,7 @@ function stepTable(steps: Brief['steps'], { width }: TableOptions): string {
       String(step),
       issue === null ? '–' : `#${issue}`,
       after.join(',') || '–',
-      kind === 'trial' && status === 'unchanged' ? 'tried' : words(status),
+      stepWord({ kind, status }),
       pull === null ? '–' : `#${pull.number} ${pull.state}`,
       reason === null ? title : `${title} (${reason})`,
     ]);
@@ -148,7 +147,7 @@ function stepTable(steps: Brief['steps'], { width }: TableOptions): string {
 }
 
 function criterionLine({ id, status, text, is_pending: isPending }: briefs.CriterionView): string {
-  return `${id}  ${isPending === true ? 'not built yet' : OUTCOMES[status]}: ${text.replaceAll(/\s+/g, ' ')}`;
+  return `${id}  ${isPending === true ? 'not built yet' : CRITERION_WORDS[status]}: ${text.replaceAll(/\s+/g, ' ')}`;
 }
 
 function withEvidence(criterion: briefs.CriterionView): string {

@@ -1,5 +1,6 @@
 /** A task for the terminal. */
 import type { taskDetails, tasks } from '@whoosh/contracts';
+import { taskWord } from '@whoosh/contracts/words';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
 import { proofText } from './proof-text.ts';
@@ -12,13 +13,8 @@ type Task = tasks.TaskView;
 const BODY_LINES_MAX = 6;
 
 export function stateOf(task: Task): string {
-  const { brief, stuck, queued, not_started: reason, status, result, pull_request: pull } = task;
-  if (stuck) return 'stuck';
-  if (task.is_blocked) return 'blocked';
-  if (brief) return words(brief.stage);
-  if (queued) return `queued (position ${queued.position})`;
-  if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
-  return reason && status === 'open' ? 'not started' : words(task.state ?? status);
+  const word = taskWord(task);
+  return word === 'queued' ? `queued (position ${task.queued?.position})` : word;
 }
 
 export function pullRequestOf({ pull_request: pull }: Task): string {

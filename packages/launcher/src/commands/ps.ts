@@ -1,4 +1,5 @@
 /** `whoosh ps` and `whoosh link`: what runs on this machine, and how to open it. */
+import { diskProblem } from '@whoosh/lifecycle';
 import { commandLine } from '../command-line.ts';
 import { findRunningHome, type Home, type HomeOptions, isAtWork } from '../home/home.ts';
 import { isRunning } from '../system/process-identity.ts';
@@ -38,8 +39,9 @@ export async function ps(options: Options): Promise<void> {
     if (signIn !== undefined) print(`Gitea ${signIn}`);
   }
   const failing = all.filter((each) => each.state !== 'ready' && each.state !== 'running');
-  if (failing.length > 0)
-    throw new Error(`Not ready: ${failing.map(({ name }) => name).join(', ')}. See ${commandLine('logs')}.`);
+  if (failing.length === 0) return;
+  const advice = (await diskProblem([directory])) ?? `See ${commandLine('logs')}.`;
+  throw new Error(`Not ready: ${failing.map(({ name }) => name).join(', ')}. ${advice}`);
 }
 
 /** Scripts read the link in `make status`. It signs in as an administrator, so `whoosh ps` leaves it out. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -32,4 +32,15 @@ test('keeps at most two files of the given size, with the newest lines', () => {
   expect(older.length).toBeLessThanOrEqual(100);
   expect((older + current).trimEnd().split('\n').at(-1)).toBe('line 49');
   expect(log.tail(2)).toBe('line 48\nline 49');
+});
+
+test('a file that cannot be written ends nobody, and says later what it lacks', () => {
+  const folder = join(directory, 'logs');
+  const log = new BoundedLog(join(folder, 'a.log'), 100);
+  rmSync(folder, { recursive: true });
+  log.write(Buffer.alloc(101, 'x'));
+  mkdirSync(folder);
+  log.write(Buffer.from('again\n'.repeat(20)));
+  log.close();
+  expect(readFileSync(log.path, 'utf8')).toMatch(/^\n101 bytes of this log could not be written.\nagain\n/);
 });

@@ -23,5 +23,7 @@ export async function runToEnd(step: Step, print: PrintLine): Promise<void> {
     ...(cwd === undefined ? {} : { cwd }),
   });
   const { code, signal } = await withProgress(what, () => child.exited, { print });
-  if (code !== 0) throw new Error(`${what} failed (${signal ?? `code ${code}`}):\n${output.trim()}`);
+  if (code === 0) return;
+  const problems = output.replaceAll(/^\{"level":"info".*\n/gm, '').trim();
+  throw new Error(`${what} failed (${signal ?? `code ${code}`}):\n${problems}`);
 }

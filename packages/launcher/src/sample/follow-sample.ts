@@ -6,6 +6,7 @@ import { Rest } from '../run/rest.ts';
 import { ownAgents } from '../run/setup-problems.ts';
 import { type DevRun } from '../run/start-dev-run.ts';
 import { runSampleBreakage } from './sample-breakage.ts';
+import { createSampleBug } from './sample-bug.ts';
 import { sampleRepository } from './sample-issues.ts';
 import { waitForPlan } from './sample-plan.ts';
 import { runSampleTask } from './sample-task.ts';
@@ -21,6 +22,7 @@ export async function followSample(
   stopping: AbortSignal,
 ): Promise<void> {
   try {
+    if (devRun.operatorToken !== undefined) await createSampleBug(devRun.file().gitea, devRun.operatorToken);
     const agents = await ownAgents(env);
     if (agents.length > 0) {
       const { gateway, tokens } = devRun.file();

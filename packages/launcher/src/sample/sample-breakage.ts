@@ -4,7 +4,7 @@ import { type upkeep } from '@whoosh/contracts';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
 import { Rest } from '../run/rest.ts';
-import { createEmptyRepository, request } from './sample-issues.ts';
+import { createEmptyRepository, createNamedRepository, request } from './sample-issues.ts';
 import { readTask } from './sample-task.ts';
 import { addRepository } from './watch-main-workflow.ts';
 
@@ -44,7 +44,9 @@ export async function runSampleBreakage(
   signal: AbortSignal,
 ): Promise<void> {
   const rest = new Rest(file.gateway, file.tokens.admin);
-  const repository = await createEmptyRepository(file.gitea, operatorToken, 'cart');
+  const repository =
+    (await createNamedRepository(file.gitea, operatorToken, 'cart')) ??
+    (await createEmptyRepository(file.gitea, operatorToken, 'cart'));
   const post = <Reply>(path: string, body: object) =>
     request<Reply>(file.gitea, file.tokens.gitea, 'POST', `/repos/${repository}${path}`, body);
   const blobs = new Map<string, string>();

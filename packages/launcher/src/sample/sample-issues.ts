@@ -39,16 +39,31 @@ function sampleTask(now: Date): { title: string; body: string } {
   return { title: `Add the notes of the meeting of ${day}, ${time}`, body };
 }
 
-/** Creates a repository without a commit, in which `dev` may write. Its name has the time, so each call gets a new one. */
+/** Its name has the time, so each call gets a new one. */
 export async function createEmptyRepository(
   gitea: string,
   operatorToken: string,
   subject = 'order-history',
 ): Promise<string> {
   const name = `${subject}-${new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-')}`;
+  await createNamedRepository(gitea, operatorToken, name);
+  return `acme/${name}`;
+}
+
+/** Creates a repository without a commit, in which `dev` may write. Undefined when it exists. */
+export async function createNamedRepository(
+  gitea: string,
+  operatorToken: string,
+  name: string,
+): Promise<string | undefined> {
   const send = (method: string, path: string, body: object) =>
     request(gitea, operatorToken, method, path, body);
-  await send('POST', '/orgs/acme/repos', { name, default_branch: 'main' });
+  try {
+    await send('POST', '/orgs/acme/repos', { name, default_branch: 'main' });
+  } catch (cause) {
+    if (cause instanceof RestFailure && cause.status === 409) return undefined;
+    throw cause;
+  }
   await send('PUT', `/repos/acme/${name}/collaborators/dev`, { permission: 'write' });
   await send('POST', `/repos/acme/${name}/labels`, { name: briefLabel, color: '#00aabb' });
   return `acme/${name}`;

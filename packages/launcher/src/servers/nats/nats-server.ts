@@ -9,6 +9,8 @@ import { OwnedProcess } from '../../processes/owned-process.ts';
 const readyTimeoutMs = 20_000;
 const pollEveryMs = 5;
 const outputKeptBytes = 8_000;
+/** Each stream has its own limit. The default depends on the free space, so a start on a fuller disk would leave streams out. */
+const STORE_MAX = '1T';
 
 export interface NatsServerOptions {
   /** Configuration, ports file and the JetStream store live here; it is created and never removed. */
@@ -53,7 +55,9 @@ export async function natsServerCommand(options: NatsServerOptions): Promise<Nat
     `http: "127.0.0.1:${monitoringPort}"`,
     ...NATS_SERVER_LIMITS,
     `ports_file_dir: ${JSON.stringify(portsDirectory)}`,
-    jetstream ? `jetstream { store_dir: ${JSON.stringify(join(directory, 'store'))} }` : '',
+    jetstream
+      ? `jetstream { store_dir: ${JSON.stringify(join(directory, 'store'))}, max_file_store: ${STORE_MAX} }`
+      : '',
     config,
   ];
   await writeFile(configFile, `${lines.join('\n')}\n`);

@@ -1,4 +1,5 @@
 /** The script of the built-in agent for the brief of `make demo`: the files of each step. */
+import { SAMPLE_FIX } from './fix.ts';
 
 const HISTORY = `import { existsSync, readFileSync } from 'node:fs';
 
@@ -108,9 +109,10 @@ export const SAMPLE_STEPS = [
   },
 ] as const;
 
-export type SampleStep = (typeof SAMPLE_STEPS)[number];
+export type SampleStep = (typeof SAMPLE_STEPS)[number] | typeof SAMPLE_FIX;
 
 /** The step of the script that an order asks for, by its title and its description. */
 export function sampleStepIn(order: string): SampleStep | undefined {
+  if (order.includes(SAMPLE_FIX.description)) return SAMPLE_FIX;
   return SAMPLE_STEPS.find(({ title, description }) => order.includes(title) && order.includes(description));
 }

@@ -20,7 +20,6 @@ const TONES: Readonly<Record<string, Tone>> = {
   in_work: 'busy',
   plan_in_review: 'wait',
   needs_you: 'wait',
-  for_a_person: 'wait',
   skipped: 'wait',
   merged: 'good',
   passed: 'good',

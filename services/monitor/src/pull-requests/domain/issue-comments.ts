@@ -152,7 +152,7 @@ export function secretComment(
 export function closedComment(pullRequest: number, issue: number): StatusComment {
   return {
     topic: 'pull_request_closed',
-    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. Reopen it, and your comment counts. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again. ${tasks.NO_LABEL_HINT}`,
+    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again. ${tasks.NO_LABEL_HINT} While its branch exists, you can also reopen it, and your comment then counts.`,
   };
 }
 

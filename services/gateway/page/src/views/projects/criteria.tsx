@@ -1,13 +1,9 @@
+import { CRITERION_WORDS } from '@whoosh/contracts/words';
 import { type Brief } from '../../live/views.ts';
 import { Chip } from '../../parts/chip.tsx';
 import { inline } from '../../live/markdown.ts';
 
-const STATES = {
-  passed: 'passed',
-  failed: 'failed',
-  unknown: 'not tested',
-  for_person: 'for_a_person',
-} as const;
+const TONES = { passed: 'good', failed: 'bad', unknown: 'quiet', for_person: 'wait' } as const;
 
 /** The acceptance criteria of a project, each with what was run for it. */
 export function Criteria({ brief: { criteria, tested_commit: commit } }: { brief: Brief }) {
@@ -18,7 +14,11 @@ export function Criteria({ brief: { criteria, tested_commit: commit } }: { brief
       <ul class="rows" aria-label="Criteria">
         {criteria.map(({ id, status, text, evidence, is_pending: isPending }) => (
           <li key={id}>
-            <Chip state={isPending === true ? 'not built yet' : STATES[status]} />
+            {isPending === true ? (
+              <Chip state="not built yet" />
+            ) : (
+              <Chip state={CRITERION_WORDS[status]} tone={TONES[status]} />
+            )}
             <div>
               <span class="number">{id}</span> {inline(text)}
               {evidence && (

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { stepWord } from '@whoosh/contracts/words';
 import { addressOf } from '../../live/address.ts';
-import { plain } from '../../live/format.ts';
 import { Chip } from '../../parts/chip.tsx';
 import { useRowKeys } from '../../parts/keys.ts';
 import { PullRequestLink } from '../../parts/pull-request-link.tsx';
@@ -59,7 +59,7 @@ function useWidth() {
 function Node({ step, box, onPoint }: { step: Step; box: Box; onPoint: (step: number | undefined) => void }) {
   const { step: number, title, status, depends_on: before, task_id: taskId, reason } = step;
   const after = before.length > 0 ? `, after ${before.join(', ')}` : '';
-  const label = `${number}. ${title}: ${plain(status)}${after}${reason ? `. ${reason}` : ''}`;
+  const label = `${number}. ${title}: ${stepWord(step)}${after}${reason ? `. ${reason}` : ''}`;
   // In one column, the arcs overlap, so the text names the dependencies too.
   const isLow = box.height < 60;
   const link = taskId === null ? {} : { href: addressOf('tasks', taskId), 'aria-description': label };
@@ -79,7 +79,7 @@ function Node({ step, box, onPoint }: { step: Step; box: Box; onPoint: (step: nu
           <span>{number}</span> {title}
         </b>
         <span class="cut">
-          <Chip state={status} tone={STEP_TONES[status]} />
+          <Chip state={stepWord(step)} tone={STEP_TONES[status]} />
           {isLow && <small>{after}</small>}
         </span>
       </a>
@@ -100,7 +100,7 @@ function StepTable({ steps }: { steps: readonly Step[] }) {
       </thead>
       <tbody>
         {steps.map(
-          ({ step, title, issue, depends_on: after, criteria, status, reason, pull_request: pull }) => (
+          ({ step, kind, title, issue, depends_on: after, criteria, status, reason, pull_request: pull }) => (
             <tr key={step}>
               <td class="main">
                 {step}. {title} {issue !== null && <span class="number">#{issue}</span>}
@@ -109,7 +109,8 @@ function StepTable({ steps }: { steps: readonly Step[] }) {
               <td data-label="After">{after.join(', ') || '–'}</td>
               <td data-label="Criteria">{criteria.join(', ') || '–'}</td>
               <td data-label="State">
-                <Chip state={status} tone={STEP_TONES[status]} /> {reason && <small>{reason}</small>}
+                <Chip state={stepWord({ kind, status })} tone={STEP_TONES[status]} />{' '}
+                {reason && <small>{reason}</small>}
               </td>
             </tr>
           ),

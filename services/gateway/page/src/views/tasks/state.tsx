@@ -1,4 +1,6 @@
 import type { tasks } from '@whoosh/contracts';
+import { taskWord } from '@whoosh/contracts/words';
+import { capitalized } from '../../live/format.ts';
 import { type Task } from '../../live/views.ts';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 
@@ -12,11 +14,10 @@ export const STATES: Readonly<Record<tasks.TaskState, { readonly name: string; r
   done: { name: 'Done', tone: 'good' },
 };
 
-/** A monitor of an earlier release sends no `state`. */
-export function TaskStateChip({ task: { state, status, pull_request: pull } }: { task: Task }) {
+export function TaskStateChip({ task }: { task: Task }) {
+  const { state, status } = task;
   if (state === undefined) return <Chip state={status} />;
-  const { name, tone } = STATES[state];
-  return <Chip state={state === 'done' && pull?.state === 'merged' ? 'Merged' : name} tone={tone} />;
+  return <Chip state={capitalized(taskWord(task))} tone={STATES[state].tone} />;
 }
 
 export function referenceOf({ repository, number, external_id: other }: Task): string {

@@ -88,7 +88,7 @@ function describeReason(task: Task, teamWaitsFor: string | undefined): string {
         ? 'The issue is closed, and its work has ended.'
         : 'The work was stopped.';
     case 'pull_request_closed':
-      return `${name} was closed without a merge. Reopen it, or retry with a new branch.`;
+      return `${name} was closed without a merge. Retry with a new branch, or reopen it if its branch still exists.`;
     case 'merged':
       return `${name} is merged.`;
     case 'completed':

@@ -1,5 +1,6 @@
 /** The one comment on a brief that is kept current. */
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
+import { stepWord } from '@whoosh/contracts/words';
 import { CELL, foldedSection } from '../../../pull-requests/domain/inline-text.ts';
 import { waitComment } from '../../../tasks/domain/wait-text.ts';
 import { type Content } from './brief.ts';
@@ -16,15 +17,15 @@ const STAGES: Record<project.BriefStage, string> = {
   cancelled: 'Cancelled',
 };
 
-const STEP_STATES: Record<project.StepStatus, string> = {
-  waiting: 'waiting',
-  in_work: '🔨 in work',
-  in_review: '👀 in review',
-  merged: '✅ merged',
-  unchanged: '☑️ finished without a change',
-  skipped: '⏭️ skipped',
-  failed: '❌ no result',
-  dropped: 'dropped from the plan',
+const STEP_MARKS: Record<project.StepStatus, string> = {
+  waiting: '',
+  in_work: '🔨 ',
+  in_review: '👀 ',
+  merged: '✅ ',
+  unchanged: '☑️ ',
+  skipped: '⏭️ ',
+  failed: '❌ ',
+  dropped: '',
 };
 
 const PULL_STATES = {
@@ -90,7 +91,7 @@ function stepTable(steps: readonly briefs.StepView[], cut: Cut): string {
   const rows = steps.map(
     ({ step, kind, title, depends_on: after, status, reason, issue, pull_request: pull }) => {
       const state = [
-        kind === 'trial' && status === 'unchanged' ? '☑️ tried' : STEP_STATES[status],
+        STEP_MARKS[status] + stepWord({ kind, status }),
         pull === null ? '' : ` (#${pull.number})`,
         reason === null ? '' : `: ${CELL.text(cut(reason))}`,
       ].join('');

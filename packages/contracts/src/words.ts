@@ -1,0 +1,33 @@
+/** The words for states that the page, the command line and the comments in Gitea share. It loads no schema. */
+import type { BriefView } from './briefs.ts';
+import type { TaskView } from './tasks.ts';
+
+type Task = Pick<
+  TaskView,
+  'brief' | 'stuck' | 'is_blocked' | 'queued' | 'not_started' | 'status' | 'state' | 'result' | 'pull_request'
+>;
+
+const spaced = (code: string): string => code.replaceAll('_', ' ');
+
+/** A monitor of an earlier release sends no `state`. */
+export function taskWord(task: Task): string {
+  const { brief, stuck, queued, not_started: reason, status, state, result, pull_request: pull } = task;
+  if (stuck) return 'stuck';
+  if (task.is_blocked) return 'blocked';
+  if (brief) return spaced(brief.stage);
+  if (queued) return 'queued';
+  if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
+  if (state === 'done' && pull?.state === 'merged') return 'merged';
+  return reason && status === 'open' ? 'not started' : spaced(state ?? status);
+}
+
+export function stepWord({ kind, status }: Pick<BriefView['steps'][number], 'kind' | 'status'>): string {
+  return kind === 'trial' && status === 'unchanged' ? 'tried' : spaced(status);
+}
+
+export const CRITERION_WORDS = {
+  passed: 'passes',
+  failed: 'fails',
+  unknown: 'not verified',
+  for_person: 'for a person',
+} as const;
