@@ -1,4 +1,4 @@
-/** An administrator stores a secret, tries the setup of a repository, and opens the pull request with its `.whoosh.yaml`. */
+/** An administrator stores a secret, tries the setup of a repository, adds an organisation, changes a budget and revokes a token. */
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { browserPath } from '@whoosh/testkit';
@@ -46,7 +46,8 @@ async function expectUsable(name: string): Promise<void> {
     await page.setViewportSize(size);
     await expectAccessible(page, `${name} on a ${screen}`);
     await expectNoSidewaysScroll(page, `${name} on a ${screen}`);
-    const overflow = '((one) => one.scrollWidth - one.clientWidth)(document.querySelector("dialog"))';
+    const overflow =
+      '((one) => one.scrollWidth - one.clientWidth)(document.querySelector("dialog") ?? document.body)';
     expect(await page.evaluate(overflow)).toBe(0);
   }
 }
@@ -88,4 +89,34 @@ test('a setup shows the output of its failed check as text, and offers the file 
   await expectUsable('setup');
   const pulls = await whoosh.gitea.send<{ body: string }[]>('GET', `/repos/${REPOSITORY}/pulls`);
   expect(pulls.map(({ body }) => body)).toEqual([expect.stringContaining('total is 1, not 0')]);
+});
+
+test('an organisation is added after its preview', async () => {
+  await page.keyboard.press('Escape');
+  await page.getByLabel('Add a repository by its name').fill('acme/*');
+  await click('Preview');
+  await page.getByText('1 of 2 in acme/* can be added').waitFor();
+  await expectUsable('preview');
+  await click('Add 1');
+  await page.getByRole('button', { name: 'Setup of acme/storefront' }).waitFor();
+});
+
+test('a budget is changed with its author, a wrong one is refused, and a token is revoked', async () => {
+  await openView(page, 'system/settings/values');
+  const save = async (value: string) => {
+    await page.getByLabel('A task', { exact: true }).fill(value);
+    await click('Save: A task');
+  };
+  await save('much');
+  await page.getByRole('alert').getByText('WHOOSH_BUDGET_TASK').waitFor();
+  await save('7');
+  await page.getByText('dev-admin has set WHOOSH_BUDGET_TASK to 7').waitFor();
+  await expectUsable('values');
+
+  await whoosh.rest.send('POST', '/api/v1/tokens', { user: 'release-bot', repositories: [REPOSITORY] });
+  await openView(page, 'system/settings/tokens');
+  await click('Revoke');
+  await click('Revoke the token of release-bot?');
+  await page.getByText('revoked by dev-admin').waitFor();
+  await expectUsable('tokens');
 });

@@ -22,6 +22,8 @@ export function taskWord(task: Task): string {
 }
 
 export function stepWord({ kind, status }: Pick<BriefView['steps'][number], 'kind' | 'status'>): string {
+  // Scripts take "failed" in a comment for the end of a round.
+  if (status === 'failed') return 'no result';
   return kind === 'trial' && status === 'unchanged' ? 'tried' : spaced(status);
 }
 

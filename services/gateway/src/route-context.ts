@@ -3,7 +3,7 @@ import { type DeadLetters } from './dead-letters/dead-letters.ts';
 import { type BeatSubscriber } from './events/beat-subscriber.ts';
 import { type PulseStatusCache } from './events/pulse-status-cache.ts';
 import { type HistoryQuery, type readHistory } from './history/history-reader.ts';
-import { type Identity } from './http/request-state.ts';
+import { type Identity } from './domain/identity.ts';
 import { type Receivers } from './receivers/receivers.ts';
 import { type LiveSettings } from './settings/live-settings.ts';
 import { type TokenRecords } from './sign-in/token-records.ts';

@@ -29,7 +29,7 @@ const dependenciesWith = async (runtime: object) => {
     db,
     relay: { lagSeconds: () => 0 },
     runtime,
-    profiles,
+    profiles: () => profiles,
   };
   return (await healthReporter(options as unknown as HealthOptions)()).dependencies;
 };

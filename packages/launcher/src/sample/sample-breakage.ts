@@ -69,7 +69,7 @@ export async function runSampleBreakage(
       const source = items.find((each) => each.repository === repository);
       if (source !== undefined && (await isReached(source))) return source;
     }
-    throw new Error(`The upkeep of ${repository} does not go on. \`whoosh upkeep --sample\` says why.`);
+    throw new Error(`The upkeep of ${repository} does not go on. \`whoosh upkeep\` says why.`);
   };
 
   await commit('Add the cart', FILES);

@@ -2,7 +2,6 @@
 import { type proof } from '@whoosh/contracts';
 import { isUndone } from '../domain/undone-update.ts';
 import { pathList } from '../domain/path-list.ts';
-import { type Prepared } from './prepare.ts';
 import { type Round, RoundFailure } from './round.ts';
 
 /** Starts the branch of the task at the commit of the bot, and returns it. Undefined for any other task, and after the first result. */
@@ -28,7 +27,7 @@ export async function fetchUpdate(
 /** Why the present head must not be pushed. Each is the end of a sentence. */
 export async function updateProblems(
   { task, git: { repository } }: Round,
-  { branch, start }: Prepared,
+  { branch, start }: { readonly branch: Readonly<Record<'head' | 'base', string>>; readonly start: string },
   { weakened }: Pick<proof.Proof, 'weakened'>,
 ): Promise<string[]> {
   const update = task.request?.upkeep?.update;

@@ -148,3 +148,11 @@ export function tokenProblem(token: string): string | undefined {
 }
 
 export const GATEWAY: Principal = { kind: 'service', id: 'gateway', role: 'service' };
+
+/** The caller, or the reason why the token is not valid. */
+export type Identity =
+  | { readonly known: true; readonly caller: KnownCaller; readonly digest: Buffer }
+  | {
+      readonly known: false;
+      readonly why: 'missing' | 'malformed' | 'unknown' | 'expired' | 'ended' | 'revoked';
+    };

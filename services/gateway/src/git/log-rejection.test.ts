@@ -2,7 +2,8 @@ import { type Request } from 'express';
 import { expect, test } from 'vitest';
 import { CallError } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
-import { type Identity, openState } from '../http/request-state.ts';
+import { type Identity } from '../domain/identity.ts';
+import { openState } from '../http/request-state.ts';
 import { logRejections } from './log-rejection.ts';
 
 const AGENT: Identity = {

@@ -2,6 +2,7 @@ import { errors, type JWTPayload, jwtVerify } from 'jose';
 import { type Request, type RequestHandler } from 'express';
 import { signIn } from '@whoosh/contracts';
 import {
+  type Identity,
   bearerToken,
   callerOfClaims,
   callerOfJoinToken,
@@ -15,7 +16,7 @@ import {
 import { type LimitedTokens } from '../sign-in/limited-tokens.ts';
 import { type Sessions } from '../sign-in/sessions.ts';
 import { type TokenRecords } from '../sign-in/token-records.ts';
-import { stateOf, type Identity } from './request-state.ts';
+import { stateOf } from './request-state.ts';
 
 export interface AuthSecrets {
   /** The current secret first, then the previous ones during a rotation. */

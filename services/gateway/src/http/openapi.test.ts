@@ -40,7 +40,7 @@ describe('the table of routes', () => {
       ROUTES.flatMap(({ answer }) => (answer.by === 'call' ? [answer.contract.name] : [])),
     );
     const unreached = CALLS.map(({ name }) => name).filter((name) => !reached.has(name));
-    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need lost events, the seats of agents, the preferred profile, the conditions of upkeep and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay.
+    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need lost events, the seats of agents, the preferred profile, the conditions of upkeep and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay. The gateway joins several calls for settings and tokens, and claims needs for chats.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
@@ -59,19 +59,29 @@ describe('the table of routes', () => {
       'history.list_council',
       'history.list_monitor',
       'history.list_orchestrator',
+      'key.list_changes',
+      'key.reveal',
+      'key.set',
       'repository.get_image',
       'repository.list_names',
       'reverb.status',
       'run.open_archive',
       'run.read_archive_part',
       'run.write_archive_part',
+      'setting.list',
+      'setting.set',
       'sign_in.end',
       'sign_in.finish',
       'sign_in.resolve',
       'sign_in.start',
       'status.get',
       'task.attach_screenshot',
+      'task.claim_needs',
       'task.get_preferred_profile',
+      'task.resume_refused',
+      'token.list_revoked',
+      'token.record',
+      'token.revoke',
       'upkeep.get_conditions',
       'usage.get_price',
       'usage.list_task_costs',
@@ -84,8 +94,8 @@ describe('the table of routes', () => {
 
   test('names a GET path for the result of each change that a client must not repeat', () => {
     const readable = new Set(ROUTES.filter(({ method }) => method === 'get').map(({ path }) => path));
-    // Agents repeat their requests, which then have no second effect. The same holds for these two.
-    const repeatable = new Set(['analyzeTask', 'proposeRulesFile']);
+    // Agents repeat their requests, which then have no second effect. The same holds for these three.
+    const repeatable = new Set(['analyzeTask', 'introduceRepository', 'proposeRulesFile']);
     const changes = ROUTES.filter(
       ({ method, answer, lenient, operation }) =>
         method !== 'get' && answer.by === 'call' && !lenient && !repeatable.has(operation),

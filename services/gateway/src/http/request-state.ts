@@ -1,14 +1,6 @@
 import { type Request, type Response } from 'express';
 import { assert } from '@whoosh/stdx';
-import { type KnownCaller } from '../domain/identity.ts';
-
-/** The caller, or the reason why the token is not valid. */
-export type Identity =
-  | { readonly known: true; readonly caller: KnownCaller; readonly digest: Buffer }
-  | {
-      readonly known: false;
-      readonly why: 'missing' | 'malformed' | 'unknown' | 'expired' | 'ended' | 'revoked';
-    };
+import { type Identity, type KnownCaller } from '../domain/identity.ts';
 
 /** What the handlers before a route store about a request. */
 export interface RequestState {

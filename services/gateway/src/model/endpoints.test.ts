@@ -59,7 +59,7 @@ test.each([
 });
 
 test.each([
-  ['google', undefined, 'Set WHOOSH_GOOGLE_API_KEY'],
+  ['google', undefined, 'whoosh settings set WHOOSH_GOOGLE_API_KEY'],
   ['openai', 'other', 'no endpoint other'],
   ['anthropic', 'local', 'has the API of openai'],
 ] as const)('a call of %s at %s names what is missing', (provider, name, expected) => {
