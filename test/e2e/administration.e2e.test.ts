@@ -54,6 +54,7 @@ beforeAll(async () => {
       WHOOSH_AGENTS: JSON.stringify({ agents }),
       WHOOSH_OPENAI_BASE_URL: `${provider.url}/v1`,
       WHOOSH_OPENAI_API_KEY: 'sk-the-key-of-the-start-1234567890',
+      WHOOSH_AGENT: 'usual',
       WHOOSH_CHANGEABLE: 'WHOOSH_OPENAI_API_KEY',
       WHOOSH_BUDGET_DAY: '40',
       WHOOSH_RECEIVERS: `team=slack+http://127.0.0.1:${(chat.address() as AddressInfo).port}/hook`,
@@ -97,7 +98,7 @@ test.concurrent('a pattern shows what would start, adds its repositories, and ta
 
 test.concurrent('work that a budget and then a key have stopped goes on after each change, and the chat hears of it', async () => {
   await outOf('settings set budget-task 0');
-  const issue = await shop.order(`${CALL_MODEL} > answer.json`, 'Greet @channel');
+  const issue = await shop.order(`${CALL_MODEL} > "by-$NAME"`, 'Greet @channel');
   const heard = () => messages.filter((text) => text.includes(`dev/shop#${issue} `));
   await commentWith(issue, '`whoosh settings set WHOOSH_BUDGET_TASK');
   await until(() => heard().length === 1, WAIT);
@@ -110,6 +111,7 @@ test.concurrent('work that a budget and then a key have stopped goes on after ea
   expect(await outOf('settings set openai-api-key', KEY)).toContain('The work on 1 task goes on.');
   await until(() => heard().length === 3, WAIT);
   const pull = await shop.pullOf(issue);
+  expect(await shop.api('GET', `/pulls/${pull.number}/files`)).toMatchObject([{ filename: 'by-usual' }]);
   expect(heard().map((text) => text.split(':')[0])).toEqual(['Failed', 'Failed', 'Ready for review']);
   expect(heard()[2]).toMatch(new RegExp(`Greet @\u2060channel\n.*/pulls/${pull.number}$`));
 

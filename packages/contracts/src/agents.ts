@@ -57,6 +57,7 @@ export const AgentView = z.object({
   model: z.string().nullable(),
   endpoint: z.string().nullable(),
   accepts_assignments: z.boolean().optional().describe('Whether it can get tasks while it runs'),
+  is_default: z.literal(true).optional().describe('Only in lists: the profile that the operator has chosen'),
   source: z
     .enum(AGENT_SOURCES)
     .describe(

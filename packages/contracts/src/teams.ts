@@ -240,6 +240,7 @@ export const CompositionDecision = z.object({
           .default({})
           .describe('Seats that the agent got lately, by role. A seat counts half after each day'),
         model: z.string().nullable(),
+        is_default: z.literal(true).optional(),
       }),
     ),
     claims: z

@@ -33,3 +33,8 @@ export const CRITERION_WORDS = {
   unknown: 'not verified',
   for_person: 'for a person',
 } as const;
+
+/** @param by who has made a change, as `kind:id` */
+export function authorName(by: string): string {
+  return by.replace(/^user:/, '');
+}

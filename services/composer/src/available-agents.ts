@@ -71,6 +71,7 @@ export function candidatesFrom(
     activity: agent.activity,
     ...(records.get(agent.agent_id) ?? EMPTY_TRACK_RECORD),
     model: agent.model,
+    ...(agent.is_default && { is_default: true }),
   }));
 }
 

@@ -128,7 +128,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const writing = { ...base, writer, types, newId, agents, workWatch };
 
   const live = openSettings(options);
-  const { profiles, limits } = live;
+  const { profiles, limits, defaultAgentId } = live;
   resources.use(await startSettings({ ...writing, live, stopping: options.stopping }));
 
   const { cluster, signatures, keys, docker, discovery, poolSizes, kachingUrl, workFolders } = options;
@@ -140,7 +140,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const onChanged = presence.track.bind(presence);
   startAgents({ ...writing, deployments, profiles, tokens, onChanged });
   const withLastClaim = presence.withLastClaim.bind(presence);
-  resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim }));
+  resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim, defaultAgentId }));
   const { usage, isIsolated } = options;
   resources.use(startUsage({ ...base, db, retention, usage, limits, profiles: profiles(), isIsolated }));
   bus.serve(

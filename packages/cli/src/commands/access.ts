@@ -1,5 +1,6 @@
 /** `whoosh connect` and `whoosh token`: which WHOOSH the command uses, and as whom. */
 import type { gateway, tokens } from '@whoosh/contracts';
+import { authorName } from '@whoosh/contracts/words';
 import { parseDurationMs } from '@whoosh/stdx/duration';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
@@ -122,7 +123,7 @@ async function listTokens({ rest, terminal, print }: Context): Promise<void> {
     ({ id, user, repositories, may_write: mayWrite, expires_at: until, revoked_by: by }) => [
       id,
       user,
-      by === null ? `valid${until === null ? '' : ` until ${day(until)}`}` : `revoked by ${by}`,
+      by === null ? `valid${until === null ? '' : ` until ${day(until)}`}` : `revoked by ${authorName(by)}`,
       repositories === null ? '-' : `${mayWrite ? 'writes' : 'reads'} ${repositories.join(', ')}`,
     ],
   );

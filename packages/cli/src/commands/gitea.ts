@@ -54,7 +54,7 @@ function connectionText({ source, base_url: address, user, checks }: View): stri
       checks.map(({ name, problem }) => [problem === null ? 'ok' : 'PROBLEM', withProblem(name, problem)]),
     ),
     '',
-    'Add a repository with `whoosh repos add OWNER/NAME`.',
+    '`whoosh repos` lists the repositories, and `whoosh repos add OWNER/NAME` adds one.',
   ].join('\n');
 }
 

@@ -1,5 +1,6 @@
 /** `whoosh settings` and `whoosh receivers`: what an administrator changes and tests while WHOOSH runs. */
 import type { needs, settings } from '@whoosh/contracts';
+import { authorName } from '@whoosh/contracts/words';
 import { nearestName } from '@whoosh/stdx';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
@@ -71,7 +72,11 @@ async function list({ rest, terminal, print }: Context): Promise<void> {
   const all = await rest.get<settings.Settings>(PATH);
   const rows = all.items.map((item) => {
     const change = item.source === 'changed' ? all.changes.find(({ name }) => name === item.name) : undefined;
-    return [item.name, valueText(item), change ? `${change.by}, ${day(change.at)}` : SOURCES[item.source]];
+    return [
+      item.name,
+      valueText(item),
+      change ? `${authorName(change.by)}, ${day(change.at)}` : SOURCES[item.source],
+    ];
   });
   const footer =
     'Change one with `whoosh settings set NAME VALUE`, and the token of Gitea with `whoosh gitea connect ADDRESS`.';
@@ -82,7 +87,7 @@ async function history({ rest, terminal, print }: Context): Promise<void> {
   const { changes } = await rest.get<settings.Settings>(PATH);
   const rows = changes.map(({ at, by, name, value, is_reset: isReset }) => [
     `${day(at)} ${clock(at)}`,
-    by,
+    authorName(by),
     name,
     isReset ? '(reset)' : (value ?? '(hidden)'),
   ]);

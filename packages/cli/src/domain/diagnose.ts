@@ -201,7 +201,9 @@ function giteaFinding(
     advice: missing.some((check) => check.is_token_rejected === true)
       ? (changeProblem ??
         `Create a new token in Gitea, and give it to \`whoosh gitea connect ${component.endpoint ?? 'ADDRESS'}\`.`)
-      : advice,
+      : component.endpoint
+        ? 'Then check it again with `whoosh gitea`.'
+        : advice,
   };
 }
 

@@ -72,7 +72,7 @@ export async function findTask(rest: RestClient, text: string): Promise<Task> {
   if (found !== undefined) return found;
   throw new CliError(
     EXIT.notFound,
-    `WHOOSH has no task for ${text}. A new one appears some seconds after its issue got the label.`,
+    `WHOOSH has no task for ${text}. Only an issue with a label such as bzzz-task, or a request to WHOOSH, has one. A new one appears after some seconds, or when \`whoosh repos\` shows its repository as active.`,
   );
 }
 

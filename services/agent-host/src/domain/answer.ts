@@ -106,3 +106,8 @@ export function reviewerMistakes(message: string): string {
   const example = `{"outcome": "changes_requested", "summary": "…", "findings": [${finding}]}`;
   return mistakesPrompt(findMistakes(message, ReviewerAnswer), example);
 }
+
+/** For the author of a script. */
+export function firstReviewerMistake(message: string): string {
+  return findMistakes(message, ReviewerAnswer)[0] ?? '';
+}

@@ -1,5 +1,10 @@
 import { type work } from '@whoosh/contracts';
-import { type ReviewerAnswer, readReviewerAnswer, reviewerMistakes } from '../domain/answer.ts';
+import {
+  firstReviewerMistake,
+  type ReviewerAnswer,
+  readReviewerAnswer,
+  reviewerMistakes,
+} from '../domain/answer.ts';
 import { cutDiffNotices } from '../domain/diff-prompt.ts';
 import { leftOutNotices, type SortedFindings, sortFindings } from '../domain/earlier-findings.ts';
 import { type ReviewResult } from '../domain/fit-submission.ts';
@@ -42,10 +47,12 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     notices: [...missing, ...failedStepNotices(steps)],
   });
   const message = await turns.take(prompt);
-  const answer =
-    readReviewerAnswer(message) ??
-    readReviewerAnswer(await turns.take(VERDICT_PROMPT + reviewerMistakes(message)));
-  if (answer === undefined) throw turns.failure('The reviewer gave no verdict.');
+  const last = readReviewerAnswer(message)
+    ? message
+    : await turns.take(VERDICT_PROMPT + reviewerMistakes(message));
+  const answer = readReviewerAnswer(last);
+  if (answer === undefined)
+    throw turns.failure(`The reviewer gave no verdict. ${firstReviewerMistake(last)}`);
   const sorted = await compareWithEarlier(round, answer.findings, to);
   return {
     outcome: verdictOf(answer, sorted),

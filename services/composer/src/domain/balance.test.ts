@@ -70,3 +70,10 @@ test('a seat counts half after each day, and never nothing', () => {
   expect([-1, 0, SEAT_HALF_LIFE_MS, 2 * SEAT_HALF_LIFE_MS].map(seatWeight)).toEqual([1, 1, 0.5, 0.25]);
   expect(seatWeight(1e15)).toBeGreaterThan(0);
 });
+
+test('the default agent comes before a profile with a better record, and after one with better skills', () => {
+  const given = { a: { skills: 0.9, record: 0.9 }, mine: { skills: 0.9 }, specialist: { record: 0.9 } };
+  const all = Object.entries(given).map(([id, one]) => scored(`profile:${id}`, one));
+  const order = byPreference(all, WEIGHTS, 'profile:mine').map(({ agent_id: id }) => id);
+  expect(order).toEqual(['profile:specialist', 'profile:mine', 'profile:a']);
+});

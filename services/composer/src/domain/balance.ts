@@ -19,8 +19,8 @@ export function seatWeight(ageMs: number): number {
 }
 
 /** The candidates for one role, the preferred one first. The same candidates always give the same order. */
-export function byPreference(candidates: readonly Scored[], weights: Weights): Scored[] {
-  const ranked = candidates.toSorted(byScore);
+export function byPreference(candidates: readonly Scored[], weights: Weights, defaultId?: string): Scored[] {
+  const ranked = withDefaultFirst(candidates.toSorted(byScore), defaultId);
   const qualified = ranked.filter((one) => one.qualified);
   const best = Math.max(...qualified.map((one) => suitability(one, weights)));
   const hasProfile = qualified.some(isProfile);
@@ -36,6 +36,15 @@ export function byPreference(candidates: readonly Scored[], weights: Weights): S
     ...qualified.filter((one) => !shares.has(one)),
     ...ranked.filter((one) => !one.qualified),
   ];
+}
+
+/** The operator's choice comes before each other profile that has no better skills, whatever their records and loads are. */
+function withDefaultFirst(ranked: readonly Scored[], id: string | undefined): readonly Scored[] {
+  const chosen = ranked.find((one) => one.agent_id === id && one.qualified);
+  if (chosen === undefined) return ranked;
+  const at = ranked.findIndex((one) => isProfile(one) && one.parts.skills <= chosen.parts.skills);
+  const first = { ...chosen, reasons: ['is the default agent', ...chosen.reasons] };
+  return ranked.filter((one) => one !== chosen).toSpliced(at, 0, first);
 }
 
 /** The score without the record, because the record decides about the share. */

@@ -120,6 +120,7 @@ function scoreAll(
         .filter((agent) => isCandidateFor(role, agent))
         .map((agent) => scoreCandidate(agent, role, rules)),
       rules.weights,
+      agents.find((agent) => agent.is_default)?.agent_id,
     );
     const claimant = claims.find((claim) => claim.role === role)?.agent_id;
     const first = ranked.filter(({ agent_id: id }) => id === claimant);

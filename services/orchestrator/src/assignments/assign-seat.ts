@@ -52,7 +52,7 @@ export async function endOtherRounds(
 ): Promise<void> {
   const wanted = runningAgentSeat(team)?.round;
   const hasResult = team.status !== 'cancelled' && team.status !== 'failed';
-  const reason = `the team is ${team.status}${team.reason === null ? '' : `: ${team.reason}`}`;
+  const reason = `the team is ${team.status.replaceAll('_', ' ')}${team.reason === null ? '' : `: ${team.reason}`}`;
   const input = { type: 'unwanted', at, reason, hasResult } as const;
   const isOver = ({ seat }: { readonly seat?: AssignedSeat | undefined }) => seat?.round !== wanted;
   const open = await store.openOf({ teamId: team.id }, unit.trx);

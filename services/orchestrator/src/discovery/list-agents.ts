@@ -11,10 +11,11 @@ export interface ListAgentsOptions {
   readonly known: Pick<KnownAgents, 'match'>;
   /** Adds the newest StatusClaim, which may not be in the agent's row yet. */
   readonly withLastClaim: (agent: Agent) => Agent;
+  readonly defaultAgentId?: (() => string | undefined) | undefined;
 }
 
 /** Lists registered agents together with those that were only found on the network. */
-export function listAgents({ agents: store, known, withLastClaim }: ListAgentsOptions) {
+export function listAgents({ agents: store, known, withLastClaim, defaultAgentId }: ListAgentsOptions) {
   return async (request: RequestOf<typeof agents.listAgents>): Promise<ReplyOf<typeof agents.listAgents>> => {
     const { source, limit, sort, status = 'online', role, accepts_assignments: acceptsAssignments } = request;
     const cursor = checkedCursor(request.cursor);
@@ -38,6 +39,9 @@ export function listAgents({ agents: store, known, withLastClaim }: ListAgentsOp
       isListed ? unregistered.map(foundAgentView) : [],
       { cursor, limit, sort },
     );
-    return { items, next_cursor: nextCursor, discovered_count: count + unregistered.length };
+    const marked = items.map((one) =>
+      one.agent_id === defaultAgentId?.() ? { ...one, is_default: true as const } : one,
+    );
+    return { items: marked, next_cursor: nextCursor, discovered_count: count + unregistered.length };
   };
 }

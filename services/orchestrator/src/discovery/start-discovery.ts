@@ -22,6 +22,7 @@ export interface StartDiscoveryOptions {
   readonly registry: Registry;
   readonly log: Log;
   readonly withLastClaim: (agent: Agent) => Agent;
+  readonly defaultAgentId?: () => string | undefined;
 }
 
 /** Serves the calls that read agents, and searches the network for those that have not registered. */
@@ -29,7 +30,10 @@ export function startDiscovery(options: StartDiscoveryOptions): AsyncDisposable 
   const { bus, agents, discovery: settings, log, withLastClaim } = options;
   const discovery = new AgentDiscovery({ ...options, settings });
   const known = new KnownAgents(agents, discovery);
-  bus.serve(calls.listAgents, listAgents({ agents, known, withLastClaim }));
+  bus.serve(
+    calls.listAgents,
+    listAgents({ agents, known, withLastClaim, defaultAgentId: options.defaultAgentId }),
+  );
   bus.serve(calls.getAgent, getAgent({ agents, discovery, withLastClaim }));
   bus.serve(calls.listPeers, listPeers({ agents, known }));
   bus.serve(calls.getTopology, getTopology({ agents, known, discovery, settings }));

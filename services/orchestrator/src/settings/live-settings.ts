@@ -1,5 +1,5 @@
 /** The budgets and profiles as they are now. Each replica reads a change within two seconds. */
-import { type AgentProfile } from '@whoosh/agent-profiles';
+import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
 import { type ProfileSettings, type ProfilesRead } from '@whoosh/agent-profiles/read';
 import { CallError, settings } from '@whoosh/contracts';
 import { type Connection, type HasWork } from '@whoosh/db';
@@ -45,6 +45,11 @@ export class LiveSettings {
   readonly limits = (): BudgetLimits => this.#limits;
   /** Another array after each change of the agent. Councils use the first. */
   readonly profiles = (): readonly AgentProfile[] => this.#profiles;
+  /** Undefined when the operator has only a file of profiles, and names none of them. */
+  readonly defaultAgentId = (): string | undefined => {
+    const [[first], chosen] = [this.#profiles, agentOf(this.#options, this.#changed)];
+    return first && (chosen.WHOOSH_AGENT || chosen.WHOOSH_AGENT_COMMAND) ? profileAgentId(first) : undefined;
+  };
   readonly hasNews: HasWork = () =>
     sql`(select count(*) from orchestrator_setting_changes) <> ${this.#changes.length}`;
 
@@ -86,7 +91,7 @@ export class LiveSettings {
     const [scope, [first]] = [scopeOf(name), this.#profiles];
     const value = scope
       ? budgetText(this.#limits[scope])
-      : ((name === 'WHOOSH_AGENT' ? first?.id : first?.model) ?? null);
+      : ((name === 'WHOOSH_AGENT' ? this.defaultAgentId() && first?.id : first?.model) ?? null);
     const isOfEnvironment = isFixed(name, this.#options);
     const source = name in this.#changed ? 'changed' : value === null ? 'none' : 'start';
     return {

@@ -4,6 +4,8 @@ import { RELAY_HEADERS } from '../relay-headers.ts';
 import { at, type Headers, listAt, textAt } from './json.ts';
 import { endInText, limitEnd, retryAfter } from './limit-end.ts';
 
+const NEW_KEY = 'An administrator can change the key on the page, or with `whoosh settings set`.';
+
 export interface Failure {
   /**
    * `transient`: the same call can succeed soon. `limit`: it succeeds after a limit of the provider has ended. `final`: waiting does not
@@ -57,7 +59,7 @@ export function classify(status: number, headers: Headers, body: unknown, now: I
   const kind = kindOf(status, headers, error, message ?? '');
   const said = message === undefined ? '.' : `: ${message.replace(/(?<![.!?…])$/, '.')}`;
   const reason = `The model provider answered ${status < 300 ? 'with an error' : status}${said}`;
-  if (kind === 'final') return { kind, reason };
+  if (kind === 'final') return { kind, reason: status === 401 ? `${reason} ${NEW_KEY}` : reason };
   return {
     kind,
     reason,

@@ -21,6 +21,9 @@ const HEADINGS: Partial<Record<tasks.StateReason, string>> = {
   round_lost: 'Failed',
 };
 
+/** The keys of a project's needs that the state of its task shows too, a moment earlier or later. */
+const TOLD_BY_STATE = /^(?:plan_review_|council_failed$)/;
+
 export interface KeyedNeed extends needs.Need {
   readonly key: string;
   /** The steps that it is about. */
@@ -34,8 +37,9 @@ export function needsOf(task: Task, brief?: Task): KeyedNeed[] {
   const reason = stateReason(task);
   const { result, pullRequest: pull = task.plan } = task.work ?? {};
   const common = { where: `${task.repository}#${task.number}`, title: task.title, url: task.url ?? '' };
-  const ofProject = (task.brief?.needs ?? []).map((text, index) => {
+  const ofProject = (task.brief?.needs ?? []).flatMap((text, index) => {
     const { key = text, issues = [] } = task.brief?.need_codes?.[index] ?? {};
+    if (TOLD_BY_STATE.test(key)) return [];
     return {
       ...common,
       key: `${task.attempt} project ${key}`,
@@ -63,8 +67,7 @@ export function needsOf(task: Task, brief?: Task): KeyedNeed[] {
     details: plain(details),
     ...(isAboutPull && pull && { url: pull.url }),
   };
-  // The need of a project to review its plan says the same.
-  return reason === 'plan' ? [own] : [own, ...ofProject];
+  return [own, ...ofProject];
 }
 
 function plain(markdown: string): string {

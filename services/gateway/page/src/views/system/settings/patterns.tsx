@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { organisations } from '@whoosh/contracts';
+import { authorName } from '@whoosh/contracts/words';
 import { messageOf } from '../../../live/api.ts';
 import type { LiveData } from '../../../live/live-data.ts';
 import { useRequest } from '../../../live/use-request.ts';
@@ -81,6 +82,7 @@ export function PatternPreview({ live, preview: { items, labels, pattern }, onAd
           Cancel
         </button>
       </div>
+      {isBusy && <p role="status">Keep this page open until all are added.</p>}
       <ErrorAlert error={error} />
     </div>
   );
@@ -123,7 +125,7 @@ export function Patterns({ live, version }: { live: LiveData; version: unknown }
     <>
       {data?.items.map(({ pattern, by }) => (
         <p key={pattern}>
-          WHOOSH adds later repositories that match <b>{pattern}</b>, as {by} has chosen.{' '}
+          WHOOSH adds later repositories that match <b>{pattern}</b>, as {authorName(by)} has chosen.{' '}
           <button
             type="button"
             aria-label={`Stop following ${pattern}`}

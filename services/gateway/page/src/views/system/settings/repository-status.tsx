@@ -10,7 +10,13 @@ export function RepositoryStatus({ repository }: { repository: Repository }) {
       <Chip state={status} />{' '}
       {scan === null ? (
         <>
-          checked <Ago at={checkedAt} />
+          {checkedAt === null ? (
+            'not checked yet'
+          ) : (
+            <>
+              checked <Ago at={checkedAt} />
+            </>
+          )}
         </>
       ) : (
         scanText(scan)

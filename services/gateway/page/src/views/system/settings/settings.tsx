@@ -14,7 +14,7 @@ const PAGES = [
   { id: 'sign-in', name: 'Sign-in', View: SignInSettings, isForAdmins: true },
   { id: 'tokens', name: 'Tokens', View: TokensView, isForAdmins: true },
   { id: 'costs', name: 'Budgets and costs', View: CostsView, isForAdmins: false },
-  { id: 'values', name: 'Limits, agent and keys', View: ValuesView, isForAdmins: true },
+  { id: 'values', name: 'Change budgets, agent, keys', View: ValuesView, isForAdmins: true },
   { id: 'messages', name: 'Messages', View: ReceiversView, isForAdmins: true },
 ];
 

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { tokens } from '@whoosh/contracts';
+import { authorName } from '@whoosh/contracts/words';
 import type { LiveData } from '../../../live/live-data.ts';
 import { useRequest } from '../../../live/use-request.ts';
 import { useResource } from '../../../live/use-resource.ts';
@@ -38,7 +39,7 @@ export function TokensView({ live }: { live: LiveData }) {
               {repositories && `${mayWrite ? 'writes' : 'reads'} ${repositories.join(', ')}`}
               {by === null
                 ? until && `, until ${new Date(until).toLocaleDateString()}. `
-                : `, revoked by ${by}.`}
+                : `, revoked by ${authorName(by)}.`}
               {by === null && (
                 <ConfirmButton
                   label="Revoke"

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { settings } from '@whoosh/contracts';
+import { authorName } from '@whoosh/contracts/words';
 import type { LiveData } from '../../../live/live-data.ts';
 import { useRequest } from '../../../live/use-request.ts';
 import { useResource } from '../../../live/use-resource.ts';
@@ -57,7 +58,7 @@ export function ValuesView({ live }: { live: LiveData }) {
         {data.changes.length === 0 && <p class="hint">Nobody has changed a setting yet.</p>}
         {data.changes.map(({ name, value, is_reset: isReset, by, at }) => (
           <p key={`${name} ${at}`}>
-            {by} has {isReset ? 'reset' : 'set'} <code>{name}</code>
+            {authorName(by)} has {isReset ? 'reset' : 'set'} <code>{name}</code>
             {value !== null && ` to ${value}`}, <Ago at={at} />.
           </p>
         ))}
