@@ -62,7 +62,7 @@ function firstMissing(wanted: readonly string[], output: string): string | undef
   });
 }
 
-async function run(block: string, mayRepeat: boolean): Promise<void> {
+async function run(block: string, how: string): Promise<void> {
   for (const part of block.split(/^\$ /m).slice(1)) {
     const [command = '', ...wanted] = part.trimEnd().split('\n');
     let problem = '';
@@ -70,9 +70,9 @@ async function run(block: string, mayRepeat: boolean): Promise<void> {
       const { isOk, out, errors } = await shell(command);
       const missing = firstMissing(wanted, out);
       problem = `${command} ${missing === undefined ? 'has failed' : `does not print "${missing}"`}:\n${out}${errors}`;
-      return isOk && missing === undefined;
+      return isOk !== how.endsWith('exit code 1') && missing === undefined;
     };
-    if (mayRepeat) await until(isRight, { ...WAIT, describe: () => problem });
+    if (how.startsWith('repeat')) await until(isRight, { ...WAIT, describe: () => problem });
     else if (!(await isRight())) throw new Error(problem);
   }
 }
@@ -106,7 +106,7 @@ test.each(['first-pull-request', 'first-project', 'upkeep'])(
     for (const [at, [, action = '', block]] of steps.entries()) {
       const [, repository, title = ''] = /^merge (\S+) (.+)$/.exec(action) ?? [];
       if (repository !== undefined) await merge(repository, title);
-      if (block !== undefined) await run(block, steps[at - 1]?.[1] === 'repeat');
+      if (block !== undefined) await run(block, steps[at - 1]?.[1] ?? '');
     }
   },
 );
