@@ -1,12 +1,13 @@
-import { workAddress } from '../../live/address.ts';
+import { addressOf, workAddress } from '../../live/address.ts';
 import { capitalized, issueName, withoutEscapes } from '../../live/format.ts';
 import { quietText } from '../../live/lateness.ts';
-import { mayWrite, readsAll, type Session } from '../../live/rights.ts';
+import { isAdmin, mayWrite, readsAll, type Session } from '../../live/rights.ts';
 import { type Agent, type BriefSummary, type Task } from '../../live/views.ts';
 import type { InboxItem, Link } from './item.ts';
 
 /** As in the contracts, whose code the page does not load. */
 const PROJECT_BRANCH_LABEL = 'whoosh-project-branch';
+const SETTINGS: Link = { text: 'Change budgets and keys', href: addressOf('system', 'settings', 'values') };
 
 type Need = Pick<InboxItem, 'urgency' | 'kind' | 'icon' | 'reason' | 'advice' | 'link'>;
 
@@ -29,7 +30,9 @@ export function workItems(
     const need = needOf(task, listed) ?? quietAgent(task, quiet.get(task.id));
     if (need === undefined) return [];
     const { id, title, updated_at: since } = task;
-    return [{ ...need, key: id, title, where: issueName(task), page: workAddress(task), since, task }];
+    const link =
+      isAdmin(session) && task.state === 'failed' && task.result?.cause === 'model' ? SETTINGS : need.link;
+    return [{ ...need, link, key: id, title, where: issueName(task), page: workAddress(task), since, task }];
   };
   const all = [...tasks.values()];
   const items = all.filter(({ brief }) => brief === undefined).flatMap((task) => toItems(task));

@@ -17,7 +17,7 @@ const CHECKS: Readonly<Record<NonNullable<Found['checks']>['verdict'], Verdict>>
 const CHECK: Readonly<Record<work.CheckResult['status'], string>> = {
   passed: 'passed',
   failed: 'failed',
-  failed_before: 'fails on the base too',
+  failed_before: 'fails on the base in the same way',
   could_not_run: 'could not run',
 };
 const PROOFS: Readonly<Record<proofs.ProofResult, readonly [...Verdict, string]>> = {
