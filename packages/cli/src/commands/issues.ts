@@ -42,6 +42,8 @@ const STATES = [
 ] satisfies tasks.TaskState[];
 const APPEARS_EVERY_MS = 2_000;
 const APPEARS_MS_MAX = 60_000;
+/** For an issue that a person names: it can also be one that never gets a task. */
+const NAMED_TRIES_MAX = 5;
 
 export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   const noun = kind === 'brief' ? 'brief' : 'task';
@@ -102,7 +104,7 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
       untilOption('the default is end, and plan for a script that starts before the merge of the plan'),
     );
   run<{ until?: Until }>(follow, async (context, [issue = ''], { until }) => {
-    const task = await findTask(context.rest, issue);
+    const task = await findNewTask(context, issue);
     // Scripts of earlier releases wait for the plan, and merge it afterwards.
     const goesOn = context.terminal.width !== undefined || task.pull_request?.state === 'merged';
     await followTask(
@@ -221,6 +223,19 @@ async function createIssue(
     await waitForTask(context, { repository: repository.full_name, number: issue.number }),
     until,
   );
+}
+
+/** `new` recommends `follow` before the task exists. */
+async function findNewTask({ rest, wait }: Context, issue: string): ReturnType<typeof findTask> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await findTask(rest, issue);
+    } catch (cause) {
+      if (!(cause instanceof CliError) || cause.exitCode !== EXIT.notFound || tries === NAMED_TRIES_MAX)
+        throw cause;
+    }
+    await wait(APPEARS_EVERY_MS);
+  }
 }
 
 /** The monitor stores the task some seconds after Gitea has the issue. */

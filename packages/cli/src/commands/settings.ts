@@ -79,7 +79,7 @@ async function list({ rest, terminal, print }: Context): Promise<void> {
     ];
   });
   const footer =
-    'Change one with `whoosh settings set NAME VALUE`, and the token of Gitea with `whoosh gitea connect ADDRESS`.';
+    'Change one with `whoosh settings set NAME VALUE`, a key with `whoosh settings set NAME < key.txt`, and the token of Gitea with `whoosh gitea connect ADDRESS`.';
   print(all, `${table(['SETTING', 'VALUE', 'FROM'], rows, terminal)}\n\n${footer}`);
 }
 

@@ -4,7 +4,7 @@ import { RELAY_HEADERS } from '../relay-headers.ts';
 import { at, type Headers, listAt, textAt } from './json.ts';
 import { endInText, limitEnd, retryAfter } from './limit-end.ts';
 
-const NEW_KEY = 'An administrator can change the key on the page, or with `whoosh settings set`.';
+const NEW_KEY = 'An administrator can change the key on the page, or as `whoosh settings` shows.';
 
 export interface Failure {
   /**

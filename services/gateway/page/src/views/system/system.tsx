@@ -22,11 +22,6 @@ const SECTIONS = {
 } as const;
 type Section = keyof typeof SECTIONS;
 
-/** A phone has no room for all tabs. */
-function reveal(tab: HTMLAnchorElement | null): void {
-  if (tab) requestAnimationFrame(() => tab.scrollIntoView({ block: 'nearest', inline: 'nearest' }));
-}
-
 /** The machinery behind the work, and its settings. */
 export function SystemView({ live, path: [wanted, id] }: { live: LiveData; path: readonly string[] }) {
   const session = useObservable(live.session);
@@ -39,12 +34,7 @@ export function SystemView({ live, path: [wanted, id] }: { live: LiveData; path:
       <PageHeader title="System">{version && <small>Version {version}</small>}</PageHeader>
       <nav class="tabs" aria-label="System">
         {offered.map((name) => (
-          <a
-            key={name}
-            ref={name === section ? reveal : null}
-            href={addressOf('system', name)}
-            aria-current={name === section ? 'page' : undefined}
-          >
+          <a key={name} href={addressOf('system', name)} aria-current={name === section ? 'page' : undefined}>
             {SECTIONS[name]}
           </a>
         ))}

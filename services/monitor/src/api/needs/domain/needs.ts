@@ -56,8 +56,10 @@ export function needsOf(task: Task, brief?: Task): KeyedNeed[] {
     (reason === 'pull_request' && tasks.hasLabel(brief?.labels ?? [], briefs.PROJECT_BRANCH_LABEL));
   if (heading === undefined || isLeftToProject || (reason === 'plan' && pull?.state !== 'open'))
     return ofProject;
+  const ofCouncil = task.brief?.needs.find((_, at) => task.brief?.need_codes?.[at]?.key === reason);
   const isAboutPull = reason === 'pull_request' || reason === 'plan' || reason === 'held_draft';
-  const details = task.stuck ?? task.notStarted ?? (isAboutPull ? pull?.draft_reason : result?.reason) ?? '';
+  const details =
+    task.stuck ?? task.notStarted ?? ofCouncil ?? (isAboutPull ? pull?.draft_reason : result?.reason) ?? '';
   const key = [task.attempt, reason, result?.round ?? task.planRequest?.plan_number ?? 0].join(' ');
   const own = {
     ...common,
