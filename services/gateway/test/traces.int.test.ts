@@ -1,6 +1,6 @@
 /** The span of each request, and its trace in the log. */
 import { randomUUID } from 'node:crypto';
-import { CallError, tasks } from '@whoosh/contracts';
+import { CallError, tasks, tokens } from '@whoosh/contracts';
 import { openLog, startTracing, type Tracing } from '@whoosh/lifecycle/telemetry';
 import { OtlpReceiver, type Span, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -33,6 +33,7 @@ beforeAll(async () => {
   run.other.serve(tasks.getTask, async () => {
     throw new CallError('not_found', 'There is no such task.');
   });
+  run.other.serve(tokens.listRevoked, async () => ({ items: [] }));
   await run.other.flush();
   // The gateway cannot store webhooks then.
   await run.other.jsm.streams.delete('WHOOSH_INBOX');
