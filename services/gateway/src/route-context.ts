@@ -1,11 +1,10 @@
-import { type gateway, type Principal } from '@whoosh/contracts';
+import { type gateway, type Principal, type settings } from '@whoosh/contracts';
 import { type DeadLetters } from './dead-letters/dead-letters.ts';
 import { type BeatSubscriber } from './events/beat-subscriber.ts';
 import { type PulseStatusCache } from './events/pulse-status-cache.ts';
 import { type HistoryQuery, type readHistory } from './history/history-reader.ts';
 import { type Identity } from './domain/identity.ts';
 import { type Receivers } from './receivers/receivers.ts';
-import { type LiveSettings } from './settings/live-settings.ts';
 import { type TokenRecords } from './sign-in/token-records.ts';
 import { type LimitedTokens } from './sign-in/limited-tokens.ts';
 import { type Sessions } from './sign-in/sessions.ts';
@@ -26,7 +25,14 @@ export interface RouteContext {
   readonly records: TokenRecords;
   readonly identifyToken: (token: string) => Promise<Identity>;
   readonly sessions: Sessions;
-  readonly settings: LiveSettings;
+  readonly settings: {
+    list(principal: Principal): Promise<settings.Settings>;
+    set(
+      name: (typeof settings.NAMES)[number],
+      value: string | null,
+      principal: Principal,
+    ): Promise<settings.Changed>;
+  };
   readonly receivers: Receivers;
   readonly transcripts: TranscriptStore;
   /** Masks the secrets that this process knows, and those with a known form. */

@@ -70,7 +70,8 @@ export async function wireFloors(
     ...common,
     installs: settings.installs,
     followers: [followTask, wakeCheck, followUpkeep],
-    onChecked: (repositoryId, commit) => pullRequests.checked(repositoryId, commit),
+    onChecked: (repositoryId, commit) =>
+      pullRequests.checked(repositoryId, commit).then(() => upkeep.tested(repositoryId)),
     onTested: (repositoryId) => projects.tested(repositoryId).then(() => upkeep.tested(repositoryId)),
   });
   const shared = { ...service, ...common, ...tasks };

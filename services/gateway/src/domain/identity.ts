@@ -156,3 +156,7 @@ export type Identity =
       readonly known: false;
       readonly why: 'missing' | 'malformed' | 'unknown' | 'expired' | 'ended' | 'revoked';
     };
+
+export function isRevocable({ principal }: KnownCaller): boolean {
+  return principal.kind === 'user' || principal.kind === 'service';
+}

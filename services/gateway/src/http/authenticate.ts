@@ -2,6 +2,7 @@ import { errors, type JWTPayload, jwtVerify } from 'jose';
 import { type Request, type RequestHandler } from 'express';
 import { signIn } from '@whoosh/contracts';
 import {
+  isRevocable,
   type Identity,
   bearerToken,
   callerOfClaims,
@@ -144,8 +145,4 @@ export class Authenticator {
 function isInTime({ nbf = 0, exp = 0 }: JWTPayload): boolean {
   const now = Date.now() / 1_000;
   return nbf <= now && now < exp;
-}
-
-export function isRevocable({ principal }: KnownCaller): boolean {
-  return principal.kind === 'user' || principal.kind === 'service';
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { CallError, gateway, tokens } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
-import { isRevocable } from '../http/authenticate.ts';
+import { isRevocable } from '../domain/identity.ts';
 import { callRoute, ownRoute, type Route } from './route.ts';
 
 const TOKEN_CHARACTERS_MAX = 8_192;
