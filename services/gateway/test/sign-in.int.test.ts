@@ -1,7 +1,7 @@
 /** Tokens for some repositories, and the sessions of people. The test answers for the monitor. */
 import { decodeJwt } from 'jose';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { CallError, signIn } from '@whoosh/contracts';
+import { CallError, signIn, tokens } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { callerOfClaims, tokenDigest } from '../src/domain/identity.ts';
 import {
@@ -47,6 +47,13 @@ beforeAll(async () => {
     people.delete(digest);
     return Promise.resolve({});
   });
+  gateway.other.serve(tokens.recordToken, async ({ sha256, is_revoked: _isRevoked, ...facts }) => ({
+    ...facts,
+    id: sha256.slice(0, 12),
+    created_by: 'user:test-admin',
+    revoked_by: null,
+    revoked_at: null,
+  }));
   await serveRepositoryNames(gateway.other, names);
 });
 afterAll(() => gateway[Symbol.asyncDispose]());
