@@ -18,7 +18,7 @@ export interface HealthOptions {
   readonly runtime: ChosenRuntime;
   readonly profiles: () => readonly Pick<AgentProfile, 'id' | 'command'>[];
   readonly sandbox?: gateway.SandboxHealth;
-  /** Of the data and of the work of agents. */
+  /** The data folder and the folder in which agents work. The report says when their disk is nearly full. */
   readonly folders?: readonly string[];
 }
 
