@@ -273,9 +273,11 @@ export class WorkRepository {
   async readFirst(commit: string, paths: readonly string[]): Promise<string | undefined> {
     const listed = await this.#list(commit, paths);
     const id = paths.map((path) => findBlob(listed, path)).find((found) => found !== undefined);
-    return (
-      id && (await this.known.ask('blob', [id], () => this.run(['cat-file', 'blob', id], { isFile: true })))
-    );
+    return id && (await this.readBlob(id));
+  }
+
+  readBlob(id: string): Promise<string> {
+    return this.known.ask('blob', [id], () => this.run(['cat-file', 'blob', id], { isFile: true }));
   }
 
   async hasMarkers(blob: string): Promise<boolean> {

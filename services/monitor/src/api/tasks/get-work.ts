@@ -10,6 +10,7 @@ import { readGitFacts } from '../../repositories/git-facts.ts';
 import * as repositoryStore from '../../repositories/store.ts';
 import { shortenEarlier } from '../../tasks/domain/earlier-rounds.ts';
 import { leftOutComment } from '../../tasks/domain/issue-context.ts';
+import { awaitedCandidate } from '../../tasks/domain/work.ts';
 import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type Shared } from '../../tasks/shared.ts';
@@ -78,6 +79,7 @@ export function getWork(deps: Shared) {
     const place = { ...key, issue: number, work: current, planned };
     const base = forge.state === 'ok' ? await readBase(db, remote, place).catch(ignoreForgeError) : undefined;
     const { defaultBranch } = base === undefined ? home : await remote.get();
+    const candidate = seat?.role === 'reviewer' ? awaitedCandidate(task, seat.round) : undefined;
     return {
       task_id: id,
       attempt,
@@ -89,6 +91,9 @@ export function getWork(deps: Shared) {
       labels: [...task.labels],
       takes_cause: true,
       takes_reproduction: true,
+      takes_times: true,
+      ...(task.team && { takes_candidate: task.team.hasReviewer }),
+      ...(candidate && { candidate }),
       ...followed,
       ...(revised && { plan: revised }),
       ...(current.request && { request: current.request }),
