@@ -77,7 +77,11 @@ async function run(): Promise<readonly string[]> {
       ...(await deadLetters(whoosh)),
       ...(await faults.unaccounted()),
     ],
-    beats: { ...(await collectBeats(whoosh, wire, suite.claims)), clockStepsMs: suite.clock?.stepsMs, natsFaults },
+    beats: {
+      ...(await collectBeats(whoosh, wire, suite.claims)),
+      clockStepsMs: suite.clock?.stepsMs,
+      natsFaults,
+    },
   };
   const all = [...judgeSuite(record), ...unnoticedViolations(record)];
   if (all.length > 0 && process.env['KEEP'] !== undefined)
@@ -95,7 +99,8 @@ async function commitAll(faults: SuiteFaults) {
     const atMs = performance.now() - startedMs;
     const recovery = await faults.commit(fault);
     recoveries.push(recovery);
-    if (/nats|sleep/.test(fault.victim ?? fault.kind)) natsFaults.push({ fromMs: startedMs + atMs, toMs: performance.now() });
+    if (/nats|sleep/.test(fault.victim ?? fault.kind))
+      natsFaults.push({ fromMs: startedMs + atMs, toMs: performance.now() });
     const { readyMs, accountedMs, missing } = recovery;
     console.log(
       `${seconds(atMs).padStart(9)} s  ${describe(fault)}: ready after ${seconds(readyMs)} s, agents after ${seconds(accountedMs)} s${missing && `, waited for ${missing}`}`,

@@ -137,7 +137,8 @@ class RepositoryChecks implements Checks {
     const others = (this.#early.isAllowed ? meanwhile?.(this.#meanwhile(ended.signal)) : undefined)?.catch(
       (error: unknown) => log.info({ err: error, commit }, 'early runs not started'),
     );
-    let run = await running.finally(() => others);
+    await Promise.allSettled([running, others]);
+    let run = await running;
     let hadCompany = !this.#early.isSeparate && this.#early.counts.begun > endedBefore;
     if (hadCompany && this.#early.hasPortConflict(run)) {
       await this.#beAlone();
@@ -194,8 +195,8 @@ class RepositoryChecks implements Checks {
 
   async runOn(request: RunRequest, beside: Beside): Promise<CommitRun> {
     const early = await this.#early.take(request);
-    if (early && (this.#early.isSeparate || (hasPassed(early) && !this.#early.hasPortConflict(early))))
-      return early;
+    const mayFail = this.#early.isSeparate || request.repeatsFailure === true;
+    if (early && (mayFail || hasPassed(early)) && !this.#early.hasPortConflict(early)) return early;
     await this.#beAlone();
     // The failure that is put aside can also have been chance. More repeats make up for the second try.
     const again = early && request.times !== undefined && { times: 2 * request.times };

@@ -87,6 +87,8 @@ export interface RunRequest {
   readonly only?: readonly string[] | undefined;
   /** Runs the last check so often, and never from the cache of its runner. */
   readonly times?: number;
+  /** An earlier run has shown the failure. So it also counts here when other runs could disturb this one. */
+  readonly repeatsFailure?: boolean;
   /** For the titles in the transcript. */
   readonly label?: string;
 }

@@ -59,7 +59,7 @@ export function repeatRequest(
   side: keyof typeof AGAIN,
   request: Pick<RunRequest, 'commit' | 'checks' | 'only'>,
 ): RunRequest {
-  return { ...request, times: RUNS_OF_A_PROOF - 1, label: AGAIN[side] };
+  return { ...request, times: RUNS_OF_A_PROOF - 1, label: AGAIN[side], repeatsFailure: side === 'base' };
 }
 
 /** Runs the tests on `from.base` with these edits. */
@@ -106,8 +106,10 @@ export async function repeatProof(
   const { commits, checks, all, head, beside } = proving;
   const source = first.is === 'proven' ? first.source : undefined;
   const passingCode = head.outcomes.get(check)?.exitCode ?? 0;
-  const resultsIn = (repeats: readonly Run[]) => (test: string): Result[] =>
-    repeats.length === 0 ? ['missing'] : resultsOf(repeats, test, source, passingCode);
+  const resultsIn =
+    (repeats: readonly Run[]) =>
+    (test: string): Result[] =>
+      repeats.length === 0 ? ['missing'] : resultsOf(repeats, test, source, passingCode);
   const runSide = async (
     side: keyof typeof AGAIN,
     only?: readonly string[],

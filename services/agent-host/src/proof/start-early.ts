@@ -34,7 +34,7 @@ export function startEarly(options: Options, onPassed?: OnPassed): (early: Meanw
       (run) => passedOf(choice, run).length > 0 && namedFailures(run.inFiles ?? run.inOutput).length === 0,
     );
     if (repeats.length === 0 || passing.length < repeats.length) return;
-    const commit = early.isSeparate ? await commitOfTests(options, change) : undefined;
+    const commit = await commitOfTests(options, change);
     await settleAll([
       onPassed?.(early.signal),
       commit === undefined ? undefined : runOnBase(early, { ...chosen, commit }),
@@ -48,6 +48,8 @@ async function commitOfTests({ repository, commits }: Options, change: Change): 
 }
 
 async function runOnBase(early: Meanwhile, request: RunRequest): Promise<void> {
+  // Where runs share ports and files, one failure on the base must happen alone. That is left for the first run.
+  if (!early.isSeparate) return void (await early.run(repeatRequest('base', request)));
   const tested = await early.run({ ...request, label: ON_BASE });
   const hasFailed = tested?.outcomes.values().some(({ exitCode }) => Boolean(exitCode));
   if (hasFailed && !tested?.texts.values().some(cannotLoad)) await early.run(repeatRequest('base', request));

@@ -1,6 +1,6 @@
 /** A reviewer that has begun with a candidate keeps its verdict until the executor has its result. */
 import { setTimeout as wait } from 'node:timers/promises';
-import { isReviewValid } from '../domain/early-review.ts';
+import { isReviewValid } from './review-validity.ts';
 import { type ReviewResult } from '../domain/fit-submission.ts';
 import { withRetry } from '../with-retry.ts';
 import { type Round } from './round.ts';

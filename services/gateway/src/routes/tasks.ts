@@ -104,6 +104,7 @@ export const TASK_ROUTES: readonly Route[] = [
     ...ofTask,
     who: 'agent',
     operation: 'submitCandidate',
+    lenient: true,
     status: 202,
     message: 'Candidate accepted',
   }),
