@@ -42,8 +42,9 @@ test('the suite runs once on the head, beside the base, and its result serves th
   // The merge has the files of the head, so the next task has the result of its base.
   gateway.merge(gateway.task.branch, 'main');
   gateway.task = { ...gateway.task, branch: 'whoosh/8-next' };
-  const next = await playRound(gateway, [{ files: { 'fee.test.mjs': null }, says }], SIDE_BY_SIDE);
-  expect(next.proof?.weakened).toHaveLength(1);
+  const further = { 'more.test.mjs': `${header}test('is odd', () => {\n  assert.ok(fee % 2);\n});\n` };
+  const next = await playRound(gateway, [{ files: further, says }], SIDE_BY_SIDE);
+  expect(next.checks).toMatchObject([{ status: 'passed' }]);
   expect(lines(log)).toHaveLength(3);
 });
 
