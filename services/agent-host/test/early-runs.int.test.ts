@@ -42,7 +42,10 @@ test('the suite runs once on the head, beside the base, and its result serves th
   // The merge has the files of the head, so the next task has the result of its base.
   gateway.merge(gateway.task.branch, 'main');
   gateway.task = { ...gateway.task, branch: 'whoosh/8-next' };
-  const further = { 'more.test.mjs': `${header}test('is odd', () => {\n  assert.ok(fee % 2);\n});\n` };
+  const further = {
+    'fee.mjs': 'export const fee = 5;\nexport const fees = [5];\n',
+    'more.test.mjs': `${header}test('lists it', async () => {\n  assert.deepEqual((await import('./fee.mjs')).fees, [5]);\n});\n`,
+  };
   const next = await playRound(gateway, [{ files: further, says }], SIDE_BY_SIDE);
   expect(next.checks).toMatchObject([{ status: 'passed' }]);
   expect(lines(log)).toHaveLength(3);
