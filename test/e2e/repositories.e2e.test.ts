@@ -13,7 +13,7 @@ const write = (path: string, text: string) => `cat > ${path} <<'END'\n${text}END
 let whoosh: RunningWhoosh;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
+  whoosh = await startWhoosh({ inOneProcess: true, hasMachineNode: true, env: SCRIPT_AGENT });
 });
 afterAll(() => whoosh?.[Symbol.asyncDispose]());
 

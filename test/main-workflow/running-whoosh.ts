@@ -1,7 +1,7 @@
 /** Starts all of WHOOSH in its own folder, like `make run-dev`, with clients for tests. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import pg from 'pg';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { inboxPrefix } from '@whoosh/contracts';
@@ -29,6 +29,7 @@ import { Rest } from './rest.ts';
 /** A chaos test loses connections without an error. */
 const QUERY_TIMEOUT_MS = 15_000;
 const IS_TEST = process.env['VITEST'] !== undefined;
+const IS_MEASURED = !IS_TEST && process.env['BENCH_SHORT'] !== 'true';
 
 /** Clients of a WHOOSH that runs, wherever it does. */
 export interface WhooshClients {
@@ -63,6 +64,11 @@ export interface WhooshOptions {
   readonly inOneProcess?: boolean;
   /** Whether Gitea has the quick git hooks and tokens of testkit. Default: yes, except in benchmarks that measure. */
   readonly hasQuickGitea?: boolean;
+  /**
+   * Whether the commands of repositories get the machine's Node, as they do for users. Otherwise a test gives them its own: Node 20 parses
+   * all of `NODE_EXTRA_CA_CERTS` at each start, which then takes four times as long. Default: only in benchmarks that measure.
+   */
+  readonly hasMachineNode?: boolean;
   readonly say?: (line: string) => void;
   /** Prepares the folder of the run before the start. */
   readonly prepare?: (directory: string) => Promise<void>;
@@ -93,7 +99,8 @@ export async function startWhoosh({
   env = {},
   hasGiteaProxy = false,
   inOneProcess = false,
-  hasQuickGitea = IS_TEST || process.env['BENCH_SHORT'] === 'true',
+  hasQuickGitea = !IS_MEASURED,
+  hasMachineNode = IS_MEASURED,
   say = () => {},
   prepare,
   directory: existing,
@@ -115,6 +122,9 @@ export async function startWhoosh({
     // Tests ask for the state of tasks several times per second.
     WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000',
     ...env,
+    ...(!hasMachineNode && {
+      PATH: [dirname(process.execPath), env['PATH'] ?? process.env['PATH']].join(delimiter),
+    }),
   });
   const untilStopped = resources.use(new AsyncDisposableStack());
   let proxy: GiteaProxy | undefined;

@@ -108,15 +108,17 @@ test('a handler that has lost its lease changes nothing', async () => {
       throw error;
     }
   };
+  let hasBegun = false;
   // With a free worker, it could take the entity again itself.
   await using _slow = await environment.replica(
-    handlerOf('slow', () => released),
+    handlerOf('slow', () => {
+      hasBegun = true;
+      return released;
+    }),
     { concurrency: 1 },
   );
   await environment.publish(id ?? '', 'x');
-  const taken = async () =>
-    (await environment.db.selectFrom('composer_inbox_entities').select('owner').executeTakeFirst())?.owner;
-  await until(taken);
+  await until(() => hasBegun);
   // As if the first process had been frozen for longer than its lease.
   await sql`update composer_inbox_entities set owner = 'frozen', next_at = now()`.execute(environment.db);
   await using _quick = await environment.replica(handlerOf('quick', () => Promise.resolve()));

@@ -27,11 +27,21 @@ test('the suite runs once on the head, beside the base, and its result serves th
     'fee.mjs': 'export const fee = 0;\n',
     'rest.test.mjs': `${header}test('the rest', async () => {\n  fs.appendFileSync('${log}', fee + '\\n');\n  while (fs.statSync('${log}').size < 4) await new Promise((done) => setTimeout(done, 20));\n});\n`,
   });
-  const files = {
-    'fee.mjs': 'export const fee = 5;\n',
-    'fee.test.mjs': `${header}test('is 5', () => {\n  assert.equal(fee, 5);\n});\n`,
-  };
-  const first = await playRound(gateway, [{ files, says }], SIDE_BY_SIDE);
+  const write = (name: string, text: string) => `cat > ${name} <<'END'\n${text}END`;
+  // One script serves both tasks: it is a variable of the profile, and so a part of the environment.
+  const script = [
+    'if [ ! -e fee.test.mjs ]; then',
+    write('fee.mjs', 'export const fee = 5;\n'),
+    write('fee.test.mjs', `${header}test('is 5', () => {\n  assert.equal(fee, 5);\n});\n`),
+    'else',
+    write('fee.mjs', 'export const fee = 5;\nexport const fees = [5];\n'),
+    write(
+      'more.test.mjs',
+      `${header}test('lists it', async () => {\n  assert.deepEqual((await import('./fee.mjs')).fees, [5]);\n});\n`,
+    ),
+    'fi',
+  ].join('\n');
+  const first = await playRound(gateway, [script], SIDE_BY_SIDE);
   expect(first).toMatchObject({
     checks: [{ status: 'passed' }],
     proof: { verdict: 'proven', tests: ['is 5'] },
@@ -42,12 +52,8 @@ test('the suite runs once on the head, beside the base, and its result serves th
   // The merge has the files of the head, so the next task has the result of its base.
   gateway.merge(gateway.task.branch, 'main');
   gateway.task = { ...gateway.task, branch: 'whoosh/8-next' };
-  const further = {
-    'fee.mjs': 'export const fee = 5;\nexport const fees = [5];\n',
-    'more.test.mjs': `${header}test('lists it', async () => {\n  assert.deepEqual((await import('./fee.mjs')).fees, [5]);\n});\n`,
-  };
-  const next = await playRound(gateway, [{ files: further, says }], SIDE_BY_SIDE);
-  expect(next.checks).toMatchObject([{ status: 'passed' }]);
+  const next = await playRound(gateway, [script], SIDE_BY_SIDE);
+  expect(next).toMatchObject({ checks: [{ status: 'passed' }], proof: { verdict: 'proven' } });
   expect(lines(log)).toHaveLength(3);
 });
 
