@@ -58,7 +58,7 @@ export interface WhooshOptions {
   /** The services reach Gitea through a proxy. The developer's client and webhooks do not pass it. */
   readonly hasGiteaProxy?: boolean;
   /**
-   * All services share one process, as with `whoosh up`, and a beat lasts a second. That needs less processor time, and no
+   * All services share one process, and a beat lasts two seconds, as with `whoosh up`. That needs less processor time, and no
    * single service can be killed. In a test without `directory` and `prepare`, the database is a copy of the run's template.
    */
   readonly inOneProcess?: boolean;
@@ -116,7 +116,9 @@ export async function startWhoosh({
     ...process.env,
     ...WITHOUT_DOCKER,
     DEV_DIRECTORY: directory,
-    ...(inOneProcess && { DEV_ONE_PROCESS: 'true', BACKBEAT_TEMPO_BPM: '60' }),
+    ...(inOneProcess && { DEV_ONE_PROCESS: 'true', BACKBEAT_TEMPO_BPM: '30' }),
+    // On a busy machine, the pauses between bursts are long enough to close connections.
+    ...(IS_TEST && { WHOOSH_DATABASE_MAX_IDLE_CONNS: '10' }),
     ...(copy && { WHOOSH_DATABASE_URL: copy.url }),
     WHOOSH_SERVER_LISTEN_ADDR: `127.0.0.1:${await freePort()}`,
     // Tests ask for the state of tasks several times per second.

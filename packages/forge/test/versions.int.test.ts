@@ -6,9 +6,11 @@ import { PROFILES } from './version-profiles.ts';
 
 /** Nothing happens in the repository after a webhook is created, so nothing is delivered. */
 const HOOK_URL = 'http://127.0.0.1:9/hook';
+/** Gitea 1.22 has each difference of 1.23, and 1.24 answers as the real server does. */
+const COVERED = new Set(['Gitea 1.23', 'Gitea 1.24']);
 
 describe.each(PROFILES)('$name', ({ name, checkEvents, differences }) => {
-  testConformance(() => openGiteaWorld(differences));
+  if (!COVERED.has(name)) testConformance(() => openGiteaWorld(differences));
 
   test('the server is recognized, and the label of an organization can be added', async () => {
     await using world = await openGiteaWorld(differences);

@@ -125,12 +125,19 @@ describe('the scanner', () => {
   });
 
   test('agrees with the contract for every mutated claim', () => {
+    // Making a claim takes most of the time, so each one serves ten cases.
+    const cases = fc.array(fc.array(mutation, { minLength: 1, maxLength: 3 }), {
+      minLength: 10,
+      maxLength: 10,
+    });
     fc.assert(
-      fc.property(claimText, fc.array(mutation, { minLength: 1, maxLength: 3 }), (body, mutations) => {
-        const payload = bytesOf(mutations.reduce(mutated, body));
-        expect(verdict(payload)).toEqual(byContract(payload));
+      fc.property(claimText, cases, (body, all) => {
+        for (const mutations of all) {
+          const payload = bytesOf(mutations.reduce(mutated, body));
+          expect(verdict(payload)).toEqual(byContract(payload));
+        }
       }),
-      { numRuns: 20_000 },
+      { numRuns: 2_000 },
     );
   });
 

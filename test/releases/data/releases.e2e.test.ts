@@ -119,6 +119,7 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
   let oldFiles = {};
   await using whoosh = await startWhoosh({
     inOneProcess: true,
+    env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '1' },
     async prepare(directory) {
       before = await restore(release, directory);
       oldFiles = await hashOldSample(directory);
