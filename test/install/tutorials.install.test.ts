@@ -5,14 +5,15 @@
 import { execFile } from 'node:child_process';
 import { chmod, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
-import { type DevFile, freePort, repositoryRoot } from '@whoosh/devkit';
-import { until, WITHOUT_DOCKER } from '@whoosh/testkit';
+import { delimiter, dirname, join } from 'node:path';
+import { type DevFile, findGiteaData, freePort, repositoryRoot } from '@whoosh/devkit';
+import { until, useQuickHooks, WITHOUT_DOCKER } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Gitea } from '../main-workflow/gitea.ts';
 import { removeRun } from '../main-workflow/running-whoosh.ts';
 
-const WAIT = { timeoutMs: 240_000, everyMs: 2_000 };
+/** Each try starts the command, which takes a second of processor time from the work. */
+const WAIT = { timeoutMs: 240_000, everyMs: 6_000 };
 const STEP = /^<!-- test: ([^\n]+) -->$|^```console\n(.*?)^```/gms;
 /** What differs between two runs: times, days, ports, commits, and the numbers of pull requests. */
 const VARYING = /\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d|(?<=127\.0\.0\.1:|#|pulls\/)\d+|\b[0-9a-f]{10}\b/g;
@@ -37,7 +38,10 @@ beforeAll(async () => {
   env = {
     ...process.env,
     ...WITHOUT_DOCKER,
-    PATH: [home, process.env['PATH']].join(delimiter),
+    PATH: [home, dirname(process.execPath), process.env['PATH']].join(delimiter),
+    // The tutorials show neither the beat nor the simulated agents.
+    BACKBEAT_TEMPO_BPM: '60',
+    DEV_AGENTS: '0',
     WHOOSH_HOME: join(home, 'data'),
     WHOOSH_SERVER_LISTEN_ADDR: `127.0.0.1:${await freePort()}`,
   };
@@ -70,10 +74,12 @@ async function run(block: string, how: string): Promise<void> {
       const { isOk, out, errors } = await shell(command);
       const missing = firstMissing(wanted, out);
       problem = `${command} ${missing === undefined ? 'has failed' : `does not print "${missing}"`}:\n${out}${errors}`;
-      return isOk !== how.endsWith('exit code 1') && missing === undefined;
+      return isOk && missing === undefined;
     };
-    if (how.startsWith('repeat')) await until(isRight, { ...WAIT, describe: () => problem });
+    if (how === 'repeat') await until(isRight, { ...WAIT, describe: () => problem });
     else if (!(await isRight())) throw new Error(problem);
+    if (command.startsWith('whoosh up'))
+      await useQuickHooks(findGiteaData(join(home, 'data', 'sample', 'gitea'))!.directory);
   }
 }
 
@@ -87,7 +93,7 @@ async function merge(repository: string, title: string): Promise<void> {
     );
     return pull && gitea.send('POST', `${path}/${pull.number}/merge`, { Do: 'merge' }).then(() => true);
   };
-  await until(tryMerge, { ...WAIT, everyMs: 1_000, describe: `the merge of "${title}"` });
+  await until(tryMerge, { ...WAIT, everyMs: 2_000, describe: `the merge of "${title}"` });
 }
 
 test('the comparison finds a changed line, and lines in another order', () => {
