@@ -141,10 +141,12 @@ export class SuiteFaults {
   }
 
   #end(name: string, signal: NodeJS.Signals): void {
-    this.#endedPid = this.#whoosh.run.supervisor.processes.find(
-      ({ spec }) => spec.name === name,
-    )?.identity?.pid;
+    this.#endedPid = this.#pidOf(name);
     this.#whoosh.signal(name, signal);
+  }
+
+  #pidOf(name: string): number | undefined {
+    return this.#whoosh.run.supervisor.processes.find(({ spec }) => spec.name === name)?.identity?.pid;
   }
 
   async #suspend(names: readonly string[], lengthMs: number): Promise<void> {
@@ -153,11 +155,11 @@ export class SuiteFaults {
     for (const name of names) this.#whoosh.signal(name, 'SIGCONT');
   }
 
-  /** A server switches JetStream off when its disk is full. Its operator makes space and restarts it. */
+  /** A server switches JetStream off when its disk is full, or ends. Its operator makes space, and restarts it if it still runs. */
   async #fillNatsDisk(lengthMs: number): Promise<void> {
     if (this.#natsDisk === undefined) throw new Error('no NATS server has a disk of its own');
     await fillDisk(this.#natsDisk.directory, lengthMs);
-    this.#end(this.#natsDisk.server, 'SIGTERM');
+    if (this.#pidOf(this.#natsDisk.server) !== undefined) this.#end(this.#natsDisk.server, 'SIGTERM');
   }
 
   /** Stops every process of the machine for a while, like the lid of a laptop. */
