@@ -975,7 +975,6 @@ export interface TaskAttempts {
   base_branch: string | null;
   body: string;
   branch: string | null;
-  candidate: Json | null;
   created_at: Timestamp;
   due_at: Timestamp | null;
   earlier_head: string | null;
@@ -1064,7 +1063,6 @@ export interface TaskResults {
   submitted_at: Timestamp;
   summary: string;
   task_id: string;
-  times: Json | null;
   title: string | null;
   trial: Json | null;
 }

@@ -17,9 +17,7 @@ export async function cloneDatabase({ empty = false }: { empty?: boolean } = {})
   const adminUrl = inject('postgresUrl');
   const name = `test_${randomBytes(6).toString('hex')}`;
   const template = empty ? 'template0' : inject('postgresTemplate');
-  // The default strategy writes each page to the log too, which takes half as long again.
-  const create = `create database ${name} template ${template} strategy file_copy`;
-  await timed('database', () => asAdmin(adminUrl, create));
+  await timed('database', () => asAdmin(adminUrl, `create database ${name} template ${template}`));
   const url = new URL(adminUrl);
   url.pathname = name;
   return {
@@ -30,10 +28,12 @@ export async function cloneDatabase({ empty = false }: { empty?: boolean } = {})
   };
 }
 
-/** A new connection costs a fifth as much as a copy, so a worker keeps its own. */
-const adminPools = new Map<string, pg.Pool>();
-
 async function asAdmin(url: string, statement: string): Promise<void> {
-  const open = () => new pg.Pool({ connectionString: url, allowExitOnIdle: true }).on('error', () => {});
-  await adminPools.getOrInsertComputed(url, open).query(statement);
+  const client = new pg.Client(url);
+  await client.connect();
+  try {
+    await client.query(statement);
+  } finally {
+    await client.end();
+  }
 }

@@ -12,7 +12,6 @@ export interface JudgedLine {
   readonly aim: string;
   /** Null for a line without an aim. */
   readonly met: boolean | null;
-  readonly isLevel?: true;
 }
 
 export function judge(line: Line): JudgedLine {
@@ -26,7 +25,6 @@ export function judge(line: Line): JudgedLine {
     ratio: Number.isFinite(ratio) ? times(ratio) : '',
     aim: verdict?.words ?? '',
     met: verdict?.isMet ?? null,
-    ...(line.isLevel && { isLevel: true }),
   };
 }
 

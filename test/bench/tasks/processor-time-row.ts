@@ -1,13 +1,12 @@
-import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '@whoosh/testkit';
 import { processorSeconds } from '../../counts/processor-time.ts';
 import { UserRepository } from '../../main-workflow/user-repository.ts';
-import { baselineOf, startRelease } from '../release.ts';
+import { BASELINE, startRelease } from '../release.ts';
 import { faultsOf, IS_SHORT, type Row, scaled } from '../row.ts';
-import { IN_SANDBOX, startWorkingWhoosh, type WorkingWhoosh } from '../systems/working-whoosh.ts';
+import { type StartedCommand } from '../systems/start-command.ts';
+import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
-const RELEASE = '36e944f0';
 export const TASKS = scaled(12);
 const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 /** For the comments that follow a ready pull request, and the webhooks that they cause. */
@@ -19,11 +18,12 @@ export interface Cost {
   readonly doubled: number;
 }
 
-export async function costPerTask(whoosh: WorkingWhoosh, name: string): Promise<Cost> {
-  // The time of the processes in a sandbox reaches no parent, so the whole machine counts.
-  const used = (): number =>
-    cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0) / 1_000 -
-    (processorSeconds({ gitea: whoosh.giteaServer.pid }).get('gitea') ?? Number.NaN);
+/** @param used the processor seconds so far */
+export async function costPerTask(
+  whoosh: StartedCommand,
+  name: string,
+  used: () => number = () => processorSeconds({ whoosh: whoosh.pid }).get('whoosh') ?? Number.NaN,
+): Promise<Cost> {
   const repository = await (await UserRepository.create(whoosh, name, { 'README.md': 'Hello\n' })).watch();
   const pulls = () => repository.api<{ draft: boolean }[]>('GET', '/pulls?state=all&limit=50');
   let ordered = 0;
@@ -47,19 +47,20 @@ export async function costPerTask(whoosh: WorkingWhoosh, name: string): Promise<
 }
 
 async function costNow(): Promise<Cost> {
-  await using whoosh = await startWorkingWhoosh(IN_SANDBOX);
+  await using whoosh = await startWorkingWhoosh();
   return await costPerTask(whoosh, 'many');
 }
 
 async function costOfRelease(): Promise<Cost> {
-  await using release = await startRelease(RELEASE);
+  // Simulated agents and further pulses would count as cost of the tasks.
+  await using release = await startRelease({ DEV_AGENTS: '0', DEV_PULSES: '1' });
   return await costPerTask(release, 'many-of-release');
 }
 
 export const processorTime: Row = {
   name: 'M14',
   subject: 'tasks',
-  method: `${TASKS} such tasks are opened at once. The whole machine counts, without Gitea, until each pull request is ready and each agent has ended. The release has no sandbox.`,
+  method: `${TASKS} such tasks are opened at once. All processes count, with NATS, PostgreSQL and the agents, and without Gitea, until each pull request is ready and each agent has ended.`,
   async measure() {
     const [now, release] = [await costNow(), await costOfRelease()];
     return {
@@ -68,14 +69,14 @@ export const processorTime: Row = {
           what: 'processor time per task',
           figure: now.processorMs,
           unit: 'ms',
-          baseline: { what: baselineOf(RELEASE), figure: release.processorMs },
-          aim: { ratioMax: 0.4 },
+          baseline: { what: BASELINE, figure: release.processorMs },
+          aim: { ratioMax: 0.2 },
         },
         {
           what: `${TASKS} tasks at once, until all are ready`,
           figure: now.seconds,
           unit: 's',
-          baseline: { what: baselineOf(RELEASE), figure: release.seconds },
+          baseline: { what: BASELINE, figure: release.seconds },
         },
       ],
       figures: { tasks: TASKS, processor_ms: now.processorMs, seconds: now.seconds },

@@ -57,7 +57,7 @@ async function run(): Promise<readonly string[]> {
   const load = await startLoad(whoosh);
   const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: true });
   const faults = new SuiteFaults(suite);
-  const { recoveries, natsFaults } = await commitAll(faults);
+  const recoveries = await commitAll(faults);
   work.stopOpening();
   await load.stop();
   const unfinished = await settled(whoosh);
@@ -77,11 +77,7 @@ async function run(): Promise<readonly string[]> {
       ...(await deadLetters(whoosh)),
       ...(await faults.unaccounted()),
     ],
-    beats: {
-      ...(await collectBeats(whoosh, wire, suite.claims)),
-      clockStepsMs: suite.clock?.stepsMs,
-      natsFaults,
-    },
+    beats: { ...(await collectBeats(whoosh, wire, suite.claims)), clockStepsMs: suite.clock?.stepsMs },
   };
   const all = [...judgeSuite(record), ...unnoticedViolations(record)];
   if (all.length > 0 && process.env['KEEP'] !== undefined)
@@ -89,9 +85,8 @@ async function run(): Promise<readonly string[]> {
   return all;
 }
 
-async function commitAll(faults: SuiteFaults) {
+async function commitAll(faults: SuiteFaults): Promise<readonly Recovery[]> {
   const recoveries: Recovery[] = [];
-  const natsFaults: { fromMs: number; toMs: number }[] = [];
   const startedMs = performance.now();
   const seconds = (ms: number) => (ms / 1_000).toFixed(1);
   for (const fault of plan) {
@@ -99,14 +94,12 @@ async function commitAll(faults: SuiteFaults) {
     const atMs = performance.now() - startedMs;
     const recovery = await faults.commit(fault);
     recoveries.push(recovery);
-    if (/nats|sleep/.test(fault.victim ?? fault.kind))
-      natsFaults.push({ fromMs: startedMs + atMs, toMs: performance.now() });
     const { readyMs, accountedMs, missing } = recovery;
     console.log(
       `${seconds(atMs).padStart(9)} s  ${describe(fault)}: ready after ${seconds(readyMs)} s, agents after ${seconds(accountedMs)} s${missing && `, waited for ${missing}`}`,
     );
   }
-  return { recoveries, natsFaults };
+  return recoveries;
 }
 
 /** As a table for docs/BENCHMARKS.md. */

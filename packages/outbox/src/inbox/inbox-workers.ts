@@ -187,7 +187,7 @@ export class InboxWorkers {
       for (const message of messages) {
         if (signal.aborted) break;
         const outcome = await withRemoteTrace(message.headers['traceparent'], () =>
-          this.#handleMessage(message, before, turn, messages),
+          this.#handleMessage(message, before, turn),
         );
         if (turn.isReleased || outcome === 'retry' || outcome === 'paused' || outcome === 'lease_lost')
           return;
@@ -203,12 +203,7 @@ export class InboxWorkers {
     this.#replicas.wakeOthers();
   }
 
-  async #handleMessage(
-    stored: StoredMessage,
-    before: FailureRecord,
-    turn: Turn,
-    batch: object,
-  ): Promise<Outcome> {
+  async #handleMessage(stored: StoredMessage, before: FailureRecord, turn: Turn): Promise<Outcome> {
     const { consumer, metrics, store } = this.#options;
     const startedAt = performance.now();
     let outcome: Outcome = 'done';
@@ -222,7 +217,7 @@ export class InboxWorkers {
       },
     };
     try {
-      const message = { ...this.#toMessage(stored, before, lease), batch };
+      const message = this.#toMessage(stored, before, lease);
       await inSpan(
         `process ${consumer.name}`,
         { kind: 'consumer', attributes: attributesOf(stored, consumer) },
