@@ -5,11 +5,13 @@ export interface Figures {
 
 /** The page has one table for each, in this order. */
 export const SUBJECTS = {
-  tasks: 'Tasks',
+  ready: 'How long until a pull request is ready',
+  tasks: 'What a task costs',
+  footprint: 'What an idle WHOOSH needs',
+  levels: 'Service levels of BACKBEAT',
   intake: 'Webhooks and intake',
   api: 'REST API and page',
   size: 'A large installation',
-  footprint: 'Start and idle',
   beat: 'The beat',
   raft: 'Raft',
   claims: 'StatusClaims and BarReports',
@@ -34,6 +36,8 @@ export interface Line {
   /** Measured in the same run, on the same machine. `what` is a few words, such as "plain git". */
   readonly baseline?: { readonly what: string; readonly figure: number };
   readonly aim?: Aim;
+  /** The line is one of the service levels, and stands in their table. */
+  readonly isLevel?: true;
 }
 
 export interface Measured {
@@ -50,6 +54,8 @@ export interface Row {
   readonly subject: keyof typeof SUBJECTS;
   /** One to three sentences for the page: sizes, conditions, and what the baseline does. */
   readonly method: string;
+  /** One of its lines is a service level. */
+  readonly hasLevel?: true;
   /** The command fails when an aim is missed. */
   readonly isTest?: true;
   measure(): Promise<Measured>;

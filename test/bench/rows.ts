@@ -26,9 +26,12 @@ import { processorTime } from './tasks/processor-time-row.ts';
 import { projectGraph } from './tasks/project-row.ts';
 import { labelToPullRequest } from './tasks/pull-request-row.ts';
 import { sandboxCost } from './tasks/sandbox-row.ts';
+import { timeToReady } from './tasks/time-to-ready-row.ts';
 
 /** In the order of the page. */
 export const ROWS: readonly Row[] = [
+  timeToReady,
+
   // Tasks
   labelToPullRequest,
   processorTime,
@@ -80,7 +83,7 @@ export const ROWS: readonly Row[] = [
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
-  [coldStart, labelToPullRequest, largeRepository, tenTimesTheSize, processorTime, idleCost],
+  [coldStart, timeToReady, labelToPullRequest, largeRepository, tenTimesTheSize, processorTime, idleCost],
   [projectGraph, inboxThroughput, install, sandboxCost],
   [soak],
   // These share no system, but each process needs seconds to load the rows.

@@ -5,8 +5,9 @@ import { addRepository, openTask, REPOSITORY } from '../main-workflow/main-workf
 import { type CountedWhoosh, type Counts, startCountedWhoosh, type Tally } from './counted-whoosh.ts';
 
 const TASKS_MS_MAX = 180_000;
-/** For what follows the last change of state, such as comments and the webhooks that they cause. */
-const SETTLE_MS = 2_000;
+const FIRST_SCAN_MS = 2_000;
+/** For what follows the last change of state, such as comments, the webhooks that they cause, and the poll that reads them. */
+const SETTLE_MS = 10_000;
 
 export interface Costs {
   /** Without what an idle system does in the same time. */
@@ -30,7 +31,7 @@ export async function measureCosts({ tasks, atOnce, idleSeconds, env }: CostOpti
     ...env,
   });
   await addRepository(counted.whoosh);
-  await delay(SETTLE_MS);
+  await delay(FIRST_SCAN_MS);
   const idle = await during(counted, () => delay(idleSeconds * 1_000));
   // The first task fills the caches.
   await runTasks(counted, ['first'], 1);

@@ -1,5 +1,5 @@
 /** Reviews by agents and queued tasks, with two profiles that have one slot each. */
-import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -23,7 +23,13 @@ beforeAll(async () => {
     file,
     JSON.stringify({ agents: ['one', 'two'].map((id) => ({ id, command, agents_max: 1 })) }),
   );
-  const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_AGENT: 'one', WHOOSH_AGENTS_FILE: file };
+  const env = {
+    DEV_AGENTS: '0',
+    DEV_PULSES: '1',
+    WHOOSH_AGENT: 'one',
+    WHOOSH_AGENTS_FILE: file,
+    WHOOSH_AGENT_EXTRA_RUNS_MAX: '2',
+  };
   whoosh = resources.use(await startWhoosh({ inOneProcess: true, env }));
 }, 240_000);
 afterAll(() => resources.disposeAsync());
@@ -98,4 +104,30 @@ test('tasks are queued behind a busy profile, which the repository names for bot
     review: { state: 'none', reason: '.whoosh.yaml says "review: never"' },
   });
   expect(await said(last)).not.toContain('Queued');
+}, 240_000);
+
+test('the reviewer works while a slow suite runs, and the task shows where its time went', async () => {
+  const gate = join(whoosh.directory, 'reviewed');
+  const header = `import test from 'node:test'; import fs from 'node:fs'; import { fee } from './fee.mjs';`;
+  const repository = await (
+    await UserRepository.create(whoosh, 'slow', {
+      '.whoosh.yaml': 'checks: [node --test]\n',
+      'fee.mjs': 'export const fee = 0;\n',
+      'slow.test.mjs': `${header}\ntest('slow', async () => {\n  while (fee && !fs.existsSync('${gate}')) await new Promise((done) => setTimeout(done, 100));\n});\n`,
+      'review.sh': `echo >> '${gate}'\n`,
+    })
+  ).watch();
+  const issue = await repository.order(
+    `sed -i s/0/5/ fee.mjs\ncat > fee.test.mjs <<'END'\n${header}\ntest('is 5', () => {\n  if (fee !== 5) throw new Error('wrong');\n});\nEND`,
+    'Fix the fee',
+  );
+  expect(await roundsOf(repository, issue)).toMatchObject({
+    rounds: ['executor one', 'reviewer two'],
+    review: { state: 'finished', reason: null },
+  });
+  expect(await readFile(gate, 'utf8'), 'one review').toBe('\n');
+  const { out } = await runCommand(whoosh, ['task', 'show', `${repository.fullName}#${issue}`], 'user');
+  expect(out).toMatch(
+    /time +waiting \d+ s, set-up \d+ s, agent \d+ s, checks [1-9]\d* \w+, proof \d+ s, review \d+ s, CI 0 s\n/,
+  );
 }, 240_000);

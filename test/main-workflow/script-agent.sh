@@ -1,7 +1,9 @@
 #!/bin/sh
 # script-agent.sh PROMPT_FILE: a coding agent without a model. In each turn, it runs the first block `sh` of its order, with the prompt's file as $1.
+# As a reviewer, it runs `review.sh` of the repository, if there is one, and approves.
 if grep -q 'You are a reviewer' "$1"; then
   outcome=approved
+  [ ! -f review.sh ] || sh review.sh
 else
   outcome=done
   awk '/^```sh/ { inside = 1; next } inside && /^```/ { exit } inside' "$1" > "$HOME/order.sh"

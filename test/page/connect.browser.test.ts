@@ -1,7 +1,7 @@
 /** A new user connects an own Gitea server on the page. WHOOSH and its agents use it without a restart. */
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { browserPath } from '@whoosh/testkit';
+import { browserOptions } from '@whoosh/testkit';
 import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 
@@ -21,7 +21,7 @@ beforeAll(async () => {
     WHOOSH_AGENT: 'builtin',
   };
   whoosh = await startWhoosh({ inOneProcess: true, env });
-  browser = await chromium.launch({ executablePath: browserPath() ?? '' });
+  browser = await chromium.launch(browserOptions());
 });
 afterAll(async () => {
   await browser?.close();

@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { browserPath, until } from '@whoosh/testkit';
+import { browserOptions, until } from '@whoosh/testkit';
 import { BRIEF } from '../main-workflow/gitea.ts';
 import { councilBecomes, merge, REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
@@ -34,7 +34,7 @@ beforeAll(async () => {
       DEV_AGENTS: '3',
     },
   });
-  browser = await chromium.launch({ executablePath: browserPath() ?? '' });
+  browser = await chromium.launch(browserOptions());
   const context = await browser.newContext({ viewport: DESKTOP, reducedMotion: 'reduce' });
   context.setDefaultTimeout(STEP_MS_MAX);
   await addAxe(context);

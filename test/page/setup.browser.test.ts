@@ -1,7 +1,7 @@
 /** An administrator stores a secret, tries the setup of a repository, adds an organisation, changes a budget and revokes a token. */
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { browserPath } from '@whoosh/testkit';
+import { browserOptions } from '@whoosh/testkit';
 import { addRepository, REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import {
@@ -26,7 +26,7 @@ beforeAll(async () => {
     env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '0', DEV_PULSES: '1' },
   });
   await addRepository(whoosh);
-  browser = await chromium.launch({ executablePath: browserPath() ?? '' });
+  browser = await chromium.launch(browserOptions());
   const context = await browser.newContext({ viewport: DESKTOP });
   context.setDefaultTimeout(STEP_MS_MAX);
   await addAxe(context);

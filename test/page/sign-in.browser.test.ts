@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
-import { compiledProgram, authorizeInGitea, browserPath, INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import {
+  compiledProgram,
+  authorizeInGitea,
+  browserOptions,
+  INHERITED_VARIABLES,
+  until,
+} from '@whoosh/testkit';
 import { addAxe, DESKTOP, expectUsable } from '@whoosh/testkit/page-checks';
 import { type PathProxy, proxyBelow } from '@whoosh/testkit/path-proxy';
 import { signInInBrowser } from './sign-in-in-browser.ts';
@@ -58,10 +64,9 @@ beforeAll(async () => {
   whoosh = await startWhoosh({ env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
   await asAdmin('repos', 'add', REPOSITORY);
   proxy = await proxyBelow('/whoosh/', whoosh.rest.base);
-  browser = await chromium.launch({
-    executablePath: browserPath() ?? '',
-    args: ['--no-proxy-server', `--host-resolver-rules=MAP ${HOST} 127.0.0.1`],
-  });
+  browser = await chromium.launch(
+    browserOptions('--no-proxy-server', `--host-resolver-rules=MAP ${HOST} 127.0.0.1`),
+  );
   page = await newPage();
 }, 240_000);
 afterAll(async () => {

@@ -4,7 +4,7 @@
  */
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { browserPath, until } from '@whoosh/testkit';
+import { browserOptions, until } from '@whoosh/testkit';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import {
   addressesOf,
@@ -44,7 +44,7 @@ beforeAll(async () => {
   const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_UPKEEP: 'on' };
   whoosh = await startWhoosh({ inOneProcess: true, env });
   repositories = await prepareRepositories(whoosh);
-  browser = await chromium.launch({ executablePath: browserPath() ?? '' });
+  browser = await chromium.launch(browserOptions());
   ada = await signIn(whoosh, browser, 'ada');
   ben = await signIn(whoosh, browser, 'ben', { seesAllRequests: true });
   // Both pages stay open, so they get the events of all this work.

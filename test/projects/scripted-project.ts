@@ -110,6 +110,7 @@ export class ScriptedProject {
 
   /** Gitea answers 405 while it checks for a conflict. */
   async merge(number: number): Promise<void> {
+    let refusal = '';
     const isMerged = async () => {
       try {
         if (!(await this.pull(number)).merged)
@@ -117,10 +118,11 @@ export class ScriptedProject {
         return true;
       } catch (cause) {
         if (!(cause instanceof GiteaRefusal) || cause.status !== 405) throw cause;
+        refusal = cause.message;
         return false;
       }
     };
-    await until(isMerged, { timeoutMs: WAIT_MS, everyMs: 500, describe: `#${number} is merged` });
+    await until(isMerged, { timeoutMs: WAIT_MS, everyMs: 500, describe: () => `the merge: ${refusal}` });
   }
 
   pull(number: number): Promise<Pull> {

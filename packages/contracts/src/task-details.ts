@@ -105,6 +105,20 @@ export const TaskEvidence = z.object({
 });
 export type TaskEvidence = z.infer<typeof TaskEvidence>;
 
+const Ms = z.int().min(0);
+
+export const TaskTimes = z.object({
+  waiting_ms: Ms.describe('For a slot, the start of an agent, the model provider or Gitea'),
+  setup_ms: Ms.describe('Git, tools and installs'),
+  agent_ms: Ms,
+  checks_ms: Ms,
+  proof_ms: Ms,
+  review_ms: Ms,
+  ci_ms: Ms,
+  unknown_ms: Ms.describe('Rounds that have failed early, or whose agent measures no times'),
+});
+export type TaskTimes = z.infer<typeof TaskTimes>;
+
 const Refusal = z.string().nullable();
 
 export const TaskDetails = z.object({
@@ -113,6 +127,9 @@ export const TaskDetails = z.object({
   started_at: Timestamp.nullable().describe('When the current attempt was asked for'),
   ended_at: Timestamp.nullable().describe(
     'When its agents last stopped. Null while they work or wait for a slot',
+  ),
+  times: TaskTimes.optional().describe(
+    'Of the finished rounds of the current attempt, without waits for people. Work beside other work counts only for the time that it adds',
   ),
   timeline: z.array(TimelineEntry).max(TIMELINE_ENTRIES_MAX).describe('Of all attempts, oldest first'),
   is_timeline_cut: z.boolean().describe('Older entries are left out, or were deleted with the history'),

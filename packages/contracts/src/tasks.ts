@@ -349,6 +349,11 @@ export const TaskView = z.object({
     .optional()
     .describe('The number of the newest review or comment that asks the agents of this attempt for a change'),
   result: RoundResult.nullable().optional().describe('The newest result of an agent in this attempt'),
+  candidate_round: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('The newest round whose commit could be reviewed before its result'),
   content_revision: Sha256.describe('Hash of title, body, state, labels and assignees'),
   removed_at: Timestamp.nullable(),
   revision: Revision,

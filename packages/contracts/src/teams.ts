@@ -111,6 +111,10 @@ export const TeamRound = z.object({
   role: z.enum(TEAM_ROLES),
   reason: z.string().describe('Why this round began'),
   feedback: z.int().min(0).optional().describe('Feedback up to this number starts no further round'),
+  has_early_review: z
+    .boolean()
+    .optional()
+    .describe('The reviewer of the next round has begun, while the checks of this one run'),
 });
 export type TeamRound = z.infer<typeof TeamRound>;
 

@@ -1,5 +1,6 @@
 /** The words for states that the page, the command line and the comments in Gitea share. It loads no schema. */
 import type { BriefView } from './briefs.ts';
+import type { TaskTimes } from './task-details.ts';
 import type { TaskView } from './tasks.ts';
 
 type Task = Pick<
@@ -33,6 +34,24 @@ export const CRITERION_WORDS = {
   unknown: 'not verified',
   for_person: 'for a person',
 } as const;
+
+const TIME_WORDS: Readonly<Record<keyof TaskTimes, string>> = {
+  waiting_ms: 'waiting',
+  setup_ms: 'set-up',
+  agent_ms: 'agent',
+  checks_ms: 'checks',
+  proof_ms: 'proof',
+  review_ms: 'review',
+  ci_ms: 'CI',
+  unknown_ms: 'not measured',
+};
+
+/** The parts of a task's time with their names, in the order of the work. */
+export function timeParts(times: TaskTimes): { readonly name: string; readonly ms: number }[] {
+  return (Object.keys(TIME_WORDS) as (keyof TaskTimes)[])
+    .filter((part) => part !== 'unknown_ms' || times[part] > 0)
+    .map((part) => ({ name: TIME_WORDS[part], ms: times[part] }));
+}
 
 /** @param by who has made a change, as `kind:id` */
 export function authorName(by: string): string {

@@ -161,6 +161,26 @@ export type GitFacts = z.infer<typeof GitFacts>;
 /** The files of one pull request, unless the operator sets another limit. A rename counts once. */
 export const FILES_MAX_DEFAULT = 200;
 
+/** A pushed commit whose own tests pass, while the other checks of its round still run. */
+export const Candidate = z.object({
+  round: ROUND,
+  head: GitObjectId,
+  summary: text(SUMMARY_CHARACTERS_MAX).min(1),
+  feedback: z.int32().min(0).describe('The number of the newest feedback that the agent has read'),
+});
+export type Candidate = z.infer<typeof Candidate>;
+
+const Duration = z.int32().min(0);
+
+/** Where the time of a round has gone. Work that happens side by side counts for what the round has waited for. */
+export const RoundTimes = z.strictObject({
+  setup_ms: Duration.describe('Git, tools, installs and the start of the coding agent'),
+  agent_ms: Duration.describe('Without waits for the model provider'),
+  checks_ms: Duration,
+  proof_ms: Duration,
+});
+export type RoundTimes = z.infer<typeof RoundTimes>;
+
 /** What an agent needs for one round. */
 export const TaskWork = z.object({
   task_id: Id,
@@ -176,6 +196,14 @@ export const TaskWork = z.object({
     .optional()
     .describe('Whether a result may have a `cause`. Earlier releases reject it'),
   takes_reproduction: z.boolean().optional().describe('The same for a `reproduction`'),
+  takes_times: z.boolean().optional().describe('The same for `times`'),
+  takes_candidate: z
+    .boolean()
+    .optional()
+    .describe('Whether a reviewer follows, who can begin with a candidate'),
+  candidate: Candidate.optional().describe(
+    'For a reviewer whose round has not begun yet. It reviews this commit, and submits when this field is gone',
+  ),
   plan: TaskPlan.optional().describe('The accepted plan, or the one to revise'),
   reproduction: Reproduction.optional().describe('An earlier attempt has reproduced the bug with this test'),
   request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
@@ -275,8 +303,8 @@ export const getPreferredProfile = call('monitor', 'task.get_preferred_profile',
 export const BASE_RESULT_CHARACTERS_MAX = 128_000;
 
 const BASE_RESULT_KEY = {
-  id: Id,
-  commit: GitObjectId,
+  id: Id.describe('Of the task, or of a run'),
+  commit: GitObjectId.describe('A commit, or its tree'),
   digest: z
     .string()
     .regex(/^[0-9a-f]{64}$/)
@@ -288,7 +316,7 @@ export const getBaseResult = call('monitor', 'task.get_base_result', {
   request: z.strictObject(BASE_RESULT_KEY),
   reply: z.object({ result: BaseResult.nullable() }),
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
-  description: 'How a check has ended on a base commit in the repository of a task. Null when it is unknown',
+  description: 'How a check has ended on these files in the repository of a task. Null when it is unknown',
 });
 
 export const storeBaseResult = call('monitor', 'task.store_base_result', {
@@ -296,7 +324,7 @@ export const storeBaseResult = call('monitor', 'task.store_base_result', {
   reply: z.object({}),
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description:
-    'The executor of a task stores how a check has ended on a base commit, for later rounds and tasks. The first result stays',
+    'An executor or a run stores how a check has ended on these files, for later rounds and tasks. The first result stays',
 });
 
 /** A change for a person's pull request that was not pushed. */
@@ -351,12 +379,21 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .optional()
       .describe('The tools and commands that WHOOSH has recognised in the files of the repository'),
     answers: z.array(Answer).max(WORK_ITEMS_MAX).default([]),
+    times: RoundTimes.optional(),
     feedback: z.int32().min(0).describe('The number of the newest feedback that the agent has read'),
   }),
   reply: TaskView,
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description:
     'The executor of the current round submits its result. The monitor creates or updates the pull request afterwards. The same result again has no further effect',
+});
+
+export const submitCandidate = call('monitor', 'task.submit_candidate', {
+  request: z.strictObject({ id: Id, attempt: ATTEMPT, ...Candidate.shape }),
+  reply: z.object({}),
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description:
+    'The executor of the current round lets the reviewer begin before the result. Only the first candidate of a round counts',
 });
 
 export const submitReview = call('monitor', 'task.submit_review', {

@@ -23,12 +23,14 @@ import {
 const at = (path: string) => new URL(path, import.meta.url);
 const read = (path: string): unknown => JSON.parse(readFileSync(at(path), 'utf8'));
 
+const FILES = { 'draft-2020-12': schemaFiles('draft-2020-12'), 'draft-07': schemaFiles('draft-07') };
+
 describe('the generated files match the definitions (make gen writes them)', () => {
   test.each([
     ['draft-2020-12', '../schemas/'],
     ['draft-07', '../schemas/draft-07/'],
   ] as const)('%s', (draft, folder) => {
-    const made = schemaFiles(draft);
+    const made = FILES[draft];
     const committed = readdirSync(at(folder))
       .filter((name) => name.endsWith('.schema.json'))
       .toSorted();
@@ -104,7 +106,7 @@ describe.each(ALL)('$name', ({ message, valid }) => {
         draft === 'draft-07'
           ? new Ajv({ strict: false, validateFormats: false })
           : new Ajv2020({ strict: false, validateFormats: false });
-      const schema = schemaFiles(draft).find(({ type }) => type === message.type)?.schema;
+      const schema = FILES[draft].find(({ type }) => type === message.type)?.schema;
       expect(ajv.validate(schema ?? false, message)).toBe(valid);
     },
   );

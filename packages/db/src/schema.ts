@@ -975,6 +975,7 @@ export interface TaskAttempts {
   base_branch: string | null;
   body: string;
   branch: string | null;
+  candidate: Json | null;
   created_at: Timestamp;
   due_at: Timestamp | null;
   earlier_head: string | null;
@@ -1063,6 +1064,7 @@ export interface TaskResults {
   submitted_at: Timestamp;
   summary: string;
   task_id: string;
+  times: Json | null;
   title: string | null;
   trial: Json | null;
 }

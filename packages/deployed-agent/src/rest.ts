@@ -138,6 +138,12 @@ export class Rest {
   ): Promise<tasks.TaskView> {
     return this.#request('POST', `/tasks/${taskId}/results`, result);
   }
+  async submitCandidate(
+    taskId: string,
+    candidate: Omit<RequestOf<typeof work.submitCandidate>, 'id'>,
+  ): Promise<void> {
+    await this.#request('POST', `/tasks/${taskId}/candidates`, candidate);
+  }
   submitReview(
     taskId: string,
     review: Omit<RequestOf<typeof work.submitReview>, 'id'>,

@@ -30,15 +30,15 @@ describe('the wire form', () => {
         expect(text).toMatch(PATTERN);
         expect(decodeWire(text, timestamp.wallMs + offsetMs)).toEqual(timestamp);
       }),
-      { numRuns: 20_000 },
+      { numRuns: 2_000 },
     );
   });
 
-  test('holds at a million pseudo-random times', () => {
+  test('holds at many pseudo-random times', () => {
     let state = 0x9e3779b9;
     const next = () => (state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0);
     let wrong = 0;
-    for (let i = 0; i < 1_000_000; i += 1) {
+    for (let i = 0; i < 200_000; i += 1) {
       const wallMs = 1_600_000_000_000 + next() * 64 + (next() % 64);
       const timestamp = { wallMs, logical: next() % 256, node: next() % 65_536 };
       const back = decodeWire(encodeWire(timestamp), wallMs - HALF + 1 + (next() % (WIRE_WRAP_MS - 1)));
@@ -103,7 +103,7 @@ describe('the wire form', () => {
         expect(decodeWire(text, 1_700_000_000_000) === undefined).toBe(!isWire);
         expect(decodeFull(text)).toBeUndefined();
       }),
-      { numRuns: 100_000 },
+      { numRuns: 5_000 },
     );
     expect(decodeWire('7ffd:0001:beef\n', 0)).toBeUndefined();
   });

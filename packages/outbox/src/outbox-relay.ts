@@ -31,8 +31,8 @@ const BATCH_MAX_DEFAULT = 200;
 const LOCK_EVERY_MS = 1_000;
 /** The measurement of the lag finds rows whose wake-up was lost. This poll only matters when that hangs. */
 const POLL_MS = 30_000;
-/** The next query for rows also marks the published ones. Without new rows it comes after this time. */
-const MARK_AFTER_MS = 100;
+/** Published rows wait this long for their mark, so that one commit serves several events. A query for new rows also sets it. */
+const MARK_AFTER_MS = 1_000;
 /** The stream must store this many events within the timeout of one. */
 const IN_FLIGHT_MAX = 25;
 /** After this many rows at once, the relay lets the next ones collect. Every consumer then gets them in fewer packets. */
@@ -60,6 +60,8 @@ export class OutboxRelay {
   readonly #wakeSignal = new WakeSignal();
   /** The stream has these events; their rows do not show it yet. */
   #unmarked: string[] = [];
+  /** Monotonic time. */
+  #markAtMs = 0;
   #replicas: SharedWakeUps | undefined;
   #isHolder = false;
 
@@ -96,7 +98,7 @@ export class OutboxRelay {
     for (let failures = 0; !signal.aborted;) {
       try {
         if (!(await this.#holds(lock))) await pause(LOCK_EVERY_MS, signal);
-        else if (!(await this.#publishBatch())) await this.#rest(signal);
+        else await this.#publishBatch(signal);
         failures = 0;
       } catch (error) {
         failures += 1;
@@ -107,14 +109,14 @@ export class OutboxRelay {
       }
     }
     // Rows that stay unmarked are published again, and the stream ignores them.
-    if (this.#unmarked.length > 0) await this.#markAndRead(0).catch(() => undefined);
+    if (this.#unmarked.length > 0) await this.#markAndRead(0, true).catch(() => undefined);
     await Promise.all(others);
   }
 
-  async #rest(signal: AbortSignal): Promise<void> {
-    const published = this.#unmarked.length;
+  async #rest(published: number, signal: AbortSignal): Promise<void> {
     if (published >= BURST_ROWS) await pause(BURST_PAUSE_MS, signal);
-    await this.#wakeSignal.sleep(published > 0 ? MARK_AFTER_MS : POLL_MS, signal);
+    const untilMarkMs = Math.max(1, Math.ceil(this.#markAtMs - performance.now()));
+    await this.#wakeSignal.sleep(this.#unmarked.length > 0 ? untilMarkMs : POLL_MS, signal);
   }
 
   async #holds(lock: AdvisoryLock): Promise<boolean> {
@@ -125,10 +127,12 @@ export class OutboxRelay {
     return this.#isHolder;
   }
 
-  /** Returns whether there may be more rows. */
-  async #publishBatch(): Promise<boolean> {
+  /** Rests unless there may be more rows. */
+  async #publishBatch(signal: AbortSignal): Promise<void> {
     const { batchMax = BATCH_MAX_DEFAULT } = this.#options;
-    const rows = await this.#markAndRead(batchMax);
+    const isMarkDue = this.#unmarked.length >= batchMax || performance.now() >= this.#markAtMs;
+    const rows = await this.#markAndRead(batchMax, isMarkDue);
+    if (this.#unmarked.length === 0) this.#markAtMs = performance.now() + MARK_AFTER_MS;
     for (const group of independentGroups(rows)) {
       const results = await Promise.allSettled(group.map((row) => this.#publish(row)));
       this.#unmarked.push(
@@ -136,26 +140,26 @@ export class OutboxRelay {
       );
       for (const result of results) if (result.status === 'rejected') throw result.reason;
     }
-    return rows.length === batchMax;
+    if (rows.length < batchMax) await this.#rest(rows.length, signal);
   }
 
   /**
    * Marks the published rows, and returns the next ones. The commit does not wait for the disk: after a crash of PostgreSQL the last
    * events are published again, as after a crash of this process.
    */
-  async #markAndRead(batchMax: number): Promise<Row[]> {
+  async #markAndRead(batchMax: number, marks: boolean): Promise<Row[]> {
     const { db, service } = this.#options;
     const outbox = sql.table(outboxTable(service));
     const { rows } = await sql<Row>`
       with marked as (
         update ${outbox} set published_at = now()
-        where id = any(${this.#unmarked}::uuid[]) and published_at is null and ${WITHOUT_FLUSH}
+        where id = any(${marks ? this.#unmarked : []}::uuid[]) and published_at is null and ${WITHOUT_FLUSH}
       )
       select id, life_id as entity, subject, headers, body from ${outbox}
       where published_at is null and id <> all(${this.#unmarked}::uuid[]) order by seq limit ${batchMax}`.execute(
       db,
     );
-    this.#unmarked = [];
+    if (marks) this.#unmarked = [];
     return rows;
   }
 

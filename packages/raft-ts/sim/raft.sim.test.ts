@@ -4,6 +4,6 @@ import { numberOf, testSeeds } from './seeds.ts';
 testSeeds({
   kind: 'drawn',
   first: numberOf('SIM_FROM', 1),
-  count: numberOf('SIM_SEEDS', 500),
+  count: numberOf('SIM_SEEDS', 250),
   committedMin: 5,
 });

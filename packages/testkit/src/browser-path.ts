@@ -19,6 +19,11 @@ export function browserPath(env: NodeJS.ProcessEnv = process.env): string | unde
   );
 }
 
+/** For `chromium.launch` of Playwright. By default, Chromium emulates a graphics card, which costs processor time. */
+export function browserOptions(...args: string[]): { executablePath: string; args: string[] } {
+  return { executablePath: browserPath() ?? '', args: ['--disable-gpu', ...args] };
+}
+
 function isProgram(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);

@@ -1,6 +1,6 @@
 /** A real NATS server, a real database and a real Gitea for each test. */
 export { freePort } from '@whoosh/devkit';
-export { browserPath } from './browser-path.ts';
+export { browserOptions, browserPath } from './browser-path.ts';
 export { bundledProgram } from './bundled-program.ts';
 export { cloneDatabase, type TestDatabase } from './clone-database.ts';
 export { installCodingAgent, TEST_AGENT_NAMES, type TestAgentName } from './coding-agents.ts';

@@ -20,6 +20,7 @@ import { agentEnv, agentProblems, isPoolAgent, poolAgentProblems } from '@whoosh
 import { egressEnv } from '@whoosh/lifecycle/egress';
 
 const ROUNDS_MAX = 1_000;
+const EXTRA_RUNS_MAX = 1_000;
 
 const profileJson = z.string().transform((text, context) => {
   try {
@@ -49,6 +50,13 @@ export const StartEnv = z.object({
   WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }),
   /** Agents that run as processes share a cache of repositories, tools and installs. The least recently used entries are deleted. */
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }),
+  /**
+   * Runs of checks that agents on one machine may start before they need the result, beside other work. By default, one for each core. Set 0
+   * when tests without a sandbox share a database.
+   *
+   * @example 2
+   */
+  WHOOSH_AGENT_EXTRA_RUNS_MAX: requiredInteger({ min: 0, max: EXTRA_RUNS_MAX }).optional(),
   /** For an agent host that you start yourself: false when it does not share its work folder with the agents of the orchestrator. */
   WHOOSH_AGENT_CACHE_SHARED: flag(true),
   /** The orchestrator sets it in a container that serves one round. Code from forks runs only there, or in a sandbox. Do not set it here. */

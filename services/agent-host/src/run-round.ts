@@ -5,6 +5,7 @@ import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { inSpan, type Log } from '@whoosh/lifecycle/telemetry';
 import { openCache } from './cache/cache.ts';
+import { openRoom } from './checks/room.ts';
 import { endAgentPrograms } from './coding-agent/environment.ts';
 import { startAgent } from './coding-agent/start-agent.ts';
 import { type Env } from './config.ts';
@@ -24,12 +25,14 @@ import { openRepository } from './git/open-repository.ts';
 import { Transcript } from './transcript/transcript.ts';
 import { trialRound } from './trial/trial-round.ts';
 import { answerRound } from './work/answerer.ts';
+import { reviewInTurn } from './work/early-review.ts';
 import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
 import { type FailedRound, failureOf } from './work/reason-of.ts';
 import { FolderLimit } from './work/folder-limit.ts';
 import { type Round } from './work/round.ts';
 import { RoundFolder } from './work/round-folder.ts';
+import { RoundTimer } from './work/round-timer.ts';
 import { roundReport } from './work/round-report.ts';
 import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
@@ -69,6 +72,7 @@ export async function runRound(options: RoundOptions): Promise<void> {
 async function workOnRound(options: RoundOptions): Promise<void> {
   const { env, session, signal, log, report } = options;
   const { rest, taskId, role } = session;
+  const timer = new RoundTimer();
   const [{ result }, task] = await Promise.all([
     withRetry(() => rest.task(taskId), signal, log),
     withRetry(() => rest.work(taskId), signal, log),
@@ -82,12 +86,18 @@ async function workOnRound(options: RoundOptions): Promise<void> {
   const { run } = place;
   const folder = join(env.WHOOSH_WORK_DIR, `${taskId}.${task.attempt}`, place.folder);
   await options.onFolder?.(folder);
-  await using limit = new FolderLimit({ folder, mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB, log });
+  const cache = openCache(env, log);
+  const room = openRoom(env, cache);
+  const mibMax = env.WHOOSH_AGENT_DISK_MAX_MIB;
+  await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => room.close() });
   await using transcript = new Transcript({ agentId: session.agentId, rest, log });
   await using resources = new AsyncDisposableStack();
   try {
     const folderFull = limit.full;
-    const known = { task, answeredFeedback: result?.feedback ?? 0, transcript, signal, folderFull, log };
+    const answeredFeedback = task.candidate?.feedback ?? result?.feedback ?? 0;
+    const readTask = () => withRetry(() => rest.work(taskId), signal, log);
+    const parts = { session, readTask, timer, cache, room, transcript, signal, folderFull, log };
+    const known = { task, answeredFeedback, ...parts };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
     const submit = await workOf(() => openRound(options, place, known, resources), role, known);
     await withRetry(() => submit(session, common), signal, log).catch((cause: unknown) => {
@@ -120,14 +130,24 @@ type Submission = Pick<work.TaskWork, 'attempt'> & { readonly round: number; rea
 type Submit = (session: WorkSession, common: Submission, rejection?: string) => Promise<unknown>;
 
 /** What is known of a round before its folder is open. */
-type KnownRound = Pick<Round, 'task' | 'answeredFeedback' | 'transcript' | 'signal' | 'folderFull' | 'log'>;
+type KnownRound = Pick<
+  Round,
+  | 'task'
+  | 'answeredFeedback'
+  | 'session'
+  | 'readTask'
+  | 'timer'
+  | 'cache'
+  | 'room'
+  | 'transcript'
+  | 'signal'
+  | 'folderFull'
+  | 'log'
+>;
 
 /** Does the work of the role, and returns how to submit it. After any error, the result says why the round failed. */
-async function workOf(
-  open: () => Promise<Round>,
-  role: string,
-  { task, answeredFeedback, transcript, signal, log }: KnownRound,
-): Promise<Submit> {
+async function workOf(open: () => Promise<Round>, role: string, known: KnownRound): Promise<Submit> {
+  const { task, answeredFeedback, transcript, signal, log } = known;
   const failed = { outcome: 'failed' as const, head: null };
   const reason = (cause: unknown) => {
     if (signal.aborted) throw cause;
@@ -140,13 +160,19 @@ async function workOf(
       findings: [],
       feedback: answeredFeedback,
     });
-    const review = await open()
-      .then(reviewRound)
-      .catch((cause: unknown) => failedReview(reason(cause)));
+    const opened = open();
+    const review = await reviewInTurn(known, (present) =>
+      opened
+        .then((round) => reviewRound({ ...round, ...present }))
+        .catch((cause: unknown) => ({ ...failedReview(reason(cause)), feedback: present.answeredFeedback })),
+    );
     log.info({ outcome: review.outcome, head: review.head }, 'round ended');
     if (review.outcome === 'failed') transcript.add({ kind: 'error', text: review.summary });
     return ({ rest, taskId }, common, rejection) => {
-      const sent = rejection === undefined ? withKnownCause(task, review) : failedReview(rejected(rejection));
+      const sent =
+        rejection === undefined
+          ? withKnownCause(task, review)
+          : { ...failedReview(rejected(rejection)), feedback: review.feedback };
       return rest.submitReview(taskId, { ...fitReview(sent), ...common });
     };
   }
@@ -160,7 +186,10 @@ async function workOf(
     feedback: answeredFeedback,
   });
   const done = await open()
-    .then(chooseWork(task))
+    .then(async (round): Promise<ExecutorResult> => {
+      const ended = await chooseWork(task)(round);
+      return task.takes_times ? { ...ended, times: round.timer.read(round.workingTime) } : ended;
+    })
     .catch((cause: unknown) => failedResult(reason(cause)));
   const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done)] };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
@@ -194,7 +223,7 @@ async function openRound(
 ): Promise<Round> {
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
   assert(endpoint, 'checked when the environment was read');
-  const { task, transcript, signal, log } = known;
+  const { task, readTask, cache, transcript, signal, log } = known;
   const reports = roundReport(task.claims, report);
   const [workingTime] = await Promise.all([
     workingTimeOf(session, signal, log),
@@ -205,13 +234,11 @@ async function openRound(
   const isTrusted = task.request?.pull?.is_trusted !== false;
   resources.use(await openSandboxes({ env, folder: path, isTrusted, log }));
   const folder = await RoundFolder.open(path, profile);
-  const readTask = () => withRetry(() => session.rest.work(task.task_id), signal, log);
   const access = {
     endpoint,
     repository: async () => (await readTask()).repository,
     token: () => session.token,
   };
-  const cache = openCache(env, log);
   const git = await openRepository({
     cache,
     run,
@@ -230,15 +257,12 @@ async function openRound(
     folder,
     workingTime,
     git: resources.use(git),
-    cache,
     installs: trustedInstalls({ session, signal, log }),
     env,
-    session,
     run,
     secrets: () => [session.token, session.modelToken].filter((token) => token !== undefined),
     startAgent: (agent) => startAgent({ env, session, folder, run, transcript, log }, agent),
     endPrograms: () => endAgentPrograms(run),
-    readTask,
     readAttachment: (id) => readAttachment(access, id, { signal, log }),
     uploadScreenshot: (name, content) => uploadScreenshot(access, name, content, { signal, log }),
     ...reports,

@@ -8,7 +8,7 @@ import { freePort } from '@whoosh/testkit';
 import { afterEach, expect, test } from 'vitest';
 import { createChecks } from '../src/checks/checks.ts';
 import { createEnvironment } from '../src/environment/environment.ts';
-import { TestRepository } from './environment/test-repository.ts';
+import { git, TestRepository } from './environment/test-repository.ts';
 
 const NODE = JSON.stringify(process.execPath);
 let resources = new AsyncDisposableStack();
@@ -52,6 +52,7 @@ async function open(
   const folder = join(repository.folder, 'checks');
   const environment = resources.use(createEnvironment(options));
   const source = { ...repository.source, restore };
+  const treeOf = async (commit: string) => git(repository.objects, 'rev-parse', `${commit}^{tree}`).trim();
   return {
     store,
     folder,
@@ -66,7 +67,7 @@ async function open(
         environment,
         source,
         folder,
-        session: { rest: rest as Rest, taskId: 'task' },
+        sharing: { rest, id: 'task', treeOf, machine: [] },
       }).run({ head: repository.commit(changed), base: repository.main }, beside),
   };
 }

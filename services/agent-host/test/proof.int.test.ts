@@ -120,14 +120,21 @@ describe('with node:test', () => {
     expect(found.results).toMatchObject([{ status: 'passed' }]);
   });
 
-  test('the repeats of a proof run only its tests', async () => {
+  test('the runs of a proof have only its tests', async () => {
     await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
     const found = await prove({ ...FIX, ...NEW }, { 'test/other.test.mjs': flakyTest(folder.path, []) });
     expect(found.verdict).toBe('proven');
-    expect(
-      await readFile(`${folder.path}/runs`, 'utf8'),
-      'the change, the base, and the base with the test',
-    ).toBe('xxx');
+    expect(await readFile(`${folder.path}/runs`, 'utf8'), 'the change and the base').toBe('xx');
+  });
+
+  test('a test that needs the one before it is judged with all tests', async () => {
+    const first = `${HEADER}let input;\ntest('sets', () => {\n  input = -1;\n});\n`;
+    const second = `test('uses', () => {\n  assert.equal(abs(input), 1);\n});\n`;
+    const found = await prove(
+      { ...FIX, 'test/order.test.mjs': first + second },
+      { 'test/order.test.mjs': first },
+    );
+    expect(found).toMatchObject({ verdict: 'proven', tests: ['uses'] });
   });
 
   describe('the old tests run against the new code', () => {

@@ -104,7 +104,10 @@ test('three deliveries of a new issue, and polls of two replicas, create one tas
   );
   const [task] = await allTasks();
   expect(await allTasks()).toHaveLength(1);
-  expect(task).toMatchObject({ kind: 'brief', status: 'open', attempt: 1, number, revision: 1 });
+  expect(task).toMatchObject({ kind: 'brief', status: 'open', attempt: 1, number });
+  // The brief's stage may have changed the task since, but no delivery or poll has.
+  const { items } = await environment.bus.call(history.listMonitorHistory, { id: task?.id ?? '', limit: 50 });
+  expect(items.filter(({ by }) => by === 'poll' || by === 'webhook')).toHaveLength(1);
   await until(() => happened('task.opened').length > 0);
   expect(happened('task.opened')).toHaveLength(1);
 });

@@ -115,7 +115,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
       ...addresses.signIn,
     },
     triggers: { bots: ['renovate'], acceptOwnUser: false, account: 'auto', ...addresses.triggers },
-    pollIntervalMs: addresses.pollIntervalMs ?? 250,
+    pollIntervalMs: addresses.pollIntervalMs ?? 1_000,
     sweepIntervalMs: addresses.sweepIntervalMs ?? 3_600_000,
     installs: { msMax: 3_600_000, oneMibMax: 1_024, allMibMax: 4_096, ...addresses.installs },
     ciLimits: addresses.ciLimits ?? { startMs: 900_000, runMs: 10_800_000 },

@@ -1,3 +1,4 @@
+import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { repositories, tasks } from '@whoosh/contracts';
 import { ON_GITEA, type Person, until } from '@whoosh/testkit';
@@ -168,8 +169,10 @@ test('forgets the check of an issue that was deleted meanwhile', ON_GITEA, async
 
 test('an issue with 33 MB of comments starts nothing, and others go on', ON_GITEA, async () => {
   const { number } = await environment.dev.createIssue(REPO, { title: 'Fix it' });
-  for (let count = 0; count < 11; count += 1)
-    await environment.dev.comment(REPO, number, 'x'.repeat(3 * 1_048_576));
+  for (let count = 0; count < 11; count += 1) await environment.dev.comment(REPO, number, 'long');
+  // Gitea needs seconds to search each such comment for references.
+  using database = new DatabaseSync(environment.gitea.databaseFile, { timeout: 20_000 });
+  database.prepare("update comment set content = ? where content = 'long'").run('x'.repeat(3 * 1_048_576));
   await addRepository();
   await environment.dev.addLabels(REPO, number, WORK.labels);
   const other = await createWork();

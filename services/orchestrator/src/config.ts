@@ -250,6 +250,7 @@ export function isDevelopment(env: Partial<Env>): boolean {
 const PASSED_ON = [
   'WHOOSH_AGENT_DISK_MAX_MIB',
   'WHOOSH_AGENT_CACHE_MAX_MIB',
+  'WHOOSH_AGENT_EXTRA_RUNS_MAX',
   'TZ',
   'BACKBEAT_REQUIRE_SIGNATURES',
   'LOG_LEVEL',

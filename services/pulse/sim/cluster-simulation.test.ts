@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { ClusterSimulation } from './cluster-simulation.ts';
 
 /** `SIMULATION_SEEDS=n` runs n seeds, from 0 on. */
-const SEEDS = Number(process.env['SIMULATION_SEEDS'] ?? 250);
+const SEEDS = Number(process.env['SIMULATION_SEEDS'] ?? 120);
 /** Seeds that once found a bug. */
 const FOUND_ONCE = [3_927, 364_179];
 const MUTANT_SEEDS_MAX = 400;

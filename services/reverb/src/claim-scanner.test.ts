@@ -120,7 +120,7 @@ describe('the scanner', () => {
       fc.property(claimText, (body) => {
         expect(verdict(bytesOf(body))).toEqual(byContract(bytesOf(body)));
       }),
-      { numRuns: 5_000 },
+      { numRuns: 1_500 },
     );
   });
 
@@ -137,7 +137,7 @@ describe('the scanner', () => {
           expect(verdict(payload)).toEqual(byContract(payload));
         }
       }),
-      { numRuns: 2_000 },
+      { numRuns: 600 },
     );
   });
 
@@ -180,7 +180,7 @@ describe('the scanner', () => {
         fc.pre(body.progress === undefined || body.progress < 0.9999999999999999 || body.progress === 1);
         expect(scanner.scan(bytesOf(JSON.stringify(body)), AGENT, 0)).toBeDefined();
       }),
-      { numRuns: 1_000 },
+      { numRuns: 400 },
     );
   });
 

@@ -83,6 +83,7 @@ const rounded = (ppm: number): number => Math.round(ppm * 100) / 100;
 
 export const alone: Row = {
   name: 'B10',
+  hasLevel: true,
   subject: 'beat',
   method: `Three SDKs follow a pulse at ${BPM} BPM for ${LOCK_S} s, and then beat alone for ${ALONE_S} s. Their clocks are made wrong by ${OSCILLATORS_PPM.join(', ')} ppm. The worst one counts.`,
   async measure() {
@@ -113,6 +114,13 @@ export const alone: Row = {
           unit: 'ppm',
           baseline: { what: 'chained timers', figure: Math.abs(chained) },
           aim: { max: AIM_PPM },
+        },
+        {
+          what: `drift of an agent's timer, over ${ALONE_S} s`,
+          figure: worst / 10_000,
+          unit: '%',
+          aim: { max: 1 },
+          isLevel: true,
         },
       ],
       figures: {

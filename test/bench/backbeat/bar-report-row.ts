@@ -6,6 +6,9 @@ import { type Audit, ReportStage } from './report-stage.ts';
 const AGENTS = scaled(10_000, 50);
 /** Two cores run the agents, nats-server, reverb and the subscribers together. */
 const TEMPO_BPM = IS_SHORT ? 240 : 30;
+const BEAT_MS = 60_000 / TEMPO_BPM;
+/** The default of reverb. */
+const GRACE_MS = Math.min(BEAT_MS / 4, 500);
 const BAR_LENGTH = 2;
 const WINDOWS = scaled(35, 7);
 /** Time until the programs are compiled and the grids are estimated. */
@@ -45,6 +48,7 @@ function fault(what: string, audit: Audit): string | undefined {
 
 export const barReports: Row = {
   name: 'B8',
+  hasLevel: true,
   subject: 'claims',
   method: `${withCommas(AGENTS)} agents at ${TEMPO_BPM} BPM, with late, doubled and invalid claims, for ${WINDOWS} windows, of which the first ${WARM_UP_WINDOWS} are not timed. Then reverb is killed ${KILLS} times. Each window must have one report, equal to a recomputation from the stream.`,
   async measure() {
@@ -60,6 +64,13 @@ export const barReports: Row = {
           figure: p99,
           unit: 'ms',
           aim: { max: DELAY_P99_MAX_MS },
+        },
+        {
+          what: 'downbeat → BarReport, slowest',
+          figure: (GRACE_MS + percentile(delays, 1)) / BEAT_MS,
+          unit: 'beats',
+          aim: { max: 1 },
+          isLevel: true,
         },
       ],
       figures: {

@@ -114,6 +114,7 @@ function figuresOf(name: string, counts: Counts): Figures {
 
 export const delivery: Row = {
   name: 'B5',
+  hasLevel: true,
   subject: 'beat',
   method: `The time counts from the beat's place on the grid to the SDK's callback, at ${BPM} BPM. The many agents share ${CONNECTIONS} connections in ${PROCESSES} processes. The baseline is a bare message on the same connections, at the same time.`,
   async measure() {
@@ -137,6 +138,13 @@ export const delivery: Row = {
         lineOf(`beat → ${withCommas(AGENTS)} agents, p95`, many),
         lineOf('beat → one agent beside StatusClaims, p95', one),
         { what: 'StatusClaims meanwhile', figure: perSecond, unit: 'per s', aim: { min: CLAIMS_PER_S_MIN } },
+        {
+          what: 'delivery of a beat, p95, the worse of both loads',
+          figure: Math.max(many.delivery.quantile(0.95), one.delivery.quantile(0.95)),
+          unit: 'ms',
+          aim: { max: 100 },
+          isLevel: true,
+        },
       ],
       figures: {
         beside_claims_beats: one.beats,

@@ -89,6 +89,7 @@ function lineOf({ condition, fast, floor }: Timed): Line {
 
 export const driverJitter: Row = {
   name: 'B4',
+  hasLevel: true,
   subject: 'beat',
   method: `${SAMPLES} beats of pulse's own thread at 987.6 BPM: idle, beside 200 MB/s of garbage on the main thread, and beside ${BUSY_PER_CORE} busy processes for each core. At the same time, a C program only waits with \`clock_nanosleep\`.`,
   async measure() {
@@ -99,7 +100,16 @@ export const driverJitter: Row = {
       const timed: Timed[] = [];
       for (const condition of CONDITIONS) timed.push(await timeUnder(condition, nats.url, floorProgram));
       return {
-        lines: timed.map(lineOf),
+        lines: [
+          ...timed.map(lineOf),
+          {
+            what: 'jitter of the beat, p95, the worst of three loads',
+            figure: Math.max(...timed.map(({ fast }) => percentile(fast, 0.95))),
+            unit: 'ms',
+            aim: { max: 20 },
+            isLevel: true,
+          },
+        ],
         figures: {
           n: timed[0]?.fast.length ?? 0,
           ...merged(timed, ({ condition: name, fast, steady }) => ({

@@ -2,11 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { processorSeconds, processTree } from '../../counts/processor-time.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
-import { BASELINE, startRelease } from '../release.ts';
+import { baselineOf, startRelease } from '../release.ts';
 import { type Row, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
+const RELEASE = '2d83196c';
 const SETTLE_SECONDS = scaled(40, 0);
 const IDLE_SECONDS = scaled(50, 1);
 const KIB_PER_MB = 1_024;
@@ -20,12 +21,15 @@ export const idleCost: Row = {
     `\`whoosh up\` and the release's \`make run-dev\` each watch one repository of a real Gitea, without simulated agents. After ${SETTLE_SECONDS} s, the processor time of ${IDLE_SECONDS} s is counted, and then the memory. ` +
     'All processes count, also NATS, PostgreSQL, the launcher and a spare agent host; Gitea counts on neither side. PSS counts a shared page once, and RSS once for each process that uses it.',
   async measure() {
-    const [own, release] = [await measureIdle(startWorkingWhoosh), await measureIdle(startRelease)];
+    const [own, release] = [
+      await measureIdle(startWorkingWhoosh),
+      await measureIdle(() => startRelease(RELEASE)),
+    ];
     const line = (what: string, name: keyof IdleCost, unit: string, ratioMax: number) => ({
       what,
       figure: own[name],
       unit,
-      baseline: { what: BASELINE, figure: release[name] },
+      baseline: { what: baselineOf(RELEASE), figure: release[name] },
       aim: { ratioMax },
     });
     return {

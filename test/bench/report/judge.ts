@@ -12,6 +12,7 @@ export interface JudgedLine {
   readonly aim: string;
   /** Null for a line without an aim. */
   readonly met: boolean | null;
+  readonly isLevel?: true;
 }
 
 export function judge(line: Line): JudgedLine {
@@ -25,6 +26,7 @@ export function judge(line: Line): JudgedLine {
     ratio: Number.isFinite(ratio) ? times(ratio) : '',
     aim: verdict?.words ?? '',
     met: verdict?.isMet ?? null,
+    ...(line.isLevel && { isLevel: true }),
   };
 }
 

@@ -37,8 +37,14 @@ export function describe(result: Result): string[] {
 function sections({ commit, machine, rows, results }: Report): string[] {
   const resultOf = (row: Row) => results.find((result) => result.row === row.name);
   const tables = Object.entries(SUBJECTS).flatMap(([subject, title]) => {
-    const own = rows.filter((row) => row.subject === subject);
-    const measured = own.flatMap((row) => resultOf(row) ?? []);
+    const isLevel = subject === 'levels';
+    const own = rows.filter((row) => (isLevel ? row.hasLevel : row.subject === subject));
+    const measured = own
+      .flatMap((row) => resultOf(row) ?? [])
+      .map((result) => ({
+        ...result,
+        lines: result.lines.filter((line) => (line.isLevel ?? false) === isLevel),
+      }));
     const missing = own.filter((row) => resultOf(row) === undefined).map(({ name }) => name);
     return [
       ...(own.length > 0 ? [`## ${title}`] : []),

@@ -14,7 +14,7 @@ import { type TeamGitea } from './team-gitea.ts';
 const START_TIMEOUT_MS = 180_000;
 const STOP_GRACE_MS = 60_000;
 const OUTPUT_KEPT_CHARS = 8_000;
-const LAUNCHER = 'packages/launcher/src/main.ts';
+export const UP = ['packages/launcher/src/main.ts', 'up', '--no-input', '--no-sign-in'] as const;
 
 export interface CommandOptions {
   /** It is not stopped with WHOOSH. */
@@ -34,7 +34,7 @@ export interface StartedCommand extends WhooshClients, AsyncDisposable {
 
 /** `whoosh up` of this checkout. */
 export function startUp(options: CommandOptions): Promise<StartedCommand> {
-  return startCommand(repositoryRoot, [LAUNCHER, 'up', '--no-input', '--no-sign-in'], options);
+  return startCommand(repositoryRoot, UP, options);
 }
 
 /** Runs Node with these arguments in an installed checkout, with the variables that its Makefile sets. */

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { GiteaRefusal, until } from '@whoosh/testkit';
 import { UserRepository } from '../../main-workflow/user-repository.ts';
 import { distribution, faultsOf, IS_SHORT, median, type Row, scaled } from '../row.ts';
-import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
+import { IN_SANDBOX, startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
 const TASKS = scaled(9);
 /** Gitea and WHOOSH finish the work that the new issue and the last pull request have caused. */
@@ -46,9 +46,9 @@ async function plainGit(repository: UserRepository, name: string): Promise<numbe
 export const labelToPullRequest: Row = {
   name: 'M7',
   subject: 'tasks',
-  method: `${TASKS} tasks in \`whoosh up\`, one after another, with webhooks and without a reviewer. The agent is a shell script that writes one file. After each task, plain git clones, commits and pushes, and \`POST /pulls\` follows.`,
+  method: `${TASKS} tasks in \`whoosh up\`, one after another, with webhooks and the sandbox, and without a reviewer. The agent is a shell script that writes one file. After each task, plain git clones, commits and pushes, and \`POST /pulls\` follows.`,
   async measure() {
-    await using whoosh = await startWorkingWhoosh();
+    await using whoosh = await startWorkingWhoosh(IN_SANDBOX);
     const repository = await (
       await UserRepository.create(whoosh, 'small', { 'README.md': 'Hello\n' })
     ).watch();
@@ -68,7 +68,7 @@ export const labelToPullRequest: Row = {
           figure: median(ours),
           unit: 'ms',
           baseline: { what: 'plain git', figure: median(plain) },
-          aim: { ratioMax: 1.5 },
+          aim: { ratioMax: 1.8 },
         },
       ],
       figures: distribution(ours),

@@ -1,5 +1,3 @@
-import { cpus } from 'node:os';
-import { processorSeconds } from '../../counts/processor-time.ts';
 import { faultsOf, type Row } from '../row.ts';
 import { startUp } from '../systems/start-command.ts';
 import { startTeamGitea, type TeamGitea } from '../systems/team-gitea.ts';
@@ -9,18 +7,13 @@ const AIM = { ratioMax: 1.1 };
 
 async function costWith(gitea: TeamGitea, mode: 'on' | 'off'): Promise<Cost> {
   await using whoosh = await startUp({ gitea, env: { WHOOSH_SANDBOX: mode } });
-  // The time of the processes in a sandbox reaches no parent.
-  const used = () =>
-    cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0) / 1_000 -
-    (processorSeconds({ gitea: gitea.pid }).get('gitea') ?? Number.NaN);
-  return await costPerTask(whoosh, `sandbox-${mode}`, used);
+  return await costPerTask({ ...whoosh, giteaServer: gitea }, `sandbox-${mode}`);
 }
 
 export const sandboxCost: Row = {
   name: 'M17',
   subject: 'tasks',
-  method:
-    'As M14, with and without the sandbox. The processor time is that of the whole machine, without Gitea.',
+  method: 'As M14, with and without the sandbox.',
   async measure() {
     await using gitea = await startTeamGitea();
     const [on, off] = [await costWith(gitea, 'on'), await costWith(gitea, 'off')];

@@ -147,3 +147,13 @@ test('only a new leader that had no NATS connection may name one missed beat too
   expect(judge({ index: 3, node: 'n1' }, 'n1')).toMatch(/names 0 missed, 1 are/);
   expect(judge({ index: 3, node: 'n2' }, 'n2', 500)).toMatch(/names 0 missed, 1 are/);
 });
+
+test('one beat too many may be named as missed while connections to NATS break', () => {
+  const judge = (missed: number, toMs: number) =>
+    judgeWire([at(0), at(1), at(2), soundFrame({ index: 3, missed })], CLUSTER, [
+      { fromMs: 0, toMs, breaksNats: true },
+    ]).violations.join();
+  expect(judge(1, 9_000)).toBe('');
+  expect(judge(2, 9_000)).toMatch(/names 2 missed, 0 are/);
+  expect(judge(1, 500)).toMatch(/names 1 missed, 0 are/);
+});

@@ -38,6 +38,8 @@ export interface Excuse {
   readonly toMs: number;
   /** The pulse that was cut off from NATS, or had not connected again. */
   readonly withoutNats?: string;
+  /** Connections to NATS could break, also between the delivery of a beat and its return to the pulses. */
+  readonly breaksNats?: boolean;
 }
 
 export interface Accepted {
@@ -178,7 +180,8 @@ function* inOrder(firsts: readonly Accepted[]): Generator<string> {
 /**
  * Missing beats are named, and beats are not sent in a burst. A new leader names the beats that it has not received
  * until then. Frames of the previous leader can arrive later, from a cable that was cut. A new leader that had no NATS
- * connection cannot know whether the last reserved beat was sent, and counts it as sent.
+ * connection cannot know whether the last reserved beat was sent, and counts it as sent. A beat that has not come back over a
+ * connection that broke counts as missed.
  */
 function* continuous(
   accepted: readonly Accepted[],
@@ -194,8 +197,9 @@ function* continuous(
       node !== before.frame.metadata.node &&
       excusesAt(before.arrivedAtMs).some(({ withoutNats }) => withoutNats === node);
     const known = mayNotKnow ? gap - 1 : gap;
-    if (missed < known || missed > gap + lateBefore(accepted, at, late)) {
-      yield `beat ${frame.beat_index} of ${node} names ${missed} missed, ${gap} are`;
+    const unconfirmed = Number(excusesAt(arrivedAtMs).some(({ breaksNats }) => breaksNats));
+    if (missed < known || missed > gap + Math.max(unconfirmed, lateBefore(accepted, at, late))) {
+      yield `beat ${frame.beat_index} of ${node} names ${missed} missed, ${gap} are (at ${Math.round(arrivedAtMs)} ms, after one of ${before.frame.metadata.node})`;
     }
     const isDegraded = frame.metadata.cluster_health === 'degraded';
     if (Math.max(known, missed) > 0 && !isDegraded)

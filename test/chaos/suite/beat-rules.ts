@@ -20,6 +20,8 @@ export interface BeatRecord {
   readonly missingClaims: number;
   /** By how much the wall clock was set, each time. */
   readonly clockStepsMs?: readonly number[] | undefined;
+  /** The faults that can break connections to NATS, each until its recovery. */
+  readonly natsFaults?: readonly Pick<Excuse, 'fromMs' | 'toMs'>[];
 }
 
 /** More than the agents of the suite at any time. */
@@ -30,7 +32,8 @@ const ALWAYS: Excuse = { fromMs: 0, toMs: Infinity };
 /** All violations, as text. */
 export function judgeBeats(record: BeatRecord): readonly string[] {
   const { cluster, stored, heard, rows, recomputed, missingClaims } = record;
-  const { violations, accepted } = judgeWire(record.frames, cluster, [ALWAYS], record.clockStepsMs);
+  const excuses = [ALWAYS, ...(record.natsFaults ?? []).map((time) => ({ ...time, breaksNats: true }))];
+  const { violations, accepted } = judgeWire(record.frames, cluster, excuses, record.clockStepsMs);
   const frames = accepted.map(({ frame }) => frame);
   const reports = stored.map(({ text }) => numbersOf(backbeat.BarReport.parse(JSON.parse(text))));
   return [

@@ -57,7 +57,7 @@ async function run(): Promise<readonly string[]> {
   const load = await startLoad(whoosh);
   const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: true });
   const faults = new SuiteFaults(suite);
-  const recoveries = await commitAll(faults);
+  const { recoveries, natsFaults } = await commitAll(faults);
   work.stopOpening();
   await load.stop();
   const unfinished = await settled(whoosh);
@@ -77,7 +77,11 @@ async function run(): Promise<readonly string[]> {
       ...(await deadLetters(whoosh)),
       ...(await faults.unaccounted()),
     ],
-    beats: { ...(await collectBeats(whoosh, wire, suite.claims)), clockStepsMs: suite.clock?.stepsMs },
+    beats: {
+      ...(await collectBeats(whoosh, wire, suite.claims)),
+      clockStepsMs: suite.clock?.stepsMs,
+      natsFaults,
+    },
   };
   const all = [...judgeSuite(record), ...unnoticedViolations(record)];
   if (all.length > 0 && process.env['KEEP'] !== undefined)
@@ -85,8 +89,9 @@ async function run(): Promise<readonly string[]> {
   return all;
 }
 
-async function commitAll(faults: SuiteFaults): Promise<readonly Recovery[]> {
+async function commitAll(faults: SuiteFaults) {
   const recoveries: Recovery[] = [];
+  const natsFaults: { fromMs: number; toMs: number }[] = [];
   const startedMs = performance.now();
   const seconds = (ms: number) => (ms / 1_000).toFixed(1);
   for (const fault of plan) {
@@ -94,12 +99,14 @@ async function commitAll(faults: SuiteFaults): Promise<readonly Recovery[]> {
     const atMs = performance.now() - startedMs;
     const recovery = await faults.commit(fault);
     recoveries.push(recovery);
+    if (/nats|sleep/.test(fault.victim ?? fault.kind))
+      natsFaults.push({ fromMs: startedMs + atMs, toMs: performance.now() });
     const { readyMs, accountedMs, missing } = recovery;
     console.log(
       `${seconds(atMs).padStart(9)} s  ${describe(fault)}: ready after ${seconds(readyMs)} s, agents after ${seconds(accountedMs)} s${missing && `, waited for ${missing}`}`,
     );
   }
-  return recoveries;
+  return { recoveries, natsFaults };
 }
 
 /** As a table for docs/BENCHMARKS.md. */

@@ -61,7 +61,8 @@ async function restore(release: string, directory: string): Promise<Stored> {
 /** Resolves when the monitor has read every issue again. */
 async function scan({ rest }: RunningWhoosh, repositoryId: string): Promise<void> {
   const path = `/api/v1/repositories/${repositoryId}`;
-  await rest.post(`${path}/sync`, { full: true });
+  // Right after its start, a busy monitor can answer too late. A second scan does no harm.
+  await until(() => rest.post(`${path}/sync`, { full: true }), { ...WAIT, describe: 'the start of a scan' });
   await until(async () => (await rest.get<{ scan: unknown }>(path)).scan === null, {
     ...WAIT,
     describe: 'the scan',

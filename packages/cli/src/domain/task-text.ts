@@ -1,6 +1,6 @@
 /** A task for the terminal. */
 import type { taskDetails, tasks } from '@whoosh/contracts';
-import { taskWord } from '@whoosh/contracts/words';
+import { taskWord, timeParts } from '@whoosh/contracts/words';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
 import { proofText } from './proof-text.ts';
@@ -44,6 +44,7 @@ export function taskText(task: Task, details: taskDetails.TaskDetails | undefine
     ['asked by', task.requested_by],
     ['attempt', String(task.attempt)],
     ['elapsed', details && elapsed(details, nowMs)],
+    ['time', details?.times && timesText(details.times)],
     ['branch', task.branch],
     ['pull request', pull && `${pull.url} (${pull.state}, CI: ${pull.checks})`],
     ...(details ? evidenceFields(details.evidence) : [['last result', last] as const]),
@@ -57,6 +58,12 @@ function elapsed(
   nowMs: number,
 ): string | null {
   return start && duration((end === null ? nowMs : unixMs(end)) - unixMs(start));
+}
+
+function timesText(times: taskDetails.TaskTimes): string {
+  return timeParts(times)
+    .map(({ name, ms }) => `${name} ${duration(ms)}`)
+    .join(', ');
 }
 
 function evidenceFields({ head, checks, proof, review, notices }: taskDetails.TaskEvidence) {

@@ -24,6 +24,8 @@ export interface InboxMessage {
   readonly body: unknown;
   /** Failed attempts so far. */
   readonly attempts: number;
+  /** The same for messages of one entity that had all arrived before the first was handled. So one reading of their source covers them. */
+  readonly batch?: object;
   readonly lease: MessageLease;
 }
 

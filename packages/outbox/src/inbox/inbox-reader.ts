@@ -40,8 +40,8 @@ const FULL_CHECK_MS = 1_000;
 const COUNT_EVERY = 1_000;
 /** The former reader may store its last messages. Nothing else wakes this one then. */
 const OLDER_CHECK_MS = 100;
-/** Messages that no handler needs wait this long for further ones, so that one statement stores them all. */
-const IGNORED_WAIT_MS = 100;
+/** Messages that no handler needs wait this long for further ones, so that one statement stores them all. NATS repeats them after 2 s. */
+const IGNORED_WAIT_MS = 800;
 const SLEEP_MS_MAX = 60_000;
 const PIN_HEADER = 'Nats-Pin-Id';
 

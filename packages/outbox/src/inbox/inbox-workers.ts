@@ -187,7 +187,7 @@ export class InboxWorkers {
       for (const message of messages) {
         if (signal.aborted) break;
         const outcome = await withRemoteTrace(message.headers['traceparent'], () =>
-          this.#handleMessage(message, before, turn),
+          this.#handleMessage(message, before, turn, messages),
         );
         if (turn.isReleased || outcome === 'retry' || outcome === 'paused' || outcome === 'lease_lost')
           return;
@@ -203,7 +203,12 @@ export class InboxWorkers {
     this.#replicas.wakeOthers();
   }
 
-  async #handleMessage(stored: StoredMessage, before: FailureRecord, turn: Turn): Promise<Outcome> {
+  async #handleMessage(
+    stored: StoredMessage,
+    before: FailureRecord,
+    turn: Turn,
+    batch: object,
+  ): Promise<Outcome> {
     const { consumer, metrics, store } = this.#options;
     const startedAt = performance.now();
     let outcome: Outcome = 'done';
@@ -217,7 +222,7 @@ export class InboxWorkers {
       },
     };
     try {
-      const message = this.#toMessage(stored, before, lease);
+      const message = { ...this.#toMessage(stored, before, lease), batch };
       await inSpan(
         `process ${consumer.name}`,
         { kind: 'consumer', attributes: attributesOf(stored, consumer) },

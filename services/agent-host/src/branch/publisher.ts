@@ -126,7 +126,7 @@ export class Publisher {
         await squash(this.#parts, head, await this.#unpushed(head), known),
         notice,
       );
-    } else if (result === 'pushed') await this.#branch.replaceHead(head);
+    }
     return result === 'pushed' || result === 'refused';
   }
 

@@ -70,6 +70,12 @@ export class Cache {
     };
   }
 
+  /** A lock without an entry. Undefined while it is held. */
+  async tryLock(name: string): Promise<AsyncDisposable | undefined> {
+    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    return await tryLock(join(this.#options.folder, `${sha256Hex(name).slice(0, KEY_CHARACTERS)}.lock`));
+  }
+
   /** The path of a file that is too small to count towards the limit. Its folder may not exist. */
   smallFile(kind: 'python', key: string): string {
     return join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}.json`);
@@ -105,14 +111,22 @@ export class Cache {
 
 async function lock(path: string, signal: AbortSignal): Promise<AsyncDisposable> {
   for (;;) {
+    const held = await tryLock(path);
+    if (held !== undefined) return held;
+    await wait(LOCK_POLL_MS, undefined, { signal });
+  }
+}
+
+async function tryLock(path: string): Promise<AsyncDisposable | undefined> {
+  for (;;) {
     try {
       await writeFile(path, String(process.pid), { flag: 'wx' });
       break;
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     }
-    if (await isAbandoned(path)) await rm(path, { force: true });
-    else await wait(LOCK_POLL_MS, undefined, { signal });
+    if (!(await isAbandoned(path))) return undefined;
+    await rm(path, { force: true });
   }
   const touching = keepFresh(path);
   return {

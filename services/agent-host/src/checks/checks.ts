@@ -1,8 +1,8 @@
 /** Runs the checks on the commit of a change, and on its base when one fails. */
-import { type work } from '@whoosh/contracts';
+import { work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '../domain/path-list.ts';
-import { BaseResults } from './base-results.ts';
+import { BaseRuns } from './base-runs.ts';
 import { type Outcome } from './domain/outcome.ts';
 import {
   blockedResults,
@@ -18,7 +18,9 @@ import {
   needsBase,
   linterResult,
 } from './domain/verdict.ts';
+import { EarlyRuns, hasPassed } from './early-runs.ts';
 import { runChecks } from './run-checks.ts';
+import { StoredResults } from './stored-results.ts';
 import {
   type BaseRun,
   type Beside,
@@ -27,8 +29,12 @@ import {
   type Checks,
   type ChecksOptions,
   type CommitRun,
+  type Meanwhile,
   type RunRequest,
 } from './types.ts';
+
+const REUSED =
+  '[The same files have passed this check in an earlier run, so it did not run again. That run has printed:]';
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);
@@ -36,24 +42,29 @@ export function createChecks(options: ChecksOptions): Checks {
 
 class RepositoryChecks implements Checks {
   readonly #options: ChecksOptions;
-  readonly #stored: BaseResults;
-  /** The last run on a base commit. It also has what is not stored, so that each turn of a round need not repeat it. */
-  #last: { readonly commit: string; readonly checks: readonly Check[]; readonly run: BaseRun } | undefined;
-
+  readonly #stored: StoredResults;
+  readonly #early: EarlyRuns;
+  readonly #base: BaseRuns;
   /** Whether a server in the workspace of the agent has been in the way. Then it ends at once, and the checks run only once. */
   #hasFixedPort = false;
 
   constructor(options: ChecksOptions) {
     this.#options = options;
-    this.#stored = new BaseResults(options);
+    this.#stored = new StoredResults(options);
+    this.#early = new EarlyRuns(options);
+    this.#base = new BaseRuns(options, this.#stored, this.#early);
   }
 
-  async run({ order, ...commits }: Change, beside: Beside): Promise<CheckRun> {
+  async run(change: Change, beside: Beside): Promise<CheckRun> {
+    const { order, ...commits } = change;
     const { checks } = this.#options.plan;
     if (checks.length === 0 && order === undefined)
       return { results: [], notices: [], hasStoppedBackground: false };
-    if (this.#hasFixedPort) await beside.stopBackground();
-    let head = await runChecks(this.#options, { commit: commits.head, checks, order }, beside);
+    const reused = order === undefined ? await this.#stored.findPassed(commits.head, checks) : undefined;
+    const first = reused
+      ? { run: reusedRun(reused), hadCompany: false }
+      : await this.#runOnHead(change, beside);
+    let head = first.run;
     const failing = [...head.outcomes].flatMap(([check, outcome]) => (needsBase(outcome) ? [check] : []));
     const base =
       commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
@@ -78,7 +89,10 @@ class RepositoryChecks implements Checks {
     const results = [...head.outcomes].map(([check, outcome]) => {
       const [result, flaky] = [resultOf(check, outcome), head.flaky?.get(check)];
       return flaky
-        ? { ...result, note: [flakyNote(check, flaky), result.note].filter(Boolean).join(' ') }
+        ? {
+            ...result,
+            note: [flakyNote(check, flaky, first.hadCompany), result.note].filter(Boolean).join(' '),
+          }
         : result;
     });
     const unrun = results.filter(
@@ -109,6 +123,41 @@ class RepositoryChecks implements Checks {
       namedSteps: guessed.map(({ name }) => name),
       hasStoppedBackground: this.#hasFixedPort,
       head,
+    };
+  }
+
+  /** `hadCompany`: another run was under way, and could use the same ports and files. */
+  async #runOnHead({ head: commit, order, meanwhile }: Change, beside: Beside) {
+    const { plan, log } = this.#options;
+    if (this.#hasFixedPort) await beside.stopBackground();
+    const request = { commit, checks: plan.checks, order };
+    const endedBefore = this.#early.counts.ended;
+    const ended = new AbortController();
+    const running = runChecks(this.#options, request, beside).finally(() => ended.abort());
+    const others = (this.#early.isAllowed ? meanwhile?.(this.#meanwhile(ended.signal)) : undefined)?.catch(
+      (error: unknown) => log.info({ err: error, commit }, 'early runs not started'),
+    );
+    await Promise.allSettled([running, others]);
+    let run = await running;
+    let hadCompany = !this.#early.isSeparate && this.#early.counts.begun > endedBefore;
+    if (hadCompany && this.#early.hasPortConflict(run)) {
+      await this.#beAlone();
+      [run, hadCompany] = [await runChecks(this.#options, request, beside), false];
+    }
+    const isPlain = run.changed.size === 0 && !run.outcomes.values().some(needsBase);
+    if (hasPassed(run) && isPlain) await this.#stored.store(commit, run.outcomes, true);
+    return { run, hadCompany };
+  }
+
+  #meanwhile(signal: AbortSignal): Meanwhile {
+    const ended = new Promise<undefined>((resolve) =>
+      signal.addEventListener('abort', () => resolve(undefined)),
+    );
+    return {
+      signal,
+      isSeparate: this.#early.isSeparate,
+      startBase: (commit, checks) => void (signal.aborted || this.#base.start(commit, checks)),
+      run: (request) => (signal.aborted ? ended : Promise.race([this.#early.start(request), ended])),
     };
   }
 
@@ -144,53 +193,53 @@ class RepositoryChecks implements Checks {
     return { ...first, outcomes, texts, flaky };
   }
 
-  runOn(request: RunRequest, beside: Beside): Promise<CommitRun> {
-    return runChecks(this.#options, request, beside);
+  async runOn(request: RunRequest, beside: Beside): Promise<CommitRun> {
+    const early = await this.#early.take(request);
+    const mayFail = this.#early.isSeparate || request.repeatsFailure === true;
+    if (early && (mayFail || hasPassed(early)) && !this.#early.hasPortConflict(early)) return early;
+    await this.#beAlone();
+    // The failure that is put aside can also have been chance. More repeats make up for the second try.
+    const again = early && request.times !== undefined && { times: 2 * request.times };
+    return await runChecks(this.#options, { ...request, ...again }, beside);
   }
 
-  /** With no failing check, only the preparation is of interest. */
-  async onBase(commit: string, failing: readonly Check[], beside: Beside): Promise<BaseRun> {
-    const { plan, signal, log } = this.#options;
-    const checks = neededFor(plan.checks, failing);
-    if (this.#last?.commit === commit && checks.every((check) => this.#last?.checks.includes(check)))
-      return { ...this.#last.run, hasStoppedBackground: false };
-    const stored = await this.#findStored(commit, failing.length > 0 ? failing : plan.checks.slice(0, 1));
-    if (stored !== undefined) return { outcomes: stored, missing: [], hasStoppedBackground: false };
-    const background = await beside.countBackground();
-    try {
-      const run = await runChecks(
-        this.#options,
-        { commit, checks, label: 'without the change and its tests' },
-        beside,
-      );
-      this.#last = { commit, checks, run };
-      if (run.missing.length === 0)
-        for (const [check, outcome] of run.outcomes) await this.#stored.store(commit, check, outcome);
-      return run;
-    } catch (error) {
-      signal.throwIfAborted();
-      log.warn({ err: error, commit }, 'base commit not checked');
-      const hasStoppedBackground = (await beside.countBackground()) < background;
-      return {
-        steps: [],
-        outcomes: new Map(),
-        missing: ['It could not be checked out.'],
-        hasStoppedBackground,
-      };
-    }
+  onBase(commit: string, failing: readonly Check[], beside: Beside): Promise<BaseRun> {
+    return this.#base.get(commit, failing, beside, () => this.#beAlone());
   }
 
-  /** Returns undefined unless all are stored. */
-  async #findStored(commit: string, checks: readonly Check[]): Promise<Map<Check, Outcome> | undefined> {
-    const outcomes = new Map<Check, Outcome>();
-    for (const check of checks) {
-      const outcome = await this.#stored.find(commit, check);
-      if (outcome === undefined) return undefined;
-      outcomes.set(check, outcome);
-    }
-    // Without a check, nothing stored shows that the preparation has passed.
-    return outcomes.size === 0 ? undefined : outcomes;
+  prepareBase(commit: string, checks: readonly Check[]): void {
+    if (this.#early.isSeparate) this.#base.start(commit, checks);
   }
+
+  async stopEarlyRuns(): Promise<void> {
+    await Promise.all([this.#early.stop(), this.#early.isSeparate || this.#base.stop()]);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([this.#early.stop(), this.#base.stop()]);
+  }
+
+  /** Only a run on the base is worth the wait. */
+  async #beAlone(): Promise<void> {
+    await Promise.all([this.#early.stop(), this.#base.settled()]);
+  }
+}
+
+function reusedRun(stored: ReadonlyMap<Check, Outcome>): CommitRun {
+  const all = [...stored];
+  const shown = (output: string) =>
+    `${REUSED}\n${output.slice(REUSED.length + 1 - work.CHECK_OUTPUT_CHARACTERS_MAX)}`;
+  return {
+    outcomes: new Map(all.map(([check, outcome]) => [check, { ...outcome, output: shown(outcome.output) }])),
+    texts: new Map(all.map(([check, { output }]) => [check, output])),
+    steps: [],
+    failedSteps: [],
+    missing: [],
+    prepared: [],
+    repeats: [],
+    changed: new Map(),
+    hasStoppedBackground: false,
+  };
 }
 
 function changeNotices(run: CommitRun): string[] {
@@ -204,6 +253,9 @@ function failedNames({ inFiles, inOutput }: Outcome): string[] {
   return (inFiles ?? inOutput)?.failures.map(({ name }) => name) ?? [];
 }
 
-function flakyNote({ name }: Check, tests: readonly string[]): string {
-  return `\`${name}\` is flaky: it has failed once, and not when it was repeated${tests.length > 0 ? ` (${pathList(tests)})` : ''}.`;
+function flakyNote({ name }: Check, tests: readonly string[], hadCompany: boolean): string {
+  const finding = hadCompany
+    ? 'has failed beside another run, and not alone. It is flaky, or its runs share something'
+    : 'is flaky: it has failed once, and not when it was repeated';
+  return `\`${name}\` ${finding}${tests.length > 0 ? ` (${pathList(tests)})` : ''}.`;
 }

@@ -35,7 +35,7 @@ export async function runChecksAlone(options: RunPlace, request: RunRequest): Pr
 type RunPlace = Pick<ChecksOptions, 'environment' | 'source' | 'folder' | 'report' | 'signal'>;
 
 async function runOnce(options: RunPlace, request: RunRequest, processesBeside: number) {
-  const { commit, checks, order, label } = request;
+  const { commit, checks, order, only, label } = request;
   const { environment, source, folder, report, signal } = options;
   await mkdir(folder, { recursive: true });
   // Programs print real paths.
@@ -47,7 +47,7 @@ async function runOnce(options: RunPlace, request: RunRequest, processesBeside: 
   await mkdir(root);
   resources.use(await enclose({ writable: [root] }));
   const absent = await source.checkOut(place.checkout, commit);
-  const workspace = resources.use(await environment.open({ ...place, ...(label && { label }) }));
+  const workspace = resources.use(await environment.open({ ...place, signal, ...(label && { label }) }));
   const preparedMs = performance.now();
   const { steps } = workspace;
   const failedSteps = steps.filter(({ status }) => status === 'failed');
@@ -60,13 +60,14 @@ async function runOnce(options: RunPlace, request: RunRequest, processesBeside: 
   let hasConflict = processesBeside > 0 && failedSteps.some(({ name }) => name === 'setup');
   for (const check of hasConflict || findBlockingStep(failedSteps) ? [] : checks) {
     report({ state: 'executing', notes: `check: ${check.name}` });
-    const repeat = check === checks.at(-1) ? request.repeat : undefined;
-    for (let count = 1; count < (repeat?.times ?? 1); count += 1) {
-      repeats.push(await runCheck(workspace, place.home, check, { ...repeat, isRepeat: true }));
+    const times = check === checks.at(-1) ? request.times : undefined;
+    const asked = { only, isRepeat: times !== undefined };
+    for (let count = 1; count < (times ?? 1); count += 1) {
+      repeats.push(await runCheck(workspace, place.home, check, asked));
       await tracked.restore();
     }
-    const run = await runCheck(workspace, place.home, check, { ...repeat, isRepeat: repeat !== undefined });
-    if (repeat !== undefined) repeats.push(run);
+    const run = await runCheck(workspace, place.home, check, asked);
+    if (asked.isRepeat) repeats.push(run);
     const { text, ...outcome } = run;
     outcomes.set(check, { ...outcome, rewritten: await tracked.readRewritten() });
     texts.set(check, text);

@@ -1,10 +1,11 @@
 import { type acceptance, type work } from '@whoosh/contracts';
-import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type CheckoutSource, type Environment, type Workspace, type Step } from '../environment/types.ts';
 import { type Outcome, type Run } from './domain/outcome.ts';
+import { type Room } from './room.ts';
+import { type Sharing } from './stored-results.ts';
 
 export interface ChecksOptions {
   readonly plan: EnvironmentPlan;
@@ -12,8 +13,10 @@ export interface ChecksOptions {
   readonly source: CheckoutSource;
   /** For the checkouts of the checks. They are deleted after each run. */
   readonly folder: string;
-  /** Reads and stores the results on base commits. A run without a task has none. */
-  readonly session?: Pick<AgentSession, 'rest' | 'taskId'>;
+  /** Reads and stores results for other tasks. Untrusted code has none. */
+  readonly sharing?: Sharing | undefined;
+  /** Without it, all runs happen one after another. */
+  readonly room?: Room | undefined;
   readonly report: (activity: Activity) => void;
   readonly signal: AbortSignal;
   readonly log: Log;
@@ -42,9 +45,23 @@ export interface Change {
   readonly base: string;
   /** Its tests run on `head` only. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** Works while the checks run on `head`. They wait for its end. */
+  readonly meanwhile?: ((early: Meanwhile) => Promise<void>) | undefined;
 }
 
-export interface Checks {
+/** Starts runs that will probably be needed. `onBase` and `runOn` get their results. */
+export interface Meanwhile {
+  /** Whether a failure of such a run can count. */
+  readonly isSeparate: boolean;
+  /** Aborts when the checks have ended on the head. */
+  readonly signal: AbortSignal;
+  startBase(commit: string, checks: readonly Check[]): void;
+  /** Returns undefined at once when `signal` aborts, and when there is no room. */
+  run(request: RunRequest): Promise<CommitRun | undefined>;
+}
+
+/** Dispose ends the runs that nobody has asked for. */
+export interface Checks extends AsyncDisposable {
   /**
    * Runs all checks in a fresh checkout of `head`, and compares failures with those of `base`.
    *
@@ -55,6 +72,10 @@ export interface Checks {
   onBase(commit: string, checks: readonly Check[], beside: Beside): Promise<BaseRun>;
   /** Runs checks on any commit, and compares nothing. */
   runOn(request: RunRequest, beside: Beside): Promise<CommitRun>;
+  /** Starts these checks on a base commit while the agent works, if they cannot get in its way. */
+  prepareBase(commit: string, checks: readonly Check[]): void;
+  /** Ends the early runs on a change, because the agent goes on with it. */
+  stopEarlyRuns(): Promise<void>;
 }
 
 export interface RunRequest {
@@ -62,8 +83,12 @@ export interface RunRequest {
   readonly checks: readonly Check[];
   /** The acceptance tests run after the checks. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
-  /** Runs the last check several times, and only with these tests if its runner can choose them. */
-  readonly repeat?: { readonly times: number; readonly only: readonly string[] | undefined };
+  /** The names of the tests to run. A runner that cannot choose them runs all. */
+  readonly only?: readonly string[] | undefined;
+  /** Runs the last check so often, and never from the cache of its runner. */
+  readonly times?: number;
+  /** An earlier run has shown the failure. So it also counts here when other runs could disturb this one. */
+  readonly repeatsFailure?: boolean;
   /** For the titles in the transcript. */
   readonly label?: string;
 }

@@ -34,6 +34,9 @@ const PROOF_WORDS: Readonly<Record<proof.ProofResult, string>> = {
 const ONLY_THE_STEP =
   'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
 
+const CHECKS_RUN =
+  '# The checks\n\nThe new and changed tests pass. WHOOSH runs the whole suite now, so you need not. A removed or weakened test is a blocking finding, unless the task needs it.';
+
 export interface ReviewSubject {
   readonly task: work.TaskWork;
   readonly files: readonly IssueFile[];
@@ -72,7 +75,8 @@ export function reviewPrompt({
   checks = [],
   isPartial = false,
 }: ReviewSubject): string {
-  const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
+  const done = task.rounds.findLast(({ outcome }) => outcome === 'done');
+  const result = task.candidate ?? done;
   const order = task.request?.upkeep?.review;
   const wishes = task.feedback.filter(({ number }) => number <= answeredFeedback);
   return [
@@ -100,7 +104,7 @@ export function reviewPrompt({
     ...(result === undefined
       ? []
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
-    ...(result === undefined ? [] : hostResults(result, to)),
+    ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
     ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
     ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
     END_WITH_RESULT,

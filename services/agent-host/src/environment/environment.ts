@@ -7,11 +7,12 @@ import { type Environment, type EnvironmentOptions } from './types.ts';
 import { PreparedWorkspace } from './workspace.ts';
 
 /** Dispose also ends the workspaces that are still open. */
-export function createEnvironment(options: EnvironmentOptions): Environment {
+export function createEnvironment(common: EnvironmentOptions): Environment {
   const resources = new AsyncDisposableStack();
-  const tools = resources.use(new Tools(options));
-  const defaultInstall = resources.use(new DefaultInstall(options, tools));
-  const open: Environment['open'] = async ({ checkout, home, label, isResumed = false }) => {
+  const tools = resources.use(new Tools(common));
+  const defaultInstall = resources.use(new DefaultInstall(common, tools));
+  const open: Environment['open'] = async ({ checkout, home, label, isResumed = false, signal }) => {
+    const options = signal ? { ...common, signal: AbortSignal.any([common.signal, signal]) } : common;
     await using unfinished = new AsyncDisposableStack();
     const services = unfinished.use(await Services.reserve(options, home));
     const request = { checkout, home, label, services: services.values, defaults: services.clientVariables };

@@ -1,14 +1,16 @@
 /** What the commands of a repository and the coding agent get from the operator's machine. */
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { machineVariables } from '@whoosh/agent-profiles';
-import { type Variables } from '../domain/environment/variables.ts';
+import { sharedProfileVariables, type Variables } from '../domain/environment/variables.ts';
 import { imageVariables } from './image.ts';
+import { findProgram } from './programs.ts';
 import { proxyVariables } from '../sandbox/sandboxes.ts';
 
 /** `make` puts this folder before the operator's PATH. It has the Node, tsc and vitest of WHOOSH. */
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../../node_modules/.bin');
+const MAIN_PROGRAMS = ['node', 'python3', 'go', 'cargo', 'java', 'ruby', 'cc'];
 const JAVA_TRUST_STORES = ['/etc/ssl/certs/java/cacerts', '/etc/pki/java/cacerts'];
 
 /** Version managers look for their toolchains below HOME, unless a variable names the folder. */
@@ -58,6 +60,19 @@ export function toolEnvironment(home: string): Variables {
 /** The folders of the operator's toolchains in this environment. */
 export function toolchainFolders(variables: Variables): string[] {
   return TOOLCHAINS.flatMap((name) => variables[name] ?? []).filter((folder) => folder.startsWith('/'));
+}
+
+/** Changes with what the machine and the profile give to the commands of a repository, as far as that is known without running one. */
+export function describeMachine(profile: Variables): unknown {
+  const { PATH: path = '', ...variables } = {
+    ...toolEnvironment('~'),
+    ...sharedProfileVariables(profile, {}),
+  };
+  const programs = MAIN_PROGRAMS.flatMap((name) => findProgram(name, path) ?? []).map((program) => [
+    realpathSync(program),
+    statSync(program).size,
+  ]);
+  return [process.platform, process.arch, path, variables, programs];
 }
 
 export function javaTrustStore(): string | undefined {

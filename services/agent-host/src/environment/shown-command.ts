@@ -20,7 +20,11 @@ export async function showCommand(
   const entry = { kind: 'check', id: transcript.newId(), title: label ? `${name} ${label}` : name } as const;
   transcript.add({ ...entry, status: 'running', text: shorten(`$ ${run}`, TEXT_CHARACTERS_MAX) });
   const startedMs = performance.now();
-  const ended = await execute();
+  const ended = await execute().catch((cause: unknown) => {
+    const text = shorten(`$ ${run}\n\n[Stopped before its end.]`, TEXT_CHARACTERS_MAX);
+    transcript.add({ ...entry, status: 'done', text });
+    throw cause;
+  });
   // Many programs only print that a download failed.
   const refusals = ended.exitCode === 0 ? [] : await refusedConnections(startedMs);
   const result = withNotes(ended, refusals);

@@ -116,5 +116,7 @@ export interface Environment extends AsyncDisposable {
     readonly home: string;
     readonly label?: string;
     readonly isResumed?: boolean;
+    /** Ends the commands of this workspace alone. */
+    readonly signal?: AbortSignal;
   }): Promise<Workspace>;
 }

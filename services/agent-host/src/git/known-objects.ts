@@ -1,3 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type FileChange } from '../domain/diff.ts';
+
 const ID = /^[0-9a-f]{40}$/;
 const CHARACTERS_MAX = 16 * 1024 * 1024;
 
@@ -7,6 +10,10 @@ export class KnownObjects {
   readonly #parents = new Map<string, readonly string[]>();
   readonly #outputs = new Map<string, string>();
   #characters = 0;
+  /** The last comparison of two known trees. */
+  #compared:
+    | { readonly from: string; readonly to: string; readonly changes: readonly FileChange[] }
+    | undefined;
 
   /** The tree of a commit, or a tree itself. */
   tree(id: string): string | undefined {
@@ -24,6 +31,21 @@ export class KnownObjects {
   ): void {
     this.addTree(tree, id);
     this.#parents.set(id, parents);
+  }
+
+  addChanges(fromId: string, toId: string, changes: readonly FileChange[]): void {
+    const [from, to] = [this.tree(fromId), this.tree(toId)];
+    if (from !== undefined && to !== undefined && changes.length > 0) this.#compared = { from, to, changes };
+  }
+
+  /** The tree that these changes give, if they are all of the last comparison. */
+  applied(id: string, changes: readonly FileChange[]): string | undefined {
+    const last = this.#compared;
+    if (last === undefined || last.from !== this.tree(id) || last.changes.length !== changes.length)
+      return undefined;
+    return changes.every((change, index) => isDeepStrictEqual(change, last.changes[index]))
+      ? last.to
+      : undefined;
   }
 
   /** False also when it is not known. */

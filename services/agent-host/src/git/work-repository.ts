@@ -9,6 +9,7 @@ import { GitError, type GitOptions, type GitResult } from './git.ts';
 import { KnownObjects } from './known-objects.ts';
 import { type Mirror } from './mirror.ts';
 import { hasSandboxes } from '../sandbox/sandboxes.ts';
+import { writeCommitObject } from './write-commit-object.ts';
 import { takeFromSandbox } from './take-from-sandbox.ts';
 
 const DIFF = [
@@ -136,6 +137,7 @@ export class WorkRepository {
         after: { mode: after, id: idAfter },
       });
     }
+    this.known.addChanges(from, to, changes);
     return changes;
   }
 
@@ -148,6 +150,8 @@ export class WorkRepository {
   /** A tree, or that of a commit, with these changes. */
   async apply(tree: string, changes: readonly FileChange[]): Promise<string> {
     if (changes.length === 0) return await this.treeOf(tree);
+    const known = this.known.applied(tree, changes);
+    if (known !== undefined) return known;
     const env = await this.index(tree);
     // A deleted file can make room for a folder.
     const ordered = changes.toSorted((one, other) => Number(isGone(other.after)) - Number(isGone(one.after)));
@@ -165,7 +169,7 @@ export class WorkRepository {
 
   /** @param object the text of the commit */
   async writeCommit(commit: NewCommit, object: string): Promise<string> {
-    const id = await this.line(['hash-object', '-t', 'commit', '-w', '--stdin'], { input: object });
+    const id = await writeCommitObject(this.folder, object);
     this.known.addCommit(id, commit);
     return id;
   }
@@ -273,9 +277,11 @@ export class WorkRepository {
   async readFirst(commit: string, paths: readonly string[]): Promise<string | undefined> {
     const listed = await this.#list(commit, paths);
     const id = paths.map((path) => findBlob(listed, path)).find((found) => found !== undefined);
-    return (
-      id && (await this.known.ask('blob', [id], () => this.run(['cat-file', 'blob', id], { isFile: true })))
-    );
+    return id && (await this.readBlob(id));
+  }
+
+  readBlob(id: string): Promise<string> {
+    return this.known.ask('blob', [id], () => this.run(['cat-file', 'blob', id], { isFile: true }));
   }
 
   async hasMarkers(blob: string): Promise<boolean> {

@@ -4,8 +4,10 @@ import { assert } from '@whoosh/stdx';
 import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { type Change, WHOLE } from './domain/change/change.ts';
-import { altersTests } from './domain/change/test-facts.ts';
+import { chooseOldTests } from './domain/change/choose-tests.ts';
+import { altersTests, touchesTests } from './domain/change/test-facts.ts';
 import { findWeakened } from './domain/change/weakened.ts';
+import { passAlone, passedOf } from './domain/runs/chosen-runs.ts';
 import {
   describeWeakened,
   findRepaired,
@@ -17,7 +19,9 @@ import { judgeCheck, type Judgement } from './domain/runs/judge-check.ts';
 import { flakyNote } from './domain/runs/repeats.ts';
 import { isNameOf } from './domain/runs/reported-tests.ts';
 import { NO_TEST, repairedNote, unknown, type Verdict, verdictOf } from './domain/runs/verdict.ts';
+import { narrow } from './narrow.ts';
 import {
+  ON_BASE,
   type ProofOptions,
   type Proving,
   repeatProof,
@@ -48,8 +52,7 @@ export async function prove(options: ProofOptions): Promise<Findings> {
   const testChecks = all.filter(
     (check) => !isStaticCheck(check) || head?.outcomes.get(check)?.inOutput !== undefined,
   );
-  const touchesTests = change.edits.size > 0 || change.changedCommands.length > 0;
-  if (head === undefined || testChecks.length === 0 || !touchesTests)
+  if (head === undefined || testChecks.length === 0 || !touchesTests(change))
     return withoutRuns(
       change,
       'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
@@ -62,14 +65,14 @@ export async function prove(options: ProofOptions): Promise<Findings> {
     const [before, now] = [base?.outcomes.get(check), head.outcomes.get(check)];
     if (before && now) both.set(check, { name: check.name, base: before, head: now });
   }
+  const verdict = !change.testFiles.some(({ hasNews }) => hasNews)
+    ? NO_TEST
+    : base !== undefined && both.size < testChecks.length
+      ? unknown('The checks could not run on the base.', ...base.missing)
+      : await runNewTests(await narrow(proving, base?.outcomes), base?.outcomes);
   const compared = await withOldTests(proving, both);
   const found = findWeakened(change, areNew || hasNames(compared));
   const repaired = repairedNote(compared.flatMap((check) => findRepaired(check, found, change)));
-  const verdict = !change.testFiles.some(({ hasNews }) => hasNews)
-    ? NO_TEST
-    : base !== undefined && compared.length < testChecks.length
-      ? unknown('The checks could not run on the base.', ...base.missing)
-      : await runNewTests(proving, base?.outcomes);
   const isKnown =
     verdict === NO_TEST || [...head.outcomes.values()].some((outcome) => outcome.inFiles ?? outcome.inOutput);
   const notes = [...verdict.notes, ...repaired, ...(isKnown ? [] : [UNKNOWN_RUNNER])];
@@ -82,6 +85,8 @@ async function withOldTests(proving: Proving, compared: ReadonlyMap<Check, Compa
   const { undo } = change;
   if (undo === undefined || compared.size === 0 || !altersTests(change)) return [...compared.values()];
   const [from, label] = [{ base: commits.head, head: commits.base }, 'with the tests of the base'];
+  const passing = await runChosenOldTests(proving, compared, label);
+  if (passing !== undefined) return passing;
   const first = (await Array.fromAsync(runLoadable(proving, from, undo, label))).at(-1);
   let second: TestedCommit | undefined;
   const all: Compared[] = [];
@@ -99,6 +104,37 @@ async function withOldTests(proving: Proving, compared: ReadonlyMap<Check, Compa
   return all;
 }
 
+/** Runs only the tests that the change has altered. Undefined unless they all pass: only a run of all can blame the change. */
+async function runChosenOldTests(
+  proving: Proving,
+  compared: ReadonlyMap<Check, Compared>,
+  label: string,
+): Promise<Compared[] | undefined> {
+  const { commits, change } = proving;
+  const choice = chooseOldTests(change);
+  if (choice === undefined || change.undo === undefined || !hasNames([...compared.values()]))
+    return undefined;
+  const testChecks = [...compared].flatMap(([check, { base }]) =>
+    passedOf(choice, base).length > 0 ? [check] : [],
+  );
+  if (testChecks.length === 0) return undefined;
+  const { run } = await runEdits(
+    { ...proving, testChecks, only: choice.names },
+    { base: commits.head, head: commits.base },
+    { edits: change.undo.edits, removed: [] },
+    label,
+  );
+  const all: Compared[] = [];
+  for (const [check, runs] of compared) {
+    // The tests of the other checks are the same as with the change.
+    const outcome = testChecks.includes(check) ? run.outcomes.get(check) : runs.head;
+    if (outcome?.exitCode !== 0 || !passAlone(passedOf(choice, runs.base), runs.base, [outcome]))
+      return undefined;
+    all.push({ ...runs, old: { outcome, broken: [] } });
+  }
+  return all;
+}
+
 async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undefined): Promise<Verdict> {
   const { commits, change, head, testChecks } = proving;
   const judge = ({ run, removed }: TestedCommit) =>
@@ -109,12 +145,7 @@ async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undef
       return judgeCheck({ check, base: base?.get(check), tested, head: withChange, removed }, change);
     });
   let best: { readonly tested: TestedCommit; readonly judgements: Judgement[] } | undefined;
-  for await (const tested of runLoadable(
-    proving,
-    commits,
-    change,
-    'on the base with only the new tests (a failure is the proof)',
-  )) {
+  for await (const tested of runLoadable(proving, commits, change, ON_BASE)) {
     const judgements = judge(tested);
     const has = (is: Judgement['is']) => judgements.some((each) => each.is === is);
     if (best === undefined || has('proven')) best = { tested, judgements };

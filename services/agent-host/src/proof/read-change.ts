@@ -43,9 +43,11 @@ export async function readChange(
 ): Promise<Change> {
   const changes = await repository.changes(base, head);
   const ids = changes.flatMap(({ before, after }) => [before, after].filter(isFile).map(({ id }) => id));
-  const sizes = await repository.run(['cat-file', '--batch-check=%(objectname) %(objectsize)'], {
-    input: ids.map((id) => `${id}\n`).join(''),
-  });
+  const sizes = await repository.known.ask('sizes', ids, () =>
+    repository.run(['cat-file', '--batch-check=%(objectname) %(objectsize)'], {
+      input: ids.map((id) => `${id}\n`).join(''),
+    }),
+  );
   const small = new Set(
     sizes
       .split('\n')
@@ -54,9 +56,7 @@ export async function readChange(
   );
   const read = async (entry: Entry): Promise<string | undefined> => {
     if (isGone(entry)) return undefined;
-    return small.has(entry.id)
-      ? await repository.run(['cat-file', 'blob', entry.id], { isFile: true })
-      : '\0';
+    return small.has(entry.id) ? await repository.readBlob(entry.id) : '\0';
   };
   const files: ChangedFile[] = [];
   for (const change of changes) {
@@ -132,5 +132,8 @@ export async function commitEdits(
   }
   const tree = await repository.apply(base, changes);
   if (tree === (await repository.treeOf(head))) return head;
-  return await repository.line(['commit-tree', tree, '-p', base], { input: 'Only the tests of the change' });
+  // The same edits give the same commit, so that a run that has begun early is found.
+  return await repository.known.ask('edited', [tree, base], () =>
+    repository.line(['commit-tree', tree, '-p', base], { input: 'Only the tests of the change' }),
+  );
 }

@@ -2,9 +2,10 @@
 import { type Check } from '@whoosh/repository-rules';
 import { type Run } from '../checks/domain/outcome.ts';
 import { neededFor } from '../checks/domain/static-checks.ts';
-import { type Beside, type Checks, type CommitRun } from '../checks/types.ts';
+import { type Beside, type Checks, type CommitRun, type RunRequest } from '../checks/types.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { type Change } from './domain/change/change.ts';
+import { CHOSEN_CHARACTERS_MAX } from './domain/change/choose-tests.ts';
 import { type LoadableTests, withoutUnloadable } from './domain/change/loadable-tests.ts';
 import { lacksCode } from './domain/runs/failure-causes.ts';
 import { type Judgement } from './domain/runs/judge-check.ts';
@@ -15,8 +16,9 @@ import { commitEdits, type Commits } from './read-change.ts';
 export const RUNS_OF_A_PROOF = 3;
 /** Each can find further errors: an unused import, or the next missing name. */
 const REDUCTIONS_MAX = 3;
-/** More do not fit into a command, so all tests run. */
-const CHOSEN_TESTS_MAX = 50;
+
+export const ON_BASE = 'on the base with only the new tests (a failure is the proof)';
+const AGAIN = { base: 'again on the base with the new tests', head: 'again with the change' };
 
 export interface ProofOptions {
   readonly repository: WorkRepository;
@@ -35,6 +37,12 @@ export interface ProofOptions {
 export interface Proving extends ProofOptions {
   readonly head: CommitRun;
   readonly testChecks: readonly Check[];
+  /** Each run has only these tests. */
+  readonly only?: readonly string[] | undefined;
+  /** The repeats with the change, when they have run already. They are those of the one test check. */
+  readonly repeats?: readonly Run[];
+  /** The tests of the change have not passed alone. */
+  readonly needsAll?: boolean;
 }
 
 export interface TestedCommit extends LoadableTests {
@@ -47,6 +55,13 @@ export function runOf({ outcomes, texts }: CommitRun, check: Check): Run | undef
   return outcome && { ...outcome, text: texts.get(check) ?? '' };
 }
 
+export function repeatRequest(
+  side: keyof typeof AGAIN,
+  request: Pick<RunRequest, 'commit' | 'checks' | 'only'>,
+): RunRequest {
+  return { ...request, times: RUNS_OF_A_PROOF - 1, label: AGAIN[side], repeatsFailure: side === 'base' };
+}
+
 /** Runs the tests on `from.base` with these edits. */
 export async function runEdits(
   proving: Proving,
@@ -54,9 +69,9 @@ export async function runEdits(
   tests: LoadableTests,
   label: string,
 ): Promise<TestedCommit> {
-  const { repository, commits, checks, all, testChecks, head, beside } = proving;
+  const { repository, commits, checks, all, testChecks, head, only, beside } = proving;
   const commit = await commitEdits(repository, from, tests.edits);
-  const request = { commit, checks: neededFor(all, testChecks), label };
+  const request = { commit, checks: neededFor(all, testChecks), only, label };
   return { ...tests, commit, run: commit === commits.head ? head : await checks.runOn(request, beside) };
 }
 
@@ -91,32 +106,30 @@ export async function repeatProof(
   const { commits, checks, all, head, beside } = proving;
   const source = first.is === 'proven' ? first.source : undefined;
   const passingCode = head.outcomes.get(check)?.exitCode ?? 0;
-  const runSide = async (
-    commit: string,
-    expected: Result,
-    label: string,
-    only?: readonly string[],
-  ): Promise<(test: string) => Result[]> => {
-    const repeat = { times: RUNS_OF_A_PROOF - 1, only };
-    const { repeats } = await checks.runOn(
-      { commit, checks: neededFor(all, [check]), repeat, label },
-      beside,
-    );
-    const results = (test: string): Result[] =>
+  const resultsIn =
+    (repeats: readonly Run[]) =>
+    (test: string): Result[] =>
       repeats.length === 0 ? ['missing'] : resultsOf(repeats, test, source, passingCode);
+  const runSide = async (
+    side: keyof typeof AGAIN,
+    only?: readonly string[],
+  ): Promise<(test: string) => readonly Result[]> => {
+    const [commit, expected] =
+      side === 'base' ? [tested, 'failed' as const] : [commits.head, 'passed' as const];
+    const request = repeatRequest(side, { commit, checks: neededFor(all, [check]), only });
+    const results = resultsIn((await checks.runOn(request, beside)).repeats);
     // A test can depend on those before it, and a runner can miss a chosen name.
-    const needsAll = only?.some(
-      (test) => results(test).includes('missing') || !results(test).includes(expected),
-    );
-    return needsAll ? runSide(commit, expected, label) : results;
+    const needsAll =
+      only &&
+      first.tests.some((test) => results(test).includes('missing') || !results(test).includes(expected));
+    return needsAll ? runSide(side) : results;
   };
-  const only = source !== undefined && first.tests.length <= CHOSEN_TESTS_MAX ? first.tests : undefined;
+  const canChoose =
+    source !== undefined && !proving.needsAll && first.tests.join().length <= CHOSEN_CHARACTERS_MAX;
+  const only = proving.only ?? (canChoose ? first.tests : undefined);
   // A name that is missing once is always missing.
-  const onBase =
-    first.is === 'proven'
-      ? await runSide(tested, 'failed', 'again on the base with the new tests', only)
-      : () => [];
-  const onHead = await runSide(commits.head, 'passed', 'again with the change', only);
+  const onBase = first.is === 'proven' ? await runSide('base', only) : () => [];
+  const onHead = proving.repeats ? resultsIn(proving.repeats) : await runSide('head', only);
   const flaky = head.flaky?.get(check);
   const hasFailedOnce = (test: string) =>
     flaky !== undefined && (source === undefined || flaky.includes(test));

@@ -156,7 +156,7 @@ export async function repeat(
     label: `the chosen tests, on ${commit.slice(0, 10)}`,
   };
   const run = async (only?: readonly string[]) =>
-    (await checks.runOn({ ...request, repeat: { times, only } }, beside)).repeats;
+    (await checks.runOn({ ...request, times, only }, beside)).repeats;
   if (tests.source === undefined) return await run();
   const runs = await run(tests.tests);
   const seen = (['passed', 'failed'] as const).flatMap((result) =>

@@ -7,6 +7,7 @@ import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { openCache } from '../cache/cache.ts';
+import { openRoom } from '../checks/room.ts';
 import { type StartEnv } from '../config.ts';
 import { type Activity } from '../domain/activity.ts';
 import { checkImage } from '../environment/image.ts';
@@ -65,11 +66,13 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
 
 async function workInFolder(options: RunOptions, id: string, folder: string): Promise<RunResult> {
   const { env, session, log } = options;
-  await using limit = new FolderLimit({ folder, mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB, log });
+  const room = openRoom(env, openCache(env, log));
+  const mibMax = env.WHOOSH_AGENT_DISK_MAX_MIB;
+  await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => room.close() });
   const signal = AbortSignal.any([options.signal, limit.full]);
   const readWork = () => withRetry(() => session.rest.runWork(id), signal, log, READ_ATTEMPTS_MAX);
   try {
-    const result = await workOnBranch({ ...options, signal }, readWork, folder);
+    const result = await workOnBranch({ ...options, signal, room }, readWork, folder);
     signal.throwIfAborted();
     return result;
   } catch (cause) {
@@ -80,7 +83,7 @@ async function workInFolder(options: RunOptions, id: string, folder: string): Pr
 }
 
 async function workOnBranch(
-  { env, session, report, signal, log }: RunOptions,
+  { env, session, room, report, signal, log }: RunOptions & Pick<OpenRun, 'room'>,
   readWork: () => Promise<environments.RunWork>,
   folder: string,
 ): Promise<RunResult> {
@@ -114,6 +117,7 @@ async function workOnBranch(
   const run: OpenRun = {
     work,
     session,
+    room,
     commit,
     rules,
     notices: [...rules.notices, ...(notice === undefined ? [] : [notice])],

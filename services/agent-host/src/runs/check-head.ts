@@ -5,9 +5,11 @@
 import { join } from 'node:path';
 import { environments } from '@whoosh/contracts';
 import { createChecks } from '../checks/checks.ts';
+import { sharingOf } from '../checks/stored-results.ts';
 import { createEnvironment } from '../environment/environment.ts';
 import { trustedInstalls } from '../environment/trusted-installs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
+import { startEarly } from '../proof/start-early.ts';
 import { findBreakage } from '../reproduction/find-breakage.ts';
 import { planOfChange, readPlan } from '../work/read-plan.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
@@ -30,7 +32,7 @@ export async function checkHead(
     pull,
   }: environments.RunHead,
 ): Promise<RunResult> {
-  const { session, commit: base, rules, options } = run;
+  const { work, session, room, commit: base, rules, options } = run;
   const { folder, cache, signal, log } = options;
   const isThere = pull
     ? await repository.fetchPull(pull.number, head)
@@ -50,8 +52,11 @@ export async function checkHead(
         : undefined,
     installs: trustedInstalls({ session, signal, log }),
   });
-  const checks = createChecks({
+  const sharer = { rest: session.rest, id: work.id };
+  await using checks = createChecks({
     ...options,
+    room,
+    sharing: pull?.is_trusted === false ? undefined : sharingOf(sharer, repository, options.profile),
     plan: isTip && !wanted ? { ...plan, checks: [] } : plan,
     environment,
     folder: join(folder, 'checks'),
@@ -64,7 +69,9 @@ export async function checkHead(
     return { outcome, reason: null, report: { ...emptyReport(run), breakage } };
   }
   const commits = { head, base: await repository.mergeBase(base, head), order };
-  const { results, notices, head: tried } = await checks.run(commits, NO_WORKSPACE);
+  const meanwhile =
+    pull?.proof && plan === rules.plan ? startEarly({ repository, commits, all: plan.checks }) : undefined;
+  const { results, notices, head: tried } = await checks.run({ ...commits, meanwhile }, NO_WORKSPACE);
   const proving = { ...runner, commits, head: tried, areNew: plan !== rules.plan };
   const found = pull && (await examinePull(proving, results, pull));
   await cache.trim(signal);

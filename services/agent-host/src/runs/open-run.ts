@@ -1,5 +1,6 @@
 import { type environments } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
+import { type Room } from '../checks/room.ts';
 import { type EnvironmentOptions } from '../environment/types.ts';
 import { type ReadPlan } from '../work/read-plan.ts';
 
@@ -7,6 +8,7 @@ import { type ReadPlan } from '../work/read-plan.ts';
 export interface OpenRun {
   readonly work: environments.RunWork;
   readonly session: Pick<AgentSession, 'rest' | 'token'>;
+  readonly room: Room;
   readonly commit: string;
   readonly rules: ReadPlan;
   readonly notices: readonly string[];

@@ -1,7 +1,6 @@
 import { type reproduction, type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
-import { UNFINISHED } from '../branch/domain/messages.ts';
 import { Hooks } from '../branch/hooks.ts';
 import { agentNotice } from '../domain/agent-notice.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
@@ -24,12 +23,14 @@ import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { Prover, unrunTests } from './prover.ts';
 import { clearScreenshots, uploadScreenshots } from './screenshots.ts';
 import { recordChange } from './record-change.ts';
+import { CandidateOffer } from './candidate-offer.ts';
 import { Conversation } from './conversation.ts';
 import { ReviewItems } from './review-items.ts';
 import { prepare, type Prepared } from './prepare.ts';
 import { handOver } from './pull-request.ts';
 import { failureOf } from './reason-of.ts';
 import { endOfWork, type Round, RoundFailure } from './round.ts';
+import { pushUnfinished, saveProgress } from './save-work.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
 import { comparePlan } from './compare-plan.ts';
@@ -46,7 +47,8 @@ const SAVE_INTERVAL_MS = 10 * 60_000;
 export async function executeRound(round: Round): Promise<ExecutorResult> {
   await using prepared = await prepare(round, { willPush: true });
   if (prepared.session === undefined) await clearScreenshots(round);
-  const result = await handOver(round, prepared, await new Executor(round, prepared).work());
+  await using verifier = new Verifier(round, prepared);
+  const result = await handOver(round, prepared, await new Executor(round, prepared, verifier).work());
   if (result.outcome === 'failed' || prepared.onlyReads) return result;
   const { screenshots, notices } = await uploadScreenshots(round);
   return {
@@ -60,6 +62,7 @@ class Executor {
   readonly #round: Round;
   readonly #prepared: Prepared;
   readonly #verifier: Verifier;
+  readonly #candidate: CandidateOffer;
   readonly #prover: Prover;
   readonly #hooks: Hooks;
   readonly #points: ReviewItems;
@@ -77,10 +80,11 @@ class Executor {
   /** Set when the agent has ended with "cannot_reproduce". */
   #unreproduced: reproduction.Reproduction | undefined;
 
-  constructor(round: Round, prepared: Prepared) {
+  constructor(round: Round, prepared: Prepared, verifier: Verifier) {
     this.#round = round;
     this.#prepared = prepared;
-    this.#verifier = new Verifier(round, prepared);
+    this.#verifier = verifier;
+    this.#candidate = new CandidateOffer(round, prepared, () => this.#saveProgress());
     this.#prover = new Prover(round, prepared, this.#verifier);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
     this.#points = new ReviewItems(round);
@@ -137,9 +141,9 @@ class Executor {
     const before = branch.head;
     const failures = await this.#setUpAgain();
     await this.#saveProgress();
-    const message = this.#commitMessage(
-      await this.#conversation.ask([...failures, prompt].join('\n\n'), points),
-    );
+    const beside = await this.#verifier.besideTurn();
+    const asking = this.#conversation.ask([...failures, prompt].join('\n\n'), points);
+    const message = this.#commitMessage(await asking.finally(() => beside[Symbol.dispose]()));
     this.#prover.hear(this.#answer);
     const refusal = await branch.commit(message, this.#hooks);
     if (refusal !== undefined && this.#mayTurn('hooks'))
@@ -205,7 +209,8 @@ class Executor {
   /** Runs the checks and the hook before a push. Returns whether the agent had a further turn. */
   async #check(): Promise<boolean> {
     const { branch, publisher } = this.#prepared;
-    const request = await this.#verifier.run();
+    const work = { answer: this.#answer, feedback: this.#points.newestRead, hooks: this.#hooks };
+    const request = await this.#verifier.run((suiteEnded) => this.#candidate.offer(work, suiteEnded));
     this.#needsSetup ||= this.#verifier.present?.hasStoppedBackground === true;
     if (request !== undefined && this.#mayTurn('checks')) {
       await this.#take(followUp(request));
@@ -321,41 +326,12 @@ class Executor {
     return points.length > 0;
   }
 
-  /** Pushes unfinished work, and returns its commit. Never rejects, because the work goes on without it. */
-  async #save(): Promise<string | undefined> {
-    const { branch, publisher, start } = this.#prepared;
-    const { folderFull, log } = this.#round;
-    // Only finished work is known to keep the update and the tests.
-    if (this.#task.request?.upkeep?.update !== undefined) return undefined;
-    try {
-      // A commit would copy the files that have filled the folder.
-      const draft = folderFull.aborted
-        ? branch.head
-        : await branch.draft(`Work in progress: ${sanitizeCommitText(this.#task.title)}\n\n${UNFINISHED}\n`);
-      if (draft === start) return undefined;
-      const pushed = await publisher.pushDraft(draft, () => this.#saveProgress().catch(() => undefined));
-      await this.#saveProgress().catch(() => undefined);
-      return pushed;
-    } catch (cause) {
-      log.warn({ err: cause }, 'unfinished work not pushed');
-      return undefined;
-    }
+  #save(): Promise<string | undefined> {
+    return pushUnfinished(this.#round, this.#prepared, () => this.#saveProgress());
   }
 
-  async #saveProgress(): Promise<void> {
-    const { branch, publisher, baseBranch, start } = this.#prepared;
-    if (branch.isMerging) return;
-    const { head, baseline } = branch;
-    const session = this.#conversation?.sessionId;
-    const progress = {
-      round: this.#round.number,
-      start,
-      head,
-      baseline,
-      pushed: publisher.pushed,
-      bases: [...baseBranch.seen],
-    };
-    await this.#round.folder.saveProgress({ ...progress, ...(session !== undefined && { session }) });
+  #saveProgress(): Promise<void> {
+    return saveProgress(this.#round, this.#prepared, this.#conversation?.sessionId);
   }
 
   #commitMessage({ title, summary }: ExecutorAnswer): string {

@@ -11,6 +11,8 @@ export interface FolderLimitOptions {
   readonly mibMax: number;
   readonly log: Log;
   readonly intervalMs?: number;
+  /** Removes what the work can do without. Returns whether there was any. */
+  readonly makeRoom?: () => Promise<boolean>;
 }
 
 /** Measures a folder again and again. Aborts `full` when it is too large, with the reason that people at the issue read. */
@@ -37,11 +39,12 @@ export class FolderLimit implements AsyncDisposable {
   }
 
   async #measure(): Promise<void> {
-    const { folder, mibMax, log, intervalMs = INTERVAL_MS } = this.#options;
+    const { folder, mibMax, log, intervalMs = INTERVAL_MS, makeRoom } = this.#options;
     const { signal } = this.#stop;
     while (!signal.aborted && !this.full.aborted) {
       const mib = existsSync(folder) ? await sizeMib(folder, signal) : 0;
       if (mib > mibMax) {
+        if (await makeRoom?.()) continue;
         log.warn({ folder, mib, mib_max: mibMax }, 'work folder is too large');
         this.#full.abort(
           new AgentUnusable(

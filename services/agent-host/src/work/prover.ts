@@ -50,7 +50,7 @@ export class Prover {
         earlier?.head === head && earlier.proof?.verdict !== 'unknown' ? earlier.proof : undefined;
       const findings = known
         ? { ...known, notes: known.note === undefined ? [] : [known.note] }
-        : await this.#prove(commits, change, after);
+        : await this.#round.timer.measure('proof', () => this.#prove(commits, change, after));
       this.#last = { after, change, findings };
     }
     const proof = await this.proofOf(head, task);

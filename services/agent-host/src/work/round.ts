@@ -3,6 +3,7 @@ import { type work } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cache } from '../cache/cache.ts';
+import { type Room } from '../checks/room.ts';
 import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
 import { type Env } from '../config.ts';
 import { type Activity, type FilesInWork } from '../domain/activity.ts';
@@ -11,6 +12,7 @@ import { type OpenRepository } from '../git/open-repository.ts';
 import { type Transcript } from '../transcript/transcript.ts';
 import { type ReportWait } from './provider-wait.ts';
 import { type RoundFolder } from './round-folder.ts';
+import { type RoundTimer } from './round-timer.ts';
 import { type WorkingTime } from './working-time.ts';
 
 /** What a round of work needs. */
@@ -23,8 +25,10 @@ export interface Round {
   readonly folder: RoundFolder;
   /** Of all rounds of this attempt. */
   readonly workingTime: WorkingTime;
+  readonly timer: RoundTimer;
   readonly git: OpenRepository;
   readonly cache: Cache;
+  readonly room: Room;
   readonly installs: TrustedInstalls;
   readonly env: Readonly<Env>;
   readonly session: Pick<AgentSession, 'rest' | 'taskId'>;

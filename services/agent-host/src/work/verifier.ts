@@ -6,14 +6,21 @@ import { criteriaPrompt, environmentPrompt } from '../domain/acceptance-prompts.
 import { unmet } from '../checks/acceptance/domain/results.ts';
 import { createChecks } from '../checks/checks.ts';
 import { checksPrompt } from '../checks/domain/prompt.ts';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
+import { sharingOf } from '../checks/stored-results.ts';
 import { type CheckRun, type Checks } from '../checks/types.ts';
+import { type Environment } from '../environment/types.ts';
+import { type OnPassed, startEarly } from '../proof/start-early.ts';
 import { openEnvironment } from './open-environment.ts';
 import { type Prepared } from './prepare.ts';
 import { planOfChange } from './read-plan.ts';
 import { endOfWork, type Round } from './round.ts';
 
+/** An agent that is faster has mostly changed no test, and then nobody needs the base. */
+const BASE_AFTER_MS = 5_000;
+
 /** Runs the checks and the acceptance tests, and remembers which commit their results are about. */
-export class Verifier {
+export class Verifier implements AsyncDisposable {
   readonly #round: Round;
   readonly #prepared: Prepared;
   #plan: EnvironmentPlan;
@@ -51,10 +58,28 @@ export class Verifier {
     if (this.#step !== undefined) this.#step = (await this.#round.readTask()).project ?? this.#step;
   }
 
-  /** Returns the request for a further turn, when the agent can do something about the results. */
-  async run(): Promise<string | undefined> {
+  /** Uses a turn of the agent to run the tests on the base. Dispose it after the turn. */
+  async besideTurn(): Promise<Disposable> {
+    const { branch, read } = this.#prepared;
+    await this.#checks?.stopEarlyRuns();
+    const tests = read.plan.checks.filter((check) => !isStaticCheck(check));
+    // The head takes in the newest base before it is checked.
+    const timer = setTimeout(() => this.#ownChecks.prepareBase(branch.target, tests), BASE_AFTER_MS);
+    return { [Symbol.dispose]: () => clearTimeout(timer) };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#checks?.[Symbol.asyncDispose]();
+  }
+
+  /**
+   * Returns the request for a further turn, when the agent can do something about the results.
+   *
+   * @param onOwnTestsPassed see `startEarly`
+   */
+  async run(onOwnTestsPassed: OnPassed): Promise<string | undefined> {
     const { branch, base } = this.#prepared;
-    const { results, head } = await this.#run();
+    const { results, head } = await this.#round.timer.measure('checks', () => this.#run(onOwnTestsPassed));
     const step = this.#step;
     if (step === undefined) return checksPrompt(results);
     const open = unmet(head?.acceptance);
@@ -69,7 +94,7 @@ export class Verifier {
   }
 
   /** Results with a failure are not reused, because a test can fail at random. */
-  async #run(): Promise<CheckRun> {
+  async #run(onPassed: OnPassed): Promise<CheckRun> {
     const { branch, read, workspace } = this.#prepared;
     const { head } = branch;
     const order = this.#step?.acceptance;
@@ -79,9 +104,15 @@ export class Verifier {
       present.results.every(({ status }) => status !== 'failed') &&
       unmet(present.head?.acceptance).length === 0;
     if (isSound && isDeepStrictEqual(order, this.#last?.order)) return present;
-    const plan = await planOfChange(this.#round.git.repository, head, read, this.#step !== undefined);
-    const base = await branch.origin(head);
-    const run = await this.withChecks(plan, (checks) => checks.run({ head, base, order }, workspace));
+    const { repository } = this.#round.git;
+    const plan = await planOfChange(repository, head, read, this.#step !== undefined);
+    const commits = { head, base: await branch.origin(head) };
+    // The runs of a recognised plan end with its environment, before the proof.
+    const meanwhile =
+      plan === read.plan ? startEarly({ repository, commits, all: plan.checks }, onPassed) : undefined;
+    const run = await this.withChecks(plan, (checks) =>
+      checks.run({ ...commits, order, meanwhile }, workspace),
+    );
     this.#last = { head, order, run };
     this.#plan = plan;
     return run;
@@ -89,12 +120,23 @@ export class Verifier {
 
   /** A plan that was recognised in the change has its own environment, which ends with the call. */
   async withChecks<Result>(plan: EnvironmentPlan, use: (checks: Checks) => Promise<Result>): Promise<Result> {
-    const { git, folder, session, report, log } = this.#round;
-    const { read, rules, environment } = this.#prepared;
-    const signal = endOfWork(this.#round);
-    const options = { plan, source: git.source, folder: folder.checks, session, report, signal, log };
-    if (plan === read.plan) return await use((this.#checks ??= createChecks({ ...options, environment })));
+    const { read, rules } = this.#prepared;
+    if (plan === read.plan) return await use(this.#ownChecks);
     await using other = await openEnvironment(this.#round, plan, rules, undefined);
-    return await use(createChecks({ ...options, environment: other }));
+    return await use(this.#createChecks(plan, other));
+  }
+
+  get #ownChecks(): Checks {
+    return (this.#checks ??= this.#createChecks(this.#prepared.read.plan, this.#prepared.environment));
+  }
+
+  #createChecks(plan: EnvironmentPlan, environment: Environment): Checks {
+    const { task, git, folder, session, profile, room, report, log } = this.#round;
+    const isTrusted = task.request?.pull?.is_trusted !== false;
+    const sharer = { rest: session.rest, id: session.taskId, isRetry: task.attempt > 1 };
+    const sharing = isTrusted ? sharingOf(sharer, git.repository, profile) : undefined;
+    const signal = endOfWork(this.#round);
+    const parts = { source: git.source, folder: folder.checks, sharing, room, report, signal, log };
+    return createChecks({ ...parts, plan, environment });
   }
 }

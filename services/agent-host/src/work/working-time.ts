@@ -14,6 +14,7 @@ export class WorkingTime {
   /** Of other rounds, and of earlier processes of this one. */
   #othersMs: number;
   #ownMs = 0;
+  #waitedMs = 0;
 
   private constructor(report: ReportWork, othersMs: number) {
     this.#report = report;
@@ -26,6 +27,15 @@ export class WorkingTime {
 
   get ms(): number {
     return this.#othersMs + this.#ownMs;
+  }
+
+  get ownMs(): number {
+    return this.#ownMs;
+  }
+
+  /** The time within the turns of this process that was no work. */
+  get waitedMs(): number {
+    return this.#waitedMs;
   }
 
   /**
@@ -50,6 +60,7 @@ export class WorkingTime {
       return await work();
     } finally {
       clearInterval(timer);
+      this.#waitedMs += waitedMs();
       report();
     }
   }

@@ -49,7 +49,14 @@ function inputOf(team: Team, task: tasks.TaskView, at: Instant): TeamInput | und
   const end = reasonToEnd(team, task);
   if (end !== undefined) return { ...source, kind: 'set_status', ...end };
   if (task.attempt !== team.attempt) return undefined;
-  return { ...source, kind: 'task', result: task.result ?? null, feedback: task.feedback ?? 0 };
+  const { result = null, feedback = 0, candidate_round: candidateRound } = task;
+  return {
+    ...source,
+    kind: 'task',
+    result,
+    feedback,
+    ...(candidateRound !== undefined && { candidateRound }),
+  };
 }
 
 function needsTeam(task: tasks.TaskView): boolean {

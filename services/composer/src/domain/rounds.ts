@@ -15,6 +15,8 @@ export interface TaskProgress {
   readonly result: tasks.RoundResult | null;
   /** The number of the newest feedback; 0 when there is none. */
   readonly feedback: number;
+  /** The newest round whose commit can be reviewed before its result. */
+  readonly candidateRound?: number;
 }
 
 export type Next =
@@ -120,7 +122,17 @@ function nextRound(before: Round, role: TeamRole, reason: string): Next {
 }
 
 function begin(before: Round, role: TeamRole, reason: string): Next {
-  return { kind: 'round', round: { ...before, number: before.number + 1, role, reason, hasResult: true } };
+  return { kind: 'round', round: { ...following(before, role), reason, hasResult: true } };
+}
+
+/** A reviewer that has started early goes on in the next round, if that is a review. Otherwise its number is skipped. */
+export function following({ earlyReview: early, ...before }: Round, role: TeamRole): Round {
+  const isTaken = early?.round === before.number + 1 && (role !== 'reviewer' || early.hasFailed === true);
+  return { ...before, number: before.number + (isTaken ? 2 : 1), role };
+}
+
+export function hasEarlyReview({ number, earlyReview: early }: Round): boolean {
+  return early?.round === number + 1 && early.hasFailed !== true;
 }
 
 function reasonForPerson({ outcome, reason }: tasks.RoundResult): string {

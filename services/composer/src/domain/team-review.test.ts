@@ -155,3 +155,45 @@ describe('a queued round', () => {
     expect(replay([PAIR, held, input])?.round).not.toHaveProperty('queued');
   });
 });
+
+describe('a reviewer that starts with a candidate', () => {
+  const candidate: TeamInput = { ...SOURCE, kind: 'task', result: null, feedback: 0, candidateRound: 1 };
+  const deployment = (status: string): TeamInput => ({
+    ...SOURCE,
+    kind: 'deployment',
+    round: 2,
+    deploymentId: 'early',
+    status,
+    isGivenUp: status === 'failed',
+    reason: null,
+  });
+  const result = (feedback: number): TeamInput => ({
+    ...candidate,
+    result: { round: 1, outcome: 'done', reason: null, feedback: 0, head: 'a' },
+    feedback,
+  });
+
+  test('begins once, and only in a team with a reviewer', () => {
+    expect(replay([PAIR, candidate, candidate])).toMatchObject({
+      revision: 2,
+      round: { number: 1, earlyReview: { round: 2 } },
+    });
+    expect(replay([compose(['executor'], 'why'), candidate])?.round?.earlyReview).toBeUndefined();
+  });
+
+  test('goes on in the next round', () => {
+    const team = replay([PAIR, candidate, deployment('healthy'), result(0)]);
+    expect(team).toMatchObject({
+      round: { number: 2, role: 'reviewer' },
+      members: [{ status: 'assigned' }, { status: 'working', deploymentId: 'early' }],
+    });
+    expect(team?.round).not.toHaveProperty('earlyReview');
+  });
+
+  test.for<[string, TeamInput[], TeamRole]>([
+    ['it has failed', [deployment('failed'), result(0)], 'reviewer'],
+    ['feedback comes first', [deployment('healthy'), result(1)], 'executor'],
+  ])('leaves its number unused when %s', ([, inputs, role]) => {
+    expect(replay([PAIR, candidate, ...inputs])?.round).toMatchObject({ number: 3, role });
+  });
+});

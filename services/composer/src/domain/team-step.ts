@@ -2,7 +2,15 @@ import { CallError, tasks } from '@whoosh/contracts';
 import { type StepResult, type Transition } from '@whoosh/outbox/entities';
 import { assert, type Instant, unreachable } from '@whoosh/stdx';
 import { type TeamRole } from './match.ts';
-import { afterFeedback, afterResult, firstRound, type Next, withResult } from './rounds.ts';
+import {
+  afterFeedback,
+  afterResult,
+  firstRound,
+  following,
+  hasEarlyReview,
+  type Next,
+  withResult,
+} from './rounds.ts';
 import { AUTOMATIC, isEnded, type Member, type Round, type Team, type TeamStatus } from './team.ts';
 import { type Composed, type TeamInput, type TeamInputOf } from './team-input.ts';
 
@@ -151,7 +159,7 @@ function memberOf(team: Team, { role }: Round): Member {
 /** Follows the deployment of the current round, until its agent is healthy. Those of other rounds change nothing. */
 function followDeployment(team: Team, input: TeamInputOf<'deployment'>): StepResult<Team> {
   const round = openRound(team);
-  if (round?.number !== input.round) return unchanged(team);
+  if (round?.number !== input.round) return followEarlyReview(team, input);
   const member = memberOf(team, round);
   const { at, deploymentId, status } = input;
   if (input.isGivenUp) return changedBy(giveUp(team, round, input));
@@ -176,9 +184,28 @@ function followDeployment(team: Team, input: TeamInputOf<'deployment'>): StepRes
   return changedBy(transition(team, 'changed', patch, { at, reason }));
 }
 
+/** Notes what the next round must know of a reviewer that has started early. */
+function followEarlyReview(team: Team, input: TeamInputOf<'deployment' | 'agent_working'>): StepResult<Team> {
+  const round = openRound(team);
+  if (round?.earlyReview?.round !== input.round || !hasEarlyReview(round)) return unchanged(team);
+  const hasFailed = input.kind === 'deployment' && input.isGivenUp;
+  const isNew =
+    (input.kind === 'agent_working' || input.status === 'healthy') && !round.earlyReview.deploymentId;
+  if (!hasFailed && !isNew) return unchanged(team);
+  const earlyReview = {
+    round: input.round,
+    ...(hasFailed ? { hasFailed } : { deploymentId: input.deploymentId }),
+  };
+  const reason = `the early reviewer ${hasFailed ? 'has failed' : 'is healthy'}`;
+  return changedBy(
+    transition(team, 'changed', { round: { ...round, earlyReview } }, { at: input.at, reason }),
+  );
+}
+
 function agentWorks(team: Team, input: TeamInputOf<'agent_working'>): StepResult<Team> {
   const round = openRound(team);
-  if (round?.number !== input.round || memberOf(team, round).status === 'working') return unchanged(team);
+  if (round?.number !== input.round) return followEarlyReview(team, input);
+  if (memberOf(team, round).status === 'working') return unchanged(team);
   // An agent that works is healthy. Its event can arrive before the one of its deployment.
   return agentStarted(team, round, { deploymentId: input.deploymentId, status: 'working' }, input.at);
 }
@@ -211,7 +238,7 @@ function followAssignment(before: Team, input: TeamInputOf<'assignment'>): StepR
 
 /** An agent is started instead, in a round of its own: a round has one deployment or one assignment. */
 function replaceAgent(team: Team, round: Round, { at, reason }: TeamInputOf<'assignment'>): TeamTransition {
-  const next = { ...withQueue(round), number: round.number + 1, reason };
+  const next = { ...following(withQueue(round), round.role), reason };
   const members = withMember(team, round, { status: 'assigned', deploymentId: null, deploymentStatus: null });
   const patch = { members, round: next, deploymentStatus: 'deploying', reason: null } as const;
   return transition(team, 'changed', patch, { at, reason: `round ${next.number}: ${reason}` });
@@ -272,18 +299,45 @@ function giveUp(team: Team, round: Round, input: TeamInputOf<'deployment' | 'ass
 }
 
 /** A result of the current round ends this round. While a person reviews, new feedback begins another one. */
-function followTask(team: Team, { at, result, feedback }: TeamInputOf<'task'>): StepResult<Team> {
+function followTask(team: Team, input: TeamInputOf<'task'>): StepResult<Team> {
+  const { at, result, feedback } = input;
   const round = openRound(team);
   if (round !== undefined && result?.round === round.number) {
     const known = withResult(withQueue(round), result);
     const next = afterResult(known, result, { feedback, roles: rolesOf(team) });
-    return changedBy(follow({ ...team, round: known }, next, at));
+    const begun = follow({ ...team, round: known }, next, at);
+    const { round: number, deploymentId } = round.earlyReview ?? {};
+    if (next.kind === 'person' || next.round.number !== number || deploymentId === undefined)
+      return changedBy(begun);
+    // Its own transition, because the orchestrator ends the executor on an event without a deployment.
+    const members = withMember(begun.state, next.round, {
+      deploymentId,
+      deploymentStatus: 'healthy',
+      status: 'working',
+    });
+    const reason = 'the agent for reviewer works on the task';
+    return changedBy(
+      begun,
+      transition(begun.state, 'changed', { members, deploymentStatus: 'deployed' }, { at, reason }),
+    );
+  }
+  if (round !== undefined && input.candidateRound === round.number && mayReviewEarly(team, round)) {
+    const patch = { round: { ...round, earlyReview: { round: round.number + 1 } } };
+    return changedBy(
+      transition(team, 'changed', patch, { at, reason: 'the reviewer begins beside the checks' }),
+    );
   }
   if (!rolesOf(team).includes('executor')) return unchanged(team);
   if (team.status !== 'in_review' || team.round === null || feedback <= team.round.feedback) {
     return unchanged(team);
   }
   return changedBy(follow(team, afterFeedback(team.round, feedback), at));
+}
+
+/** A running agent gets an assignment only for the current round. */
+function mayReviewEarly({ members }: Team, { number, role, review, earlyReview }: Round): boolean {
+  const isStarted = members.some((one) => one.role === 'reviewer' && one.agentId?.startsWith('profile:'));
+  return isStarted && role === 'executor' && review !== undefined && earlyReview?.round !== number + 1;
 }
 
 function follow(team: Team, next: Next, at: Instant): TeamTransition {

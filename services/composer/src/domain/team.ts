@@ -42,6 +42,16 @@ export interface Round {
   readonly review?: ReviewState;
   /** Set while the agent of this round waits for a free slot. */
   readonly queued?: tasks.Queued | undefined;
+  readonly earlyReview?: EarlyReview;
+}
+
+/** The reviewer of the next round, who has started while the checks of this one run. */
+export interface EarlyReview {
+  /** No other agent gets this number, because an agent that was removed never returns. */
+  readonly round: number;
+  /** Set when its agent is healthy. */
+  readonly deploymentId?: string;
+  readonly hasFailed?: true;
 }
 
 export interface ReviewState {

@@ -1,5 +1,6 @@
 import { type teams } from '@whoosh/contracts';
 import { isoTime } from '@whoosh/stdx';
+import { hasEarlyReview } from '../domain/rounds.ts';
 import { type Team } from '../domain/team.ts';
 import { teamReview } from '../domain/team-review.ts';
 import { waitingFor } from '../domain/waiting-for.ts';
@@ -31,6 +32,7 @@ export function teamView(team: Team): teams.TeamView {
       role: team.round.role,
       reason: team.round.reason,
       feedback: team.round.feedback,
+      ...(hasEarlyReview(team.round) && { has_early_review: true }),
     },
     ...(review && { review }),
     ...(team.round?.queued && { queued: team.round.queued }),

@@ -100,6 +100,14 @@ export const TASK_ROUTES: readonly Route[] = [
     lenient: true,
     message: 'Result stored',
   }),
+  callRoute('post', '/api/v1/tasks/{taskID}/candidates', work.submitCandidate, {
+    ...ofTask,
+    who: 'agent',
+    operation: 'submitCandidate',
+    lenient: true,
+    status: 202,
+    message: 'Candidate accepted',
+  }),
   callRoute('post', '/api/v1/tasks/{taskID}/results', work.submitResult, {
     ...ofTask,
     who: 'agent',

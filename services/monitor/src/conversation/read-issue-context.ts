@@ -1,4 +1,5 @@
 import { type work } from '@whoosh/contracts';
+import { type ForgeRepository } from '@whoosh/forge';
 import {
   type Border,
   type DatedComment,
@@ -10,7 +11,9 @@ import { type Shared } from '../tasks/shared.ts';
 import { type UserComment } from './domain/user-comment.ts';
 import { readComments } from './read-comments.ts';
 
-export type IssueContextDeps = Pick<Shared, 'forge' | 'access'>;
+export interface IssueContextDeps extends Pick<Shared, 'access'> {
+  readonly remote: ForgeRepository;
+}
 
 interface AttemptIssue {
   readonly giteaId: number;
@@ -21,13 +24,10 @@ interface AttemptIssue {
 }
 
 export async function readIssueContext(
-  { forge, access }: IssueContextDeps,
+  { remote, access }: IssueContextDeps,
   { giteaId, number, files, border }: AttemptIssue,
 ): Promise<ReadContext> {
-  const comments = earlierComments(
-    (await readComments(forge.repository(giteaId), number, [])).map(toComment),
-    border,
-  );
+  const comments = earlierComments((await readComments(remote, number, [])).map(toComment), border);
   const writers = new Set<string>();
   for (const author of new Set(comments.map((comment) => comment.author))) {
     if (author !== null && (await access.refusalOf(giteaId, author)) === undefined) writers.add(author);

@@ -22,6 +22,7 @@ import * as eventCheckStore from './trigger-events/check-store.ts';
 import { TriggerEventHints } from './trigger-events/trigger-event-hints.ts';
 import { IssueProblems } from './issue-problems.ts';
 import { IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { RecentWrites } from './own-writes.ts';
 import { Poller } from './poller.ts';
 import { wireRequestedIssues } from './requested-issues/wiring.ts';
 import { retryTriggerChecks } from './retry-trigger-checks.ts';
@@ -76,7 +77,7 @@ export async function wireIntake(needs: Needs): Promise<Intake> {
   const triggerEvents = new TriggerEventHints(checking);
   const hints = new ChangeHints({ db, clock, triggerChecks: triggerCheckStore, listeners, triggerEvents });
   const syncLog = new SyncLog(needs);
-  const reading = { ...needs, recorder, problems, hints, syncLog };
+  const reading = { ...needs, recorder, problems, hints, syncLog, recentWrites: new RecentWrites(clock) };
 
   const receive = onDelivery({ ...reading, account: access.account });
   await needs.inbox.consume(CONSUMERS['monitor-inbox'], receive, { entityOf: issueOfDelivery(webhooks) });

@@ -1,6 +1,10 @@
-import { type Forge, ForgeError, type ForgeEvent } from '@whoosh/forge';
+import { type Forge, ForgeError, type ForgeEvent, type Issue } from '@whoosh/forge';
+import { type Clock, type Instant } from '@whoosh/stdx';
 import { hasMarker } from '../base/domain/marker.ts';
 import { type OwnAccount } from '../repositories/access/own-account.ts';
+import { awaitsOwnWrites } from './domain/settling.ts';
+
+const REMEMBERED_MAX = 1_000;
 
 export interface OwnWritesDeps {
   readonly forge: Forge;
@@ -25,5 +29,28 @@ export async function isOwnWrite({ forge, account }: OwnWritesDeps, event: Forge
   } catch (error) {
     if (error instanceof ForgeError) return false;
     throw error;
+  }
+}
+
+/** When the webhooks of own writes have reached this replica. */
+export class RecentWrites {
+  readonly #clock: Clock;
+  readonly #at = new Map<string, Instant>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  note(giteaId: number, number: number): void {
+    if (this.#at.size >= REMEMBERED_MAX) this.#at.clear();
+    this.#at.set(`${giteaId}#${number}`, this.#clock.now());
+  }
+
+  /** Those that the poll should read now. */
+  due(issues: readonly Issue[], serverTime: Instant | undefined): Issue[] {
+    return issues.filter(({ repository, number, updatedAt }) => {
+      const at = this.#at.get(`${repository.id}#${number}`);
+      return at === undefined || !awaitsOwnWrites(updatedAt, serverTime, Math.abs(this.#clock.now() - at));
+    });
   }
 }

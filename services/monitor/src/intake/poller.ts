@@ -10,6 +10,7 @@ import { type ChangeHints } from './change-hints.ts';
 import { cursorAfter, planPoll } from './domain/cursor.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { type RecentWrites } from './own-writes.ts';
 
 export interface PollerOptions extends Pick<
   IssueRecorderDeps,
@@ -20,6 +21,7 @@ export interface PollerOptions extends Pick<
   readonly recorder: IssueRecorder;
   readonly syncLog: SyncLog;
   readonly hints: ChangeHints;
+  readonly recentWrites: RecentWrites;
 }
 
 /** With more changed issues than this in all repositories of the server, each monitored repository is read by itself. */
@@ -87,12 +89,14 @@ export class Poller {
       );
       for (const repository of together) {
         const isOwn = (issue: Issue) => issue.repository.id === repository.giteaId;
-        const issues = pages.flatMap((page) => page.issues.filter(isOwn));
+        const due = (all: readonly Issue[]) =>
+          this.#options.recentWrites.due(all.filter(isOwn), pages[0]?.serverTime);
+        const issues = pages.flatMap((page) => due(page.issues));
         const invalid = pages.flatMap((page) =>
           page.invalid.filter(({ repositoryId }) => repositoryId === repository.giteaId),
         );
         await this.#record(repository, issues, invalid);
-        const pulls = pages.flatMap((page) => page.pulls.filter(isOwn));
+        const pulls = pages.flatMap((page) => due(page.pulls));
         await this.#options.hints.polled(repository, [...issues, ...pulls], pages[0]?.serverTime);
         await this.#moveCursor(repository, pages[0]?.serverTime);
       }

@@ -11,13 +11,14 @@ import { isMonitored, type Repository } from '../repositories/domain/repository.
 import * as repositoryStore from '../repositories/store.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { type IssueRecorder } from './issue-recorder.ts';
-import { isOwnWrite, type OwnWritesDeps } from './own-writes.ts';
+import { isOwnWrite, type OwnWritesDeps, type RecentWrites } from './own-writes.ts';
 
 export interface InboxDeps extends OwnWritesDeps, Pick<Service, 'db' | 'writer' | 'metrics' | 'log'> {
   readonly outbox: OutboxWriter;
   readonly recorder: IssueRecorder;
   readonly hints: ChangeHints;
   readonly webhooks: WebhookFormat;
+  readonly recentWrites: RecentWrites;
 }
 
 const EXCERPT_BYTES_MAX = 1_024;
@@ -32,6 +33,8 @@ export function issueOfDelivery(webhooks: WebhookFormat): EntityOf {
 }
 
 export function onDelivery(deps: InboxDeps): InboxHandler {
+  /** The types of events for which a batch has read its issue. Otherwise a backlog would take one request to Gitea per delivery. */
+  const covered = new WeakMap<object, Set<ForgeEvent['type']>>();
   return async (message) => {
     const { id: deliveryId = message.eventId, name, event } = deps.webhooks.parse(message);
     deps.metrics.deliveries.inc({ event: name });
@@ -39,8 +42,13 @@ export function onDelivery(deps: InboxDeps): InboxHandler {
     const repository = await repositoryStore.byGiteaId(deps.db, event.repositoryId);
     if (repository === undefined || !isMonitored(repository)) return;
     const isOwn = await isOwnWrite(deps, event);
-    await handle(deps, event, { deliveryId, repository, message, isOwn });
-    if ('number' in event && !isOwn) await deps.hints.triggerEvents.delivered(repository, event.number);
+    if (isOwn && 'number' in event) deps.recentWrites.note(event.repositoryId, event.number);
+    const types = covered.getOrInsert(message.batch ?? message, new Set());
+    const isKnown = isOwn || types.has(event.type);
+    await handle(deps, event, { deliveryId, repository, message, isKnown });
+    if (!('number' in event) || isKnown) return;
+    await deps.hints.triggerEvents.delivered(repository, event.number);
+    types.add(event.type);
   };
 }
 
@@ -48,14 +56,14 @@ interface Delivery {
   readonly deliveryId: string;
   readonly repository: Repository;
   readonly message: InboxMessage;
-  /** The monitor itself has made the change, so it only publishes the event. */
-  readonly isOwn: boolean;
+  /** The monitor has made the change itself, or has read it already. So it only publishes the event. */
+  readonly isKnown: boolean;
 }
 
 async function handle(
   deps: InboxDeps,
   event: ForgeEvent,
-  { deliveryId, repository, message, isOwn }: Delivery,
+  { deliveryId, repository, message, isKnown }: Delivery,
 ): Promise<void> {
   const { writer, outbox, recorder, hints } = deps;
   const common = { repository_id: repository.id, full_name: repository.fullName, delivery_id: deliveryId };
@@ -67,7 +75,7 @@ async function handle(
       causationId: deliveryId,
       dedupeKey: deliveryId,
     };
-    const isLastStep = isOwn || event.type === 'push';
+    const isLastStep = isKnown || event.type === 'push';
     await writer.transaction(
       ({ trx }) => outbox.recordEvent(trx, type, plain),
       isLastStep ? { message } : {},
@@ -75,7 +83,7 @@ async function handle(
   };
   switch (event.type) {
     case 'issue':
-      await recorder.recordNumber(repository, event.number, 'webhook', message);
+      if (!isKnown) await recorder.recordNumber(repository, event.number, 'webhook', message);
       return;
     case 'comment': {
       const { number, action, commentId, author } = event;
@@ -87,7 +95,7 @@ async function handle(
         author,
         body_excerpt: excerpt,
       });
-      if (isOwn) return;
+      if (isKnown) return;
       await hints.changed(repository, [number]);
       // "Comment and close" changes the issue too.
       if (!event.isOnPullRequest) await recorder.recordNumber(repository, number, 'webhook', message);
@@ -104,7 +112,7 @@ async function handle(
       return hints.changed(repository, [event.number]);
     case 'pull_request': {
       const { number, action, isMerged } = event;
-      if (!isOwn) await hints.changed(repository, [number]);
+      if (!isKnown) await hints.changed(repository, [number]);
       const title = truncateUtf8(event.title, EXCERPT_BYTES_MAX).text;
       return publish(contract.pullRequestChanged, { number, action, title, merged: isMerged });
     }

@@ -1,16 +1,15 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
-import { type Instant } from '@whoosh/stdx';
+import { canonicalJson, type Instant } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from '../base/domain/planned-time.ts';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { opensNoPullRequest } from '../tasks/domain/request.ts';
 import { type Task } from '../tasks/domain/task.ts';
-import { presentTeamState, type TeamState } from '../tasks/domain/team-state.ts';
+import { presentTeamState } from '../tasks/domain/team-state.ts';
 import { listSources } from '../tasks/feedback-store.ts';
 import { storeFeedback } from '../tasks/store-feedback.ts';
 import * as taskStore from '../tasks/store.ts';
-import { readTeamState } from '../tasks/team-state-store.ts';
 import * as workStore from '../tasks/work-store.ts';
 import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
@@ -64,15 +63,14 @@ async function reconcile(
   due: workStore.DueAttempt,
   opened?: Opened,
 ): Promise<Instant | null> {
-  // The team comes first: all results that it knows of are then among those that are read below.
-  const team = await readTeamState(deps.db, due);
+  // The task has its team. All results that the team knows of are then among those that are read below.
   const task = await taskStore.get(deps.db, due.taskId);
   // With a person's own token, their pull request would look like one of WHOOSH.
   if (!due.isCurrent) return due.goal === 'change' ? closeEarlier(deps, due) : null;
   if (task.attempt !== due.attempt) throw new AttemptEnded('a new attempt has begun');
   if (!hasWork(task)) return null;
   if (opensNoPullRequest(task.work)) return reconcileRequest(deps, due, task);
-  const nextAt = await reconcileCurrent(deps, due, { task, team, opened });
+  const nextAt = await reconcileCurrent(deps, due, { task, opened });
   if (typeof nextAt === 'object' && nextAt !== null) {
     await workStore.dropHints(deps.db, due);
     return reconcile(deps, due, nextAt);
@@ -87,16 +85,12 @@ async function reconcile(
 async function reconcileCurrent(
   deps: ReconcileDeps,
   due: workStore.DueAttempt,
-  {
-    task,
-    team: storedTeam,
-    opened,
-  }: { task: AttemptContext['task']; team: TeamState | undefined; opened: Opened | undefined },
+  { task, opened }: { task: AttemptContext['task']; opened: Opened | undefined },
 ): Promise<Instant | null | 'blocked' | Opened> {
   const { db, forge } = deps;
   const results = await workStore.results(db, due);
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
-  const team = presentTeamState(storedTeam, task, results);
+  const team = presentTeamState(task.team, task, results);
   const shown = await ShownRecord.read(db, due);
   const remote = opened?.remote ?? forge.repository(due.giteaId);
   const context: PullContext = { due, task, results, team, shown, remote };
@@ -253,9 +247,12 @@ export async function readPullRequest(
 
 async function storePullRequest(
   { writer, taskType, clock }: Pick<ReconcileDeps, 'writer' | 'taskType' | 'clock'>,
-  { id, attempt }: Pick<Task, 'id' | 'attempt'>,
+  { id, attempt, work }: Task,
   state: PullState,
 ): Promise<void> {
+  const { pull } = state;
+  const isKnown = canonicalJson(work?.pullRequest ?? null) === canonicalJson(pullRequestView(state));
+  if (isKnown && pull.state === 'open' && work?.baseBranch === pull.baseBranch) return;
   const by = 'monitor';
   const input = {
     type: 'pull_request',

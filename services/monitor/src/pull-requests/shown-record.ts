@@ -1,6 +1,6 @@
 /** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
 import { type Connection } from '@whoosh/db';
-import { type Instant } from '@whoosh/stdx';
+import { canonicalJson, type Instant } from '@whoosh/stdx';
 import { ofAttempt } from '../base/row-keys.ts';
 import { type ReadySince } from '../conversation/domain/context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
@@ -70,7 +70,8 @@ export class ShownRecord {
 
   async save(change: Shown): Promise<void> {
     const value = { ...this.#value, ...change };
-    if (JSON.stringify(value) === JSON.stringify(this.#value)) return;
+    // PostgreSQL returns the keys in its own order.
+    if (canonicalJson(value) === canonicalJson(this.#value)) return;
     await this.#db
       .updateTable('task_attempts')
       .where(ofAttempt(this.#key))

@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { type Forge } from '@whoosh/forge';
+import { type ForgeRepository } from '@whoosh/forge';
 import { type Repository } from './domain/repository.ts';
 
 /**
@@ -8,11 +8,10 @@ import { type Repository } from './domain/repository.ts';
  * @param issue of a task. Without it, `author` is missing when the user of WHOOSH hides its address
  */
 export async function readGitFacts(
-  forge: Forge,
-  { id, giteaId, defaultBranch }: Pick<Repository, 'id' | 'giteaId' | 'defaultBranch'>,
+  remote: ForgeRepository,
+  { id, defaultBranch }: Pick<Repository, 'id' | 'defaultBranch'>,
   issue?: number,
 ): Promise<work.GitFacts> {
-  const remote = forge.repository(giteaId);
   const [urls, author] = await Promise.all([remote.getServerUrls(), remote.findOwnAuthor(issue)]);
   return { repository_id: id, default_branch: defaultBranch, server_urls: urls, ...(author && { author }) };
 }

@@ -18,6 +18,7 @@ const COLUMNS = [
   'team_state',
   'head',
   'result',
+  'candidate',
   'feedback',
   'pull_request',
   'pull_request_url',
@@ -53,6 +54,7 @@ export function workOf(row: WorkColumns): Work | null {
     feedback: row.work_feedback ?? 0,
     // Only `attemptRow` writes this column.
     result: row.work_result as tasks.RoundResult | null,
+    ...(row.work_candidate !== null && { candidate: row.work_candidate as work.Candidate }),
   };
 }
 
@@ -99,6 +101,7 @@ export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
     requester: task.requester === undefined ? null : JSON.stringify(task.requester),
     head: work?.head ?? null,
     result: work?.result == null ? null : JSON.stringify(work.result),
+    candidate: work?.candidate === undefined ? null : JSON.stringify(work.candidate),
     feedback: work?.feedback ?? 0,
     pull_request: pull?.number ?? null,
     pull_request_url: pull?.url ?? null,
@@ -114,10 +117,10 @@ export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
 export async function saveAttempt(trx: Transaction<DB>, task: Task): Promise<void> {
   const row = attemptRow(task);
   if (row === undefined) return;
-  const { base_branch, head, result, feedback, pull_request, pull_request_url } = row;
+  const { base_branch, head, result, candidate, feedback, pull_request, pull_request_url } = row;
   const { pull_request_state, pull_request_checks, pull_request_draft_reason, pull_request_draft_causes } =
     row;
-  const changes = { base_branch, head, result, feedback, pull_request, pull_request_url };
+  const changes = { base_branch, head, result, candidate, feedback, pull_request, pull_request_url };
   await trx
     .insertInto('task_attempts')
     .values(row)

@@ -1,4 +1,4 @@
-/** How checks have ended on base commits. The monitor is the only writer of `base_results`. */
+/** How checks have ended on the files of a commit. The monitor is the only writer of `base_results`. */
 import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 

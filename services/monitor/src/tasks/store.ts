@@ -38,6 +38,9 @@ export type KnownTask = Pick<
 const OPEN_NUMBERS_MAX = 100_000;
 const REPAIRED_AT_ONCE = 200;
 
+/** The tasks that a transaction has locked already. */
+const LOCKED = new WeakMap<Transaction<DB>, Set<string>>();
+
 /** For {@link selectTasks}. A task that is stuck has not ended, and a brief is completed with its first council. */
 const IS_UNFINISHED = sql<boolean>`(
   (tasks.kind <> 'other' and tasks.status not in ('completed', 'cancelled'))
@@ -60,8 +63,10 @@ export async function lockBySource(
 }
 
 export async function lock(trx: Transaction<DB>, id: string): Promise<Task | undefined> {
-  const row = await lockRow(trx).where('id', '=', id).executeTakeFirst();
-  return row && get(trx, id);
+  const held = LOCKED.getOrInsertComputed(trx, () => new Set());
+  if (!held.has(id) && !(await lockRow(trx).where('id', '=', id).executeTakeFirst())) return undefined;
+  held.add(id);
+  return get(trx, id);
 }
 
 /** The newest revision of this council or team that changed the task; 0 when none did. */
@@ -285,6 +290,7 @@ export function taskView(task: Task): tasks.TaskView {
     pull_request: task.work?.pullRequest ?? task.plan,
     feedback: task.work?.feedback ?? 0,
     result: task.work?.result ?? null,
+    ...(task.work?.candidate && { candidate_round: task.work.candidate.round }),
     content_revision: task.contentRevision,
     removed_at: task.removedAt === null ? null : new Date(task.removedAt).toISOString(),
     revision: task.revision,

@@ -40,6 +40,7 @@ export interface NewResult extends AttemptKey {
   readonly recognised: readonly string[];
   readonly findings: readonly contract.Finding[];
   readonly answers: readonly contract.Answer[];
+  readonly times?: contract.RoundTimes | undefined;
   readonly at: Instant;
 }
 
@@ -84,6 +85,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       description: result.description ?? null,
       proof: optionalJson(result.proof),
       trial: optionalJson(result.trial),
+      times: optionalJson(result.times),
       acceptance: optionalJson(result.acceptance),
       plan: optionalJson(result.plan),
       plan_differences: optionalJson(result.planDifferences),
@@ -152,6 +154,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     recognised: row.recognised as string[],
     findings: row.findings as contract.Finding[],
     answers: row.answers as contract.Answer[],
+    times: (row.times as contract.RoundTimes | null) ?? undefined,
     at: row.submitted_at.getTime(),
     isPublished: row.published_at !== null,
     areRepliesDue: row.replies_due,

@@ -27,6 +27,11 @@ const PORT_ATTEMPTS_MAX = 5;
 const OUTPUT_KEPT_CHARS = 8_000;
 /** Each push starts Gitea's program again for each hook. With more memory, these starts need less processor time. */
 const FEWER_COLLECTIONS = { GOGC: '400' };
+/**
+ * Gitea's queue in memory notes an item as waiting only after it has handed it over. A worker on another thread can be done by then. The
+ * note then stays, and Gitea never checks this pull request again, and refuses its merge. One thread also needs less processor time.
+ */
+const ONE_THREAD = { GOMAXPROCS: '1' };
 
 export interface GiteaOptions {
   /** Created when missing, and kept. Without it, the data is temporary and is deleted with the server. */
@@ -69,7 +74,7 @@ export async function giteaCommand(
     program: {
       ...program,
       args: [...program.args, 'web'],
-      env: { ...program.env, ...FEWER_COLLECTIONS },
+      env: { ...program.env, ...FEWER_COLLECTIONS, ...ONE_THREAD },
       ...(await unprivilegedUser()),
     },
     access: { ...files, url: `http://127.0.0.1:${port}`, port, admin: { login: ADMIN_LOGIN, password } },

@@ -122,8 +122,10 @@ if (env.WHOOSH_RUNNER) {
     const words = isVitest ? ['--reporter=default', '--reporter=json', '--outputFile.json='] : ['--json', '--outputFile='];
     add(/^--(json|outputFile)/, ...words.slice(0, -1), words[words.length - 1] + report);
     if (titles.length) add(/^(-t$|--testNamePattern)/, '--testNamePattern=' + anyOf(titles));
-  } else if (titles.length && process.execArgv.includes('--test') && process.allowedNodeEnvironmentFlags.has('--test-name-pattern')) {
-    env.NODE_OPTIONS += ' ' + JSON.stringify('--test-name-pattern=^(' + anyOf(parts) + ')$');
+  } else if (titles.length && process.execArgv.includes('--test') && parseFloat(process.versions.node) >= 20) {
+    const option = '--test-name-pattern=^(' + anyOf(parts) + ')$';
+    if (process.allowedNodeEnvironmentFlags.has('--test-name-pattern')) env.NODE_OPTIONS += ' ' + JSON.stringify(option);
+    else process.execArgv.push(option);
   }
   // A test can start a runner itself. Mocha may first start the process that runs the tests.
   if (runner && runner !== 'mocha') delete env.WHOOSH_RUNNER;

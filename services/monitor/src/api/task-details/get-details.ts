@@ -5,6 +5,7 @@ import { whyNoAgent } from '../../conversation/domain/reply.ts';
 import * as laterHeadStore from '../../pull-requests/later-heads/store.ts';
 import { whyNoStop } from '../../tasks/domain/stop.ts';
 import { type Task } from '../../tasks/domain/task.ts';
+import * as roundStore from '../../tasks/rounds/store.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
@@ -13,6 +14,7 @@ import { agentsOf, type AgentSources } from './domain/agents.ts';
 import { evidenceOf } from './domain/evidence.ts';
 import { describeNow, endOfWork } from './domain/now.ts';
 import { timelineOf } from './domain/timeline.ts';
+import { timesOf } from './domain/times.ts';
 import { readRecord } from './read-record.ts';
 import { whyNoCommand } from '../commands/domain/refusal.ts';
 
@@ -24,10 +26,11 @@ export function getDetails({ bus, db, clock }: Shared) {
   return async ({ id }: { id: string }): Promise<taskDetails.TaskDetails> => {
     const task = await taskStore.get(db, id);
     const key = { taskId: id, attempt: task.attempt };
-    const [record, order, results, later, agents, teamWaitsFor] = await Promise.all([
+    const [record, order, results, starts, later, agents, teamWaitsFor] = await Promise.all([
       readRecord(db, id),
       workStore.instructions(db, key),
       workStore.results(db, key),
+      roundStore.starts(db, key),
       laterHeadStore.find(db, key),
       listAgents(bus, id).catch(unanswered),
       readTeamWait(bus, task).catch(unanswered),
@@ -38,11 +41,18 @@ export function getDetails({ bus, db, clock }: Shared) {
     const attemptOf = (time: string): number | null =>
       record.attempts.findLast(({ at }) => isoTime(at) <= time)?.attempt ?? null;
     const evidence = evidenceOf(task, results, later);
+    const rounds = results.map(({ round, at, times }) => {
+      const start = starts.get(round);
+      return { at, times, beganAt: start?.beganAt, isReview: start?.kind === 'review' };
+    });
+    const feedbackAt = record.feedback.filter(({ attempt }) => attempt === task.attempt).map(({ at }) => at);
+    const times = startedAt && timesOf({ startedAt, rounds, feedbackAt, changes });
     return {
       task: { ...taskStore.taskView(task), body: task.body, ...(order && { order }) },
       now: describeNow(task, teamWaitsFor, evidence?.proof?.is_passed === false, results.at(-1)),
       started_at: startedAt === undefined ? null : isoTime(startedAt),
       ended_at: endedAt === undefined ? null : isoTime(endedAt),
+      ...(times && { times }),
       ...timelineOf(task, record),
       agents: agents === undefined ? null : agentsOf({ ...agents, attemptOf }, clock.now()),
       evidence,

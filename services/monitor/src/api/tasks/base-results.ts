@@ -2,8 +2,11 @@ import { type CallContext, type HandlerOf } from '@whoosh/bus';
 import { agents, CallError, type RequestOf, seatIdOf, type work } from '@whoosh/contracts';
 import { cleanText } from '@whoosh/stdx';
 import * as baseResultStore from '../../tasks/base-result-store.ts';
+import * as runStore from '../../tasks/environments/run-store.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
+
+const UNTRUSTED = 'An agent that runs untrusted code shares no results with other tasks.';
 
 export function getBaseResult(deps: Shared): HandlerOf<typeof work.getBaseResult> {
   return async (request, ctx) => ({
@@ -20,7 +23,7 @@ export function storeBaseResult(deps: Shared): HandlerOf<typeof work.storeBaseRe
   };
 }
 
-/** An executor reaches only the repository of its own task, and only while it works on it. */
+/** An executor or a run reaches only the repository of its own work, and only while it does it. */
 async function permittedKey(
   { bus, db }: Shared,
   { id, commit, digest }: RequestOf<typeof work.getBaseResult>,
@@ -29,14 +32,16 @@ async function permittedKey(
   const seatId = principal?.kind === 'agent' ? seatIdOf(principal) : undefined;
   const seat = seatId === undefined ? undefined : await bus.call(agents.getSeat, { id: seatId });
   const isWorking = seat?.has_ended === false && seat.generation === principal?.generation;
+  if (isWorking && seat.owner_kind === 'run' && seat.owner_id === id) {
+    const run = await runStore.find(db, id);
+    if (run?.endedAt !== null || run.head?.pull?.is_trusted === false)
+      throw new CallError('permission_denied', UNTRUSTED);
+    return { repositoryId: run.repositoryId, commit, digest };
+  }
   if (!isWorking || seat.owner_kind !== 'team' || seat.task_id !== id || seat.role === 'reviewer')
     throw new CallError('permission_denied', 'Only the executor of this task can use its base results.');
   const { repositoryId, work } = await taskStore.get(db, id);
-  if (work?.request?.pull?.is_trusted === false)
-    throw new CallError(
-      'permission_denied',
-      'An agent that runs untrusted code shares no results with other tasks.',
-    );
+  if (work?.request?.pull?.is_trusted === false) throw new CallError('permission_denied', UNTRUSTED);
   if (repositoryId === null) throw new CallError('failed_precondition', `Task ${id} has no repository.`);
   return { repositoryId, commit, digest };
 }

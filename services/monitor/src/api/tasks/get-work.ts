@@ -10,6 +10,7 @@ import { readGitFacts } from '../../repositories/git-facts.ts';
 import * as repositoryStore from '../../repositories/store.ts';
 import { shortenEarlier } from '../../tasks/domain/earlier-rounds.ts';
 import { leftOutComment } from '../../tasks/domain/issue-context.ts';
+import { awaitedCandidate } from '../../tasks/domain/work.ts';
 import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type Shared } from '../../tasks/shared.ts';
@@ -43,22 +44,19 @@ export function getWork(deps: Shared) {
     assert(instructions, 'stored together with the work');
     const home = await repositoryStore.get(db, repositoryId);
     const revised = results.findLast(({ plan }) => plan)?.plan;
-    const readGit = () => readGitFacts(forge.within(signal), home, number);
+    const remote = forge.within(signal).repository(home.giteaId);
+    const readGit = () => readGitFacts(remote, home, number);
     let { context } = stored;
     if (context === null) {
       // A review takes no feedback, so its context has all comments until now.
       const entry = current.request?.goal === 'review' ? Number.MAX_SAFE_INTEGER : task.triggerEntry;
       const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
       const issue = { giteaId: home.giteaId, number, files: current.files, border };
-      const reading = readIssueContext({ forge: forge.within(signal), access }, issue);
+      const reading = readIssueContext({ remote, access }, issue);
       const [{ context: read, leftOut }, git] = await Promise.all([reading, readGit()]);
       const pull = current.request?.pull && issue;
-      const comments = await withConversation(
-        { db, forge: forge.within(signal), access },
-        key,
-        pull,
-        read.comments,
-      );
+      const sources = { db, forge: forge.within(signal), access };
+      const comments = await withConversation(sources, key, pull, read.comments);
       const notice = leftOutComment(
         instructions.body === task.body ? task.bodyTruncated : saysCut(instructions.body),
         leftOut,
@@ -74,10 +72,10 @@ export function getWork(deps: Shared) {
     const planned = current.pullRequest
       ? current.baseBranch
       : await findStepBase(db, task, current.baseBranch);
-    const remote = forge.within(signal).repository(home.giteaId);
     const place = { ...key, issue: number, work: current, planned };
     const base = forge.state === 'ok' ? await readBase(db, remote, place).catch(ignoreForgeError) : undefined;
     const { defaultBranch } = base === undefined ? home : await remote.get();
+    const candidate = seat?.role === 'reviewer' ? awaitedCandidate(task, seat.round) : undefined;
     return {
       task_id: id,
       attempt,
@@ -89,6 +87,9 @@ export function getWork(deps: Shared) {
       labels: [...task.labels],
       takes_cause: true,
       takes_reproduction: true,
+      takes_times: true,
+      ...(task.team && { takes_candidate: task.team.hasReviewer }),
+      ...(candidate && { candidate }),
       ...followed,
       ...(revised && { plan: revised }),
       ...(current.request && { request: current.request }),

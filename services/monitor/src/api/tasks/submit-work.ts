@@ -18,6 +18,7 @@ import {
   roundResult,
   type Submission,
 } from '../../tasks/domain/submission.ts';
+import { type Task, type TaskInput } from '../../tasks/domain/task.ts';
 import { reviewFacts } from '../../tasks/review-facts.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import { get, taskView } from '../../tasks/store.ts';
@@ -55,6 +56,27 @@ export function submitReview(deps: SubmitWorkDeps): HandlerOf<typeof workContrac
   return async (request, ctx) => {
     const nothing = { title: null, notices: [], checks: [], hasChecks: false, recognised: [], answers: [] };
     return submit(deps, ctx, 'review', { ...nothing, ...cleanText(request) });
+  };
+}
+
+export function submitCandidate(deps: Shared): HandlerOf<typeof workContract.submitCandidate> {
+  const { bus, writer, taskType, clock } = deps;
+  return async (request, ctx) => {
+    const { id, attempt, ...candidate } = cleanText(request);
+    const submission = { id, attempt, round: candidate.round, kind: 'result' } as const;
+    const seat = await seatOf(bus, ctx);
+    const refusal = refusalOfSeat(submission, ctx.principal ?? {}, seat);
+    if (refusal !== undefined) throw refusal;
+    const by = principalName(ctx);
+    const decide = (task: Task): TaskInput => {
+      const problem = refusalOfTask(submission, seat, task);
+      if (problem !== undefined) throw problem;
+      return { type: 'candidate', attempt, candidate, by, at: clock.now() };
+    };
+    await writer.transaction((unit) =>
+      unit.change(taskType, { id }, decide, { by, causationId: ctx.requestId }),
+    );
+    return {};
   };
 }
 

@@ -22,7 +22,7 @@ import { getWork } from './get-work.ts';
 import { ingestTask } from './ingest-task.ts';
 import { listTasks } from './list-tasks.ts';
 import { type ProgressDeps, onProgress } from './progress-consumer.ts';
-import { submitResult, submitReview } from './submit-work.ts';
+import { submitCandidate, submitResult, submitReview } from './submit-work.ts';
 import { runCommand } from '../commands/run-command.ts';
 
 export interface TaskCallDeps extends ProgressDeps {
@@ -45,6 +45,7 @@ export async function serveTasks(deps: TaskCallDeps): Promise<void> {
   bus.serve(git.getPushRefusal, getPushRefusal(deps));
   bus.serve(workContract.getBaseResult, getBaseResult(deps));
   bus.serve(workContract.storeBaseResult, storeBaseResult(deps));
+  bus.serve(workContract.submitCandidate, submitCandidate(deps));
   bus.serve(workContract.submitResult, submitResult(deps));
   bus.serve(workContract.submitReview, submitReview(deps));
   await inbox.consume(CONSUMERS['monitor-milestones'], onProgress(deps), { ignores: ignoresProgress });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitsWebhook } from './settling.ts';
+import { awaitsOwnWrites, awaitsWebhook } from './settling.ts';
 
 test.for([
   ['a new change', 'installed', 101_000, true],
@@ -9,4 +9,14 @@ test.for([
   ['a change without the time of the server', 'installed', undefined, false],
 ] as const)('the poll and %s', ([, webhook, serverTime, waits]) => {
   expect(awaitsWebhook({ webhook }, 100_000, serverTime)).toBe(waits);
+});
+
+test.each([
+  ['is the own write', 103_000, 2_500, true],
+  ['is older than the own write', 103_000, 500, true],
+  ['came after the own write', 101_000, 3_000, false],
+  ['has been quiet for long', 106_000, 5_500, false],
+  ['is ahead of the clock', 99_000, 0, false],
+])('the poll waits for further own writes when a change %s', (_, serverTime, ownWriteAgeMs, waits) => {
+  expect(awaitsOwnWrites(100_000, serverTime, ownWriteAgeMs)).toBe(waits);
 });

@@ -25,3 +25,22 @@ export function awaitsWebhook(
   if (webhook !== 'installed' || updatedAt === null || serverTime === undefined) return false;
   return !isSettled(updatedAt, serverTime);
 }
+
+/** Well below the overlap of the polls, so a later one still finds the issue. */
+export const OWN_WRITES_MS = 6_000;
+
+/**
+ * Whether the poll leaves an issue for later, because its newest change looks like a write of the monitor. More of them tend to follow, and
+ * one reading covers them all. A person's change in the same second has a webhook of its own.
+ *
+ * @param ownWriteAgeMs since a webhook has reported the last such write
+ */
+export function awaitsOwnWrites(
+  updatedAt: Instant | null,
+  serverTime: Instant | undefined,
+  ownWriteAgeMs: number,
+): boolean {
+  if (updatedAt === null || serverTime === undefined) return false;
+  const ageMs = serverTime - updatedAt;
+  return ageMs >= 0 && ageMs < OWN_WRITES_MS && ownWriteAgeMs < ageMs + SETTLED_MS;
+}

@@ -53,6 +53,7 @@ export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | u
     case 'result':
     case 'pull_request':
     case 'feedback':
+    case 'candidate':
       return onWork(task, input);
     default:
       return unreachable(input);

@@ -1,6 +1,7 @@
 /** Whether an agent may submit a result. Its token stays valid for an hour, so its seat decides. */
 import { type agents, CallError, type Principal, type tasks, type work } from '@whoosh/contracts';
 import { type Task } from './task.ts';
+import { awaitedCandidate } from './work.ts';
 
 /**
  * An agent submits one result per round. It may repeat it with another commit, for example after a restart. Each result is stored and shown
@@ -36,7 +37,7 @@ export function refusalOfSeat(
 
 /** Why the task accepts no result of this team; undefined when it does. */
 export function refusalOfTask(
-  { attempt }: Submission,
+  { attempt, round, kind }: Submission,
   { owner_id: teamId }: Pick<agents.AgentSeat, 'owner_id'>,
   task: Task,
 ): CallError | undefined {
@@ -52,6 +53,15 @@ export function refusalOfTask(
   // An agent can finish before the monitor has received the event that assigns its team.
   if (task.assignedTeamId !== null && task.assignedTeamId !== teamId)
     return refused('permission_denied', 'Another team works on this task now.');
+  if (
+    kind === 'review' &&
+    awaitedCandidate(task, round) !== undefined &&
+    (task.work.result?.round ?? 0) < round - 1
+  )
+    return refused(
+      'failed_precondition',
+      `Round ${round - 1} has no result yet. Submit the review after it.`,
+    );
   return undefined;
 }
 

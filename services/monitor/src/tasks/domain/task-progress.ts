@@ -101,6 +101,14 @@ function workAfter(work: Work, input: WorkInput): { work: Work; reason: string }
       const feedback = Math.max(work.feedback, input.feedback);
       return { work: { ...work, feedback }, reason: 'a change is requested' };
     }
+    case 'candidate': {
+      const { round } = input.candidate;
+      const isNew = round > Math.max(work.candidate?.round ?? 0, work.result?.round ?? 0);
+      return {
+        work: isNew ? { ...work, candidate: input.candidate } : work,
+        reason: `round ${round}: candidate`,
+      };
+    }
     default:
       return unreachable(input);
   }

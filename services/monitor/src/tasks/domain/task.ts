@@ -147,6 +147,7 @@ export type WorkInput = { readonly attempt: number; readonly by: string; readonl
       readonly mergedBy?: string | undefined;
     }
   | { readonly type: 'feedback'; readonly feedback: number }
+  | { readonly type: 'candidate'; readonly candidate: NonNullable<Work['candidate']> }
 );
 
 export type CouncilHappened = 'forming' | 'active' | 'completed' | 'failed' | 'cancelled';

@@ -37,7 +37,7 @@ export function teamStateOf({ status, round, members, review, reason }: teams.Te
  * A monitor of an earlier release stores only the status of the task, also while it runs beside this one. So that status decides when the
  * stored state is missing or contradicts it.
  *
- * @param stored read before the task, and the task before the results
+ * @param stored read no later than the task, and the task before the results
  * @param results of the attempt, oldest first
  */
 export function presentTeamState(

@@ -22,6 +22,20 @@ export interface Work {
   /** The number of the newest feedback. */
   readonly feedback: number;
   readonly result: tasks.RoundResult | null;
+  /** The newest one, also after the result of its round. */
+  readonly candidate?: work.Candidate | undefined;
+}
+
+/** The candidate for the reviewer of this round, until the team has begun the round. */
+export function awaitedCandidate(
+  {
+    work: present,
+    team,
+  }: { readonly work: Work | null; readonly team?: { readonly round: number } | undefined },
+  round: number,
+): work.Candidate | undefined {
+  const candidate = present?.candidate;
+  return candidate?.round === round - 1 && (team?.round ?? 0) < round ? candidate : undefined;
 }
 
 /** Undefined for a task without an issue in a repository: agents have no place to work. */

@@ -18,7 +18,7 @@ export function getRunWork(deps: RunCallDeps) {
   ): Promise<environments.RunWork> => {
     const run = await readOwnRun(deps, principal, id);
     const repository = await repositoryStore.get(db, run.repositoryId);
-    const git = await readGitFacts(forge.within(signal), repository);
+    const git = await readGitFacts(forge.within(signal).repository(repository.giteaId), repository);
     await runStore.start(db, id, clock.now());
     return {
       id,

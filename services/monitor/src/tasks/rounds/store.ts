@@ -36,6 +36,19 @@ export async function find(
   return row && { beganAt: row.began_at.getTime(), estimateSeconds: row.estimate_seconds };
 }
 
+/** The rounds of an attempt that an agent has begun, by their numbers. */
+export async function starts(
+  db: Connection,
+  key: Pick<NewRound, 'taskId' | 'attempt'>,
+): Promise<Map<number, { readonly kind: string; readonly beganAt: Instant }>> {
+  const rows = await db
+    .selectFrom('task_rounds')
+    .select(['round', 'kind', 'began_at'])
+    .where(ofAttempt(key))
+    .execute();
+  return new Map(rows.map(({ round, kind, began_at: at }) => [round, { kind, beganAt: at.getTime() }]));
+}
+
 /** An agent that takes a round over from another one keeps its start and its estimate. */
 export async function begin(db: Connection, round: NewRound, start: RoundStart): Promise<RoundStart> {
   const row = await db

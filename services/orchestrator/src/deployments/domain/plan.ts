@@ -5,7 +5,7 @@
  * P1  No agent is started for a deployment while an older one of it is still observed: no duplicate.
  * P2  An agent without a deployment under way is removed: no orphan.
  * P3  An attempt without an agent ends, or begins again: none missing.
- * P4  The agents of a team work one after another, and start only while fewer agents of their profile run than it allows. Others wait,
+ * P4  An agent of a team starts when the one before has stopped, or beside it as an early reviewer. They start only while fewer agents of their profile run than it allows. Others wait,
  *     with a reason and a position. Older teams come first, so that work ends before more begins. Of the agents of a council, only some start at the same time,
  *     and each waits for a slot before its turn.
  * P5  An outage of NATS or the gateway costs no attempt: see `outage.ts`.

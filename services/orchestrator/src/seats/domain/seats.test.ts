@@ -87,6 +87,12 @@ describe('the seats of a team', () => {
     ]);
   });
 
+  test('an early reviewer has the seat of the next round', () => {
+    const view = team('working');
+    const early = { ...view, round: { ...view.round!, has_early_review: true } };
+    expect(teamSeats(early)).toEqual([...teamSeats(view), ...teamSeats(team('working', 'reviewer', 2))]);
+  });
+
   test('no agent is started for the round of a running agent', () => {
     const held = { ...team('working'), members: [member('executor', 'ada')] } as teams.TeamView;
     expect(teamSeats(held)).toEqual([]);

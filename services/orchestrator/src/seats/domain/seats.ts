@@ -63,19 +63,32 @@ export function councilSeats(view: councils.CouncilView): Seat[] {
 
 /**
  * One agent for the current round, unless a running agent works in it. Its slot is the number of the round, because an agent that was
- * removed never returns.
+ * removed never returns. The reviewer of the next round can start beside it.
  */
 export function teamSeats(view: teams.TeamView): Seat[] {
   const current = currentRound(view);
-  if (current === undefined || isRunningAgent(current.holder)) return [];
-  const { role, number: slot, holder: profileAgentId } = current;
-  return [{ role, slot, agentId: agentIdOf(role, slot, view.id), profileAgentId }];
+  if (current === undefined) return [];
+  const reviewer = view.members.find(({ role }) => role === 'reviewer');
+  const early = current.has_early_review && reviewer;
+  return [
+    current,
+    ...(early ? [{ role: early.role, number: current.number + 1, holder: early.agent_id }] : []),
+  ]
+    .filter(({ holder }) => !isRunningAgent(holder))
+    .map(({ role, number: slot, holder }) => ({
+      role,
+      slot,
+      agentId: agentIdOf(role, slot, view.id),
+      profileAgentId: holder,
+    }));
 }
 
 /** Whether the team only reports on the deployment of its current round. The event that began this round has changed all deployments. */
 export function hasRoundDeployment(view: teams.TeamView): boolean {
-  const role = currentRound(view)?.role;
-  return view.members.some((member) => member.role === role && member.deployment_id !== null);
+  const { role, has_early_review: hasEarlyReview } = currentRound(view) ?? {};
+  return (
+    !hasEarlyReview && view.members.some((member) => member.role === role && member.deployment_id !== null)
+  );
 }
 
 /** Uses the end of the owner's id, which is random. Its beginning is a time and can be the same for two owners. */

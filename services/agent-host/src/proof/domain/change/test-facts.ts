@@ -2,6 +2,10 @@
 import { type Change, hasNewExpectations } from './change.ts';
 import { type TestCode } from './test-cases.ts';
 
+export function touchesTests({ edits, changedCommands }: Change): boolean {
+  return edits.size > 0 || changedCommands.length > 0;
+}
+
 /** Whether the tests of the base can do something else than before. New tests beside them change nothing. */
 export function altersTests({ undo, testFiles, pairs }: Change): boolean {
   const isAddition = (path: string) =>

@@ -20,6 +20,7 @@ import { GiteaLink } from './gitea-link.tsx';
 import { referenceOf, STATES, TaskStateChip } from './state.tsx';
 import { TeamDecision } from './team-decision.tsx';
 import { Timeline } from './timeline.tsx';
+import { Times } from './times.tsx';
 
 type Details = taskDetails.TaskDetails;
 interface PartProps {
@@ -101,6 +102,7 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
         </div>
         <aside aria-label="Evidence and facts">
           {task.kind !== 'brief' && <Evidence details={details} />}
+          {details.times && <Times times={details.times} />}
           <About live={live} task={task} />
         </aside>
       </div>

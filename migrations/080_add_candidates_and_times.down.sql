@@ -1,0 +1,2 @@
+ALTER TABLE task_results DROP COLUMN times;
+ALTER TABLE task_attempts DROP COLUMN candidate;
