@@ -8,11 +8,11 @@ type Budgets = Record<(typeof KINDS)[number], number>;
 /** About a third above the usual counts, because a poll or a repeated check can fall into a task. */
 const PER_TASK: Budgets = {
   statements: 850,
-  commits: 220,
+  commits: 205,
   events: 38,
   calls: 55,
   giteaRequests: 150,
-  gitProcesses: 60,
+  gitProcesses: 52,
 };
 /** With one repository and no open work. A job that runs once in the short measurement weighs four times. */
 const PER_IDLE_MINUTE: Budgets = {

@@ -1,5 +1,6 @@
 /** Starts a Docker Engine in swarm mode for the tests, in its own folder. Disposing removes everything that it has left on the machine. */
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { access, constants, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { tmpdir } from 'node:os';
@@ -14,6 +15,11 @@ const START_TIMEOUT_MS = 60_000;
 const OUTPUT_KEPT_BYTES = 4_000;
 /** What Docker creates beside its own folder. */
 const LINKS = ['docker0', 'docker_gwbridge'];
+/**
+ * Without systemd, Linux shares the processor between sessions and top-level cgroups. All containers together would get as much as a single
+ * server of another test, and requests to Gitea would time out.
+ */
+const OWN_SHARES = existsSync('/run/systemd/system') ? [] : ['--cgroup-parent=/'];
 const LEFT_OVER = `If an earlier run was killed, unmount and delete ${join(tmpdir(), 'whoosh-swarm-*')}.`;
 
 export interface Engine extends AsyncDisposable {
@@ -41,7 +47,7 @@ export async function startEngine(docker: string): Promise<Engine> {
     for (const link of LINKS) await run('ip', ['link', 'delete', link]).catch(() => undefined);
     await firewall.restore();
   });
-  const { host, output } = started.use(await startDockerd(docker));
+  const { host, output } = started.use(await startDockerd(docker, OWN_SHARES));
   const env = { ...process.env, DOCKER_HOST: host };
   // With only the first address, Docker would also listen on all others.
   const addresses = ['--advertise-addr', '127.0.0.1', '--listen-addr', '127.0.0.1:2377'];

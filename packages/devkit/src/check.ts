@@ -26,10 +26,9 @@ process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 
 /** The projects with servers share the workers of one run, so that no core is idle while the last long file of a project ends. */
 async function runProjects(): Promise<StepResult[]> {
-  const done: StepResult[] = [];
   const withServers = projects.filter((name) => !WITHOUT_SERVERS.has(name));
-  for (const name of projects.filter((one) => WITHOUT_SERVERS.has(one)))
-    if (!signal.aborted) done.push(await runTests(name, { signal, files }));
+  const plain = projects.filter((name) => WITHOUT_SERVERS.has(name));
+  const done = await Promise.all(plain.map((name) => runTests(name, { signal, files })));
   if (withServers.length === 0 || signal.aborted) return done;
   process.env['NATS_SERVER_BIN'] = await natsServerBinary();
   if (withServers.some((name) => name !== 'agents')) await provideGitLfs(console.log);

@@ -20,7 +20,7 @@ import { IS_SHORT, type Row, scaled, withCommas } from '../row.ts';
 const WORKER = fileURLToPath(new URL('./inbox-worker.ts', import.meta.url));
 const EVENTS_PER_ENTITY = 10;
 const ENTITIES = scaled(500, 20);
-const FAILS_MS = 15_000;
+const FAILS_MS = IS_SHORT ? 2_000 : 15_000;
 const RUN_MS_MAX = 120_000;
 const PUBLISHED_AT_ONCE = 500;
 const RATIO_MIN = 1.6;
