@@ -77,6 +77,16 @@ function playedDetails(task: tasks.TaskWithBody): taskDetails.TaskDetails {
       ...entry,
     })),
     is_timeline_cut: false,
+    times: {
+      waiting_ms: 4_000,
+      setup_ms: 21_000,
+      agent_ms: 185_000,
+      checks_ms: 62_000,
+      proof_ms: 300,
+      review_ms: 15_000,
+      ci_ms: 0,
+      unknown_ms: 0,
+    },
     agents: [
       {
         ...agent,

@@ -133,6 +133,10 @@ test('a task shows its timeline, its agent at work, and which commit the evidenc
     'About the earlier commit',
   );
   expect(await page.locator('.task-evidence .chip.good').count()).toBe(0);
+  const times = page.getByRole('region', { name: 'Time', exact: true }).getByRole('row');
+  expect((await times.allTextContents()).join(', ').replaceAll(/\s/g, ' ')).toBe(
+    'waiting4 s, set-up21 s, agent3 min 05 s, checks1 min 02 s, proof0 s, review15 s, CI0 s',
+  );
   await expectGoodView('task');
   await expectKeyboardReachesAll(page, 'task');
 
