@@ -89,6 +89,7 @@ const VOLATILE = new Set([
   'submitted_at',
   'published_at',
   'summary',
+  'times',
 ]);
 
 interface TableQuery {
