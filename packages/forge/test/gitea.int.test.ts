@@ -32,6 +32,36 @@ test('reads a long timeline to its end, also from an old server that returns eve
   }
 });
 
+test('a pull request is read and a comment edited without asking for the name, until another repository has it', async () => {
+  await using world = await openGiteaWorld();
+  const { id, forge, bot } = await openShop(world);
+  await bot.branches.create('topic', 'main', commitOf('a.txt'));
+  const { number } = await bot.pulls.create(PULL);
+  const comment = await bot.issues.createComment(number, 'First');
+  const use = async (text: string) => {
+    expect(await forge.repository(id).issues.updateComment(comment, text)).toBe(true);
+    const remote = forge.repository(id);
+    expect(await remote.pulls.find(number)).toMatchObject({ title: PULL.title });
+    expect(await remote.issues.listComments(number)).toMatchObject([{ body: text }]);
+  };
+  const asked = world.proxy.count('GET /repositories/*');
+  await use('Second');
+  expect(world.proxy.count('GET /repositories/*')).toBe(asked);
+
+  const takeName = async (name: string, next: string) => {
+    await world.editRepository(id, { fullName: next });
+    const other = await world.createRepository(name);
+    await world.setRole(other, 'bot', 'write');
+    const { branches, pulls } = world.as('dev').repository(other);
+    await branches.create('topic', 'main', commitOf('b.txt'));
+    await pulls.create({ ...PULL, title: 'Of another repository' });
+  };
+  await takeName(SHOP, 'dev/store');
+  await use('Third');
+  await takeName('dev/store', 'dev/market');
+  expect(await forge.repository(id).pulls.find(number)).toMatchObject({ title: PULL.title });
+});
+
 test('a blocked issue names its open blockers and stays open, until dependencies are off', async () => {
   await using world = await openGiteaWorld();
   const { id, dev, bot } = await openShop(world);

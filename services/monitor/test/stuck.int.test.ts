@@ -155,7 +155,7 @@ test('an outage makes a task stuck only while its pull request is not open', ON_
   proxy.setFaults({ status: 503 });
   await makeOverdue();
   // Each round tries three times, and then asks whether the whole server fails.
-  const reads = () => proxy.count('GET /repositories/*');
+  const reads = () => proxy.count(`GET /repos/${REPO}/pulls/*`);
   const wanted = reads() + 9;
   await until(() => reads() >= wanted, { describe: 'several rounds' });
   expect(await on.task()).toMatchObject({ stuck: null, pull_request: { state: 'open' } });

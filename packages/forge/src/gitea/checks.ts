@@ -45,11 +45,13 @@ export async function listChecks(scope: RepositoryScope, commit: string): Promis
     for (const status of statuses) found.getOrInsert(`${status.context} ${status.target_url}`, status);
     hasEnded = found.size === known;
   }
+  const isComplete = hasEnded && !hasUnreadable;
+  if (found.values().every(({ context }) => isOwnCheck(context))) return { checks: [], isComplete };
   const { url, hasActions } = await scope.get();
   const checks = toChecks([...found.values()], url).filter(
     (check) => hasActions || check.state !== 'pending' || !isOfActions(url, check),
   );
-  return { checks, isComplete: hasEnded && !hasUnreadable };
+  return { checks, isComplete };
 }
 
 /** @param page the address of the repository's page, because the links of Actions are relative */

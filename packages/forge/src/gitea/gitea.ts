@@ -9,7 +9,7 @@ import { GiteaCi } from './actions/ci.ts';
 import { GiteaBranches } from './branches.ts';
 import { GiteaConflicts } from './conflicts.ts';
 import { GiteaDiffs } from './diffs.ts';
-import { CloneDocument, RepositoryDocument, UserDocument } from './documents.ts';
+import { RepositoryDocument, UserDocument } from './documents.ts';
 import { Api } from './http/api.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
 import { GiteaIssues, readIssuePages } from './issues.ts';
@@ -125,10 +125,7 @@ class Gitea implements Forge {
       getWriters: () => readWriters(scope),
       checkReader: (login) => checkReader(scope, login),
       getServerUrls: async () =>
-        serverUrls(
-          await this.#api.get(`/repositories/${id}`, CloneDocument),
-          this.#requests.connection?.baseUrl ?? '',
-        ),
+        serverUrls(await scope.getCloneUrls(), this.#requests.connection?.baseUrl ?? ''),
       findOwnAuthor: (issue) => findOwnAuthor(scope, issue),
       issues: new GiteaIssues(scope),
       ci: new GiteaCi(scope),

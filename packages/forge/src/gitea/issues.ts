@@ -31,7 +31,7 @@ import { type Api, describeProblem, parse } from './http/api.ts';
 import { giteaError, recover } from './http/errors.ts';
 import { responseTime } from './http/requests.ts';
 import { giteaLabels } from './labels.ts';
-import { type RepositoryScope } from './scope.ts';
+import { type RepositoryScope, WRONG_NAME } from './scope.ts';
 import { DISCUSSION_BYTES_MAX, readTimeline } from './timeline.ts';
 
 const RENAMED = 'the name belongs to another repository now';
@@ -239,7 +239,11 @@ export class GiteaIssues implements Issues {
     return parse(z.object({ uuid: z.string() }), response).uuid;
   }
 
+  /** The id of a comment is unique on its server, and no other repository knows it. */
   async updateComment(id: number, body: string): Promise<boolean> {
+    const guessed = this.#scope.guessPath(`issues/comments/${id}`);
+    if (guessed !== undefined && (await this.#api.send('PATCH', guessed, { body }).catch(WRONG_NAME)))
+      return true;
     const path = await this.#scope.path(`issues/comments/${id}`);
     return this.#api.send('PATCH', path, { body }).then(() => true, recover(false, 'not_found'));
   }

@@ -17,7 +17,7 @@ import { Author, Flag, listOf, OptionalTime, orElse, Text, Time } from './docume
 import { bareTitle, hasDefaultPrefix } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
-import { type RepositoryScope } from './scope.ts';
+import { type RepositoryScope, WRONG_NAME } from './scope.ts';
 import { readDismissals } from './timeline.ts';
 
 const DIFF_BYTES_MAX = 8 * 1_048_576;
@@ -51,7 +51,9 @@ const PullDocument = z.object({
   merge_commit_sha: z.string().nullable().default(null),
   merged_by: Author,
   head: Branch,
-  base: Branch,
+  base: Branch.extend({
+    repo: z.object({ id: z.number(), full_name: z.string() }).optional().catch(undefined),
+  }),
 });
 type PullDocument = z.infer<typeof PullDocument>;
 
@@ -153,8 +155,14 @@ export class GiteaPullRequests implements PullRequests {
     this.#getOwnUser = getOwnUser;
   }
 
-  find(number: number): Promise<PullRequest | undefined> {
-    return this.#find(`pulls/${number}`);
+  /** The response names its repository. Only the present name proves that a pull request is gone. */
+  async find(number: number): Promise<PullRequest | undefined> {
+    const guessed = this.#scope.guessPath(`pulls/${number}`);
+    const document =
+      guessed === undefined ? undefined : await this.#api.get(guessed, PullDocument).catch(WRONG_NAME);
+    if (document?.base.repo?.id !== this.#scope.id) return this.#find(`pulls/${number}`);
+    this.#scope.confirmName(document.base.repo.full_name);
+    return this.#read(document);
   }
 
   findMerged(commit: string): Promise<PullRequest | undefined> {

@@ -1,5 +1,6 @@
 /** Runs the checks on the commit of a change, and on its base when one fails. */
 import { work } from '@whoosh/contracts';
+import { pause } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '../domain/path-list.ts';
 import { BaseRuns } from './base-runs.ts';
@@ -35,6 +36,9 @@ import {
 
 const REUSED =
   '[The same files have passed this check in an earlier run, so it did not run again. That run has printed:]';
+
+/** Other runs would slow the start of the suite, and beside a shorter suite they gain nothing. */
+const HEAD_START_MS = 1_500;
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);
@@ -134,8 +138,13 @@ class RepositoryChecks implements Checks {
     const endedBefore = this.#early.counts.ended;
     const ended = new AbortController();
     const running = runChecks(this.#options, request, beside).finally(() => ended.abort());
-    const others = (this.#early.isAllowed ? meanwhile?.(this.#meanwhile(ended.signal)) : undefined)?.catch(
-      (error: unknown) => log.info({ err: error, commit }, 'early runs not started'),
+    const startOthers = async (): Promise<void> => {
+      if (meanwhile === undefined || !this.#early.isAllowed) return;
+      await pause(HEAD_START_MS, ended.signal);
+      if (!ended.signal.aborted) await meanwhile(this.#meanwhile(ended.signal));
+    };
+    const others = startOthers().catch((error: unknown) =>
+      log.info({ err: error, commit }, 'early runs not started'),
     );
     await Promise.allSettled([running, others]);
     let run = await running;

@@ -83,8 +83,7 @@ export class Checkout {
   async create(commit: string): Promise<readonly string[]> {
     await files.remove(this.folder);
     await files.makeFolder(this.folder);
-    await this.#init();
-    await this.#moveRefs(commit);
+    await this.#init(commit);
     return await this.#fill(commit, {});
   }
 
@@ -99,7 +98,7 @@ export class Checkout {
     ]);
     if (known !== undefined && origin !== '') return;
     await files.remove(this.#gitFolder);
-    await this.#init();
+    await this.#init(commit);
     await this.moveTo(commit);
   }
 
@@ -238,7 +237,7 @@ export class Checkout {
     );
   }
 
-  async #init(): Promise<void> {
+  async #init(commit: string): Promise<void> {
     const { repository, mirror, origin } = this.#parts;
     const { own, main } = this.#branches;
     await this.#parts.git.run(['init', '--quiet', '--template=', `--initial-branch=${own}`, this.folder], {
@@ -248,22 +247,25 @@ export class Checkout {
       files.write(join(this.#gitFolder, path), text, flag && { flag });
     // In a sandbox, the host's repository is read-only.
     const lfsFolder = join(hasSandboxes() ? this.#gitFolder : repository.folder, 'lfs');
-    const refs = [...mirror.refs].map(
-      ([ref, id]) => `${id} ${ref.replace(/^refs\/heads\//, 'refs/remotes/origin/')}\n`,
+    const fetched = [...mirror.refs].map(
+      ([ref, id]) => [ref.replace(/^refs\/heads\//, 'refs/remotes/origin/'), id] as const,
     );
+    const refs = [...new Map([...fetched, ...this.#refsAt(commit)])].map(([ref, id]) => `${id} ${ref}\n`);
     await Promise.all([
       files.makeFolder(join(this.#gitFolder, 'hooks')),
       write('config', localConfig(origin, lfsFolder), 'a'),
       write('objects/info/alternates', `${join(repository.folder, 'objects')}\n${mirror.objects}\n`),
       write('info/exclude', EXCLUDED),
       write('packed-refs', refs.join('')),
+      // As in a clone. Some build scripts read this file.
+      write(`refs/heads/${own}`, `${commit}\n`),
       repository.branches.has(main) &&
         write('refs/remotes/origin/HEAD', `ref: refs/remotes/origin/${main}\n`),
     ]);
     this.#config = await readSmallFile(join(this.#gitFolder, 'config'));
   }
 
-  async #moveRefs(commit: string): Promise<void> {
+  #refsAt(commit: string): (readonly [ref: string, id: string])[] {
     const { own, base } = this.#branches;
     const { branches } = this.#parts.repository;
     const refs = new Map([
@@ -272,11 +274,15 @@ export class Checkout {
       [`refs/heads/${base}`, branches.get(base)],
       [`refs/heads/${own}`, commit],
     ]);
-    const input = [...refs]
-      .flatMap(([ref, id]) => (id === undefined ? [] : [`update ${ref} ${id}\n`]))
+    return [...refs].flatMap(([ref, id]) => (id === undefined ? [] : [[ref, id] as const]));
+  }
+
+  async #moveRefs(commit: string): Promise<void> {
+    const input = this.#refsAt(commit)
+      .map(([ref, id]) => `update ${ref} ${id}\n`)
       .join('');
     await this.#run(['update-ref', '--stdin'], { input });
-    await files.write(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${own}\n`);
+    await files.write(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${this.#branches.own}\n`);
   }
 
   /** Writes the files of a tree, with those of Git LFS and of submodules. */

@@ -18,7 +18,8 @@ export function hasLfsObjects(repository: WorkRepository): boolean {
 export async function usesLfs(repository: WorkRepository, tree: string): Promise<boolean> {
   if (!repository.mayHave(tree, '.gitattributes')) return false;
   const args = ['grep', '--quiet', 'filter=lfs', tree, '--', ':(glob)**/.gitattributes'];
-  return (await repository.answer(args, { accept: [0, 1] })).code === 0;
+  const search = async () => String((await repository.answer(args, { accept: [0, 1] })).code);
+  return (await repository.known.ask('lfs', [repository.known.tree(tree) ?? tree], search)) === '0';
 }
 
 /** Changed files of a tree that belong into Git LFS, but are no pointers. This happens on a machine without git-lfs. */

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { sha256Hex } from '@whoosh/stdx';
 import { type FileChange, isGone } from '../domain/diff.ts';
 import { type Commit, type NewCommit, readCommits } from './domain/commit-object.ts';
 import { localConfig, type Origin } from './domain/git-config.ts';
@@ -152,12 +153,14 @@ export class WorkRepository {
     if (changes.length === 0) return await this.treeOf(tree);
     const known = this.known.applied(tree, changes);
     if (known !== undefined) return known;
-    const env = await this.index(tree);
     // A deleted file can make room for a folder.
     const ordered = changes.toSorted((one, other) => Number(isGone(other.after)) - Number(isGone(one.after)));
-    const lines = ordered.map(({ path, after }) => `${after.mode} ${after.id}\t${path}\0`);
-    await this.run(['update-index', '-z', '--index-info'], { env, input: lines.join('') });
-    return this.known.addTree(await this.line(['write-tree', '--missing-ok'], { env }));
+    const input = ordered.map(({ path, after }) => `${after.mode} ${after.id}\t${path}\0`).join('');
+    return await this.known.ask(`apply ${sha256Hex(JSON.stringify(input))}`, [tree], async () => {
+      const env = await this.index(tree);
+      await this.run(['update-index', '-z', '--index-info'], { env, input });
+      return this.known.addTree(await this.line(['write-tree', '--missing-ok'], { env }));
+    });
   }
 
   /** The variables for a command that needs an index with this tree. */

@@ -2,7 +2,7 @@ import { type Forge, ForgeError, type ForgeEvent, type Issue } from '@whoosh/for
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { hasMarker } from '../base/domain/marker.ts';
 import { type OwnAccount } from '../repositories/access/own-account.ts';
-import { awaitsOwnWrites } from './domain/settling.ts';
+import { awaitsOwnWrites, followsIssue } from './domain/settling.ts';
 
 const REMEMBERED_MAX = 1_000;
 
@@ -46,11 +46,15 @@ export class RecentWrites {
     this.#at.set(`${giteaId}#${number}`, this.#clock.now());
   }
 
-  /** Those that the poll should read now. */
-  due(issues: readonly Issue[], serverTime: Instant | undefined): Issue[] {
-    return issues.filter(({ repository, number, updatedAt }) => {
+  /** Those of one repository that the poll should read now. */
+  due(changes: readonly Issue[], serverTime: Instant | undefined): Issue[] {
+    const isDue = ({ repository, number, updatedAt }: Issue): boolean => {
       const at = this.#at.get(`${repository.id}#${number}`);
       return at === undefined || !awaitsOwnWrites(updatedAt, serverTime, Math.abs(this.#clock.now() - at));
-    });
+    };
+    const numbers = new Set(changes.filter(isDue).map(({ number }) => number));
+    return changes.filter(
+      (change) => numbers.has(change.number) || followsIssue(change, numbers, serverTime),
+    );
   }
 }

@@ -84,20 +84,17 @@ export class Poller {
     if (pages === undefined) {
       for (const repository of together) await this.#readList(repository, since);
     } else {
-      await this.#options.hints.triggerEvents.searched(
-        pages.flatMap((page) => [...page.issues, ...page.pulls]),
-      );
+      const changes = pages.flatMap((page) => [...page.issues, ...page.pulls]);
+      await this.#options.hints.triggerEvents.searched(changes);
       for (const repository of together) {
         const isOwn = (issue: Issue) => issue.repository.id === repository.giteaId;
-        const due = (all: readonly Issue[]) =>
-          this.#options.recentWrites.due(all.filter(isOwn), pages[0]?.serverTime);
-        const issues = pages.flatMap((page) => due(page.issues));
+        const due = this.#options.recentWrites.due(changes.filter(isOwn), pages[0]?.serverTime);
+        const issues = due.filter(({ pullRequest }) => pullRequest === null);
         const invalid = pages.flatMap((page) =>
           page.invalid.filter(({ repositoryId }) => repositoryId === repository.giteaId),
         );
         await this.#record(repository, issues, invalid);
-        const pulls = pages.flatMap((page) => due(page.pulls));
-        await this.#options.hints.polled(repository, [...issues, ...pulls], pages[0]?.serverTime);
+        await this.#options.hints.polled(repository, due, pages[0]?.serverTime);
         await this.#moveCursor(repository, pages[0]?.serverTime);
       }
     }

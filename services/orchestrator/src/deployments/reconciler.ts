@@ -110,7 +110,9 @@ export class Reconciler {
       const agentsMax = new Map(
         [...this.#options.profiles().profiles].map(([id, one]) => [id, one.agents_max]),
       );
-      const silent = await this.#silent();
+      const silent = unfinished.some(({ status }) => status === 'healthy')
+        ? await this.#silent()
+        : new Set<string>();
       for (const steps of plan({
         deployments: unfinished,
         observed,

@@ -39,8 +39,8 @@ export interface PresenceOptions {
 }
 
 const CHECK_INTERVAL_MS = 500;
-/** Only a claim makes a deployment healthy, so the check goes on for this long after the last one. */
-const HEARD_MS = 10_000;
+/** Only a claim makes a deployment healthy. The second check finds one whose start was still being stored during the first. */
+const CHECKS_PER_CLAIM = 2;
 const SAVE_INTERVAL_MS = 5_000;
 /** Per check. Many small statements delay other transactions less than a large one every 5 s. */
 const SAVED_PER_CHECK_MAX = 2_000;
@@ -78,8 +78,7 @@ export class Presence {
   #missedAttempts = MISSED_ATTEMPTS_MAX;
   #refreshedAt: Instant;
   readonly #silence: WatchedJob;
-  /** When a known agent was last heard, on the monotonic clock. */
-  #heardAtMs = Number.NEGATIVE_INFINITY;
+  #healthChecksLeft = 0;
 
   constructor(options: PresenceOptions) {
     this.#options = options;
@@ -101,7 +100,7 @@ export class Presence {
     const claim = withoutFiles(received);
     const result = this.#tracked.receive(agentId, claim);
     if (result === 'kept' || result === 'changes') this.#files.receive(agentId, claim, received.files);
-    if (result !== 'unknown') this.#heardAtMs = performance.now();
+    if (result !== 'unknown') this.#healthChecksLeft = CHECKS_PER_CLAIM;
     if (result === 'unknown') this.#unknown.receive(agentId, claim);
     else if (result === 'changes') this.#storeChange(agentId, claim);
   }
@@ -137,7 +136,7 @@ export class Presence {
       if (!isConnected()) this.#awaitClaims();
       else if (this.#missedAttempts > 0) await this.#readMissedClaims(now);
       await this.#lookUpUnknown(now);
-      if (performance.now() - this.#heardAtMs < HEARD_MS) await this.#markHealthy();
+      if (this.#healthChecksLeft > 0) await this.#markHealthy();
       await this.saveLastSeen(SAVE_INTERVAL_MS, SAVED_PER_CHECK_MAX);
       if (now - this.#refreshedAt >= SAVE_INTERVAL_MS) await this.#refresh();
       await this.#markSilent(now, 'offline');
@@ -195,7 +194,7 @@ export class Presence {
         const since = Math.max(lastSeen ?? 0, updatedAt, now - MISSED_MS_MAX);
         for (const claim of await missedClaims(agentId, since)) {
           this.#tracked.receive(agentId, claim);
-          this.#heardAtMs = performance.now();
+          this.#healthChecksLeft = CHECKS_PER_CLAIM;
           await this.#applyClaim(agentId, claim);
         }
       }
@@ -220,7 +219,10 @@ export class Presence {
   /** A running deployment is healthy with the first claim of its agent. Read from the rows, so that a restart misses none. */
   async #markHealthy(): Promise<void> {
     const { deployments, writer, types } = this.#options;
-    for (const { id, agentId, updatedAt } of await deployments.awaitingClaim()) {
+    const awaiting = await deployments.awaitingClaim();
+    // While one awaits its claim, the checks go on, so that a failed one is repeated.
+    if (awaiting.length === 0) this.#healthChecksLeft -= 1;
+    for (const { id, agentId, updatedAt } of awaiting) {
       const at = this.#tracked.lastClaimAt(agentId);
       if (at === undefined || at < updatedAt) continue;
       const input = { type: 'claim_heard', at } as const;

@@ -55,6 +55,7 @@ export async function findFailedJob(
 
 /** A status says "Waiting to run" until its job ends, so only the list of tasks shows whether a runner works. */
 export async function listWaiting(scope: RepositoryScope, checks: readonly Check[]): Promise<string[]> {
+  if (checks.length === 0) return [];
   const { url: page } = await scope.get();
   const pending = checks.filter((check) => check.state === 'pending' && isOfActions(page, check));
   if (pending.length === 0) return [];

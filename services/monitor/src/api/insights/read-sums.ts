@@ -11,6 +11,7 @@ type Filter = Pick<
 >;
 export type StoredInsights = Omit<insights.Insights, 'is_current'>;
 
+/** The median is a subquery: as an aggregate, it would make PostgreSQL sort all rows for each kind of group. */
 const SUMS = sql`
   count(*) filter (where state = 'merged')::int as merged,
   count(*) filter (where state = 'closed')::int as closed,
@@ -18,7 +19,7 @@ const SUMS = sql`
   count(*) filter (where state = 'merged' and is_changed)::int as changed,
   count(*) filter (where state = 'merged' and has_requested_changes)::int as requested,
   count(seconds)::int as timed,
-  percentile_cont(0.5) within group (order by seconds) as seconds,
+  (select percentile_cont(0.5) within group (order by one) from unnest(array_agg(seconds)) one) as seconds,
   count(cost) filter (where state = 'merged')::int as priced,
   coalesce(sum(cost) filter (where state in ('merged', 'closed', 'failed')), 0) as cost,
   coalesce(sum(cost) filter (where state in ('closed', 'failed')), 0) as unmerged,

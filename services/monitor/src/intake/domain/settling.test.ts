@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitsOwnWrites, awaitsWebhook } from './settling.ts';
+import { awaitsOwnWrites, awaitsWebhook, followsIssue } from './settling.ts';
 
 test.for([
   ['a new change', 'installed', 101_000, true],
@@ -19,4 +19,13 @@ test.each([
   ['is ahead of the clock', 99_000, 0, false],
 ])('the poll waits for further own writes when a change %s', (_, serverTime, ownWriteAgeMs, waits) => {
   expect(awaitsOwnWrites(100_000, serverTime, ownWriteAgeMs)).toBe(waits);
+});
+
+test.each([
+  ['closes an issue that is read', [7], 102_000, true],
+  ['can still change in the same second', [7], 101_000, false],
+  ['closes another issue', [8], 102_000, false],
+])('the poll and a pull request that %s', (_, closes, serverTime, follows) => {
+  const pull = { pullRequest: { isMerged: false, closes }, updatedAt: 100_000 };
+  expect(followsIssue(pull, new Set([7]), serverTime)).toBe(follows);
 });

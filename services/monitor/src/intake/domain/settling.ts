@@ -1,3 +1,4 @@
+import { type Issue } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { isAheadOfClock } from './cursor.ts';
@@ -43,4 +44,14 @@ export function awaitsOwnWrites(
   if (updatedAt === null || serverTime === undefined) return false;
   const ageMs = serverTime - updatedAt;
   return ageMs >= 0 && ageMs < OWN_WRITES_MS && ownWriteAgeMs < ageMs + SETTLED_MS;
+}
+
+/** Whether a pull request that could wait is read now, because the reconciliation for its issue reads it anyway. */
+export function followsIssue(
+  { pullRequest, updatedAt }: Pick<Issue, 'pullRequest' | 'updatedAt'>,
+  dueIssues: ReadonlySet<number>,
+  serverTime: Instant | undefined,
+): boolean {
+  const closesOne = pullRequest?.closes.some((number) => dueIssues.has(number)) === true;
+  return closesOne && updatedAt !== null && isSettled(updatedAt, serverTime);
 }
