@@ -111,7 +111,7 @@ export const MonitorEnv = z.object({
   /** A pull request says so when its CI has not started, or has not ended, after this time without a report. */
   WHOOSH_CI_START_TIMEOUT: duration('15m'),
   WHOOSH_CI_RUN_TIMEOUT: duration('3h'),
-  /** How often Gitea is asked for changed issues. */
+  /** How often Gitea is asked for changed issues. In an active repository without a webhook, WHOOSH looks for new labels three times as often, but at most once a second. */
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
   /** How often each repository is scanned. All scans of one interval make about 3,600 requests, and the others wait. */
   WHOOSH_MONITOR_SWEEP_INTERVAL: duration('1h'),

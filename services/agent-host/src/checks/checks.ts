@@ -37,7 +37,7 @@ import {
 const REUSED =
   '[The same files have passed this check in an earlier run, so it did not run again. That run has printed:]';
 
-/** Other runs would slow the start of the suite, and beside a shorter suite they gain nothing. */
+/** Runs of single tests would slow the start of the suite, and beside a shorter suite they gain nothing. The base needs all the time. */
 const HEAD_START_MS = 1_500;
 
 export function createChecks(options: ChecksOptions): Checks {
@@ -138,13 +138,8 @@ class RepositoryChecks implements Checks {
     const endedBefore = this.#early.counts.ended;
     const ended = new AbortController();
     const running = runChecks(this.#options, request, beside).finally(() => ended.abort());
-    const startOthers = async (): Promise<void> => {
-      if (meanwhile === undefined || !this.#early.isAllowed) return;
-      await pause(HEAD_START_MS, ended.signal);
-      if (!ended.signal.aborted) await meanwhile(this.#meanwhile(ended.signal));
-    };
-    const others = startOthers().catch((error: unknown) =>
-      log.info({ err: error, commit }, 'early runs not started'),
+    const others = (this.#early.isAllowed ? meanwhile?.(this.#meanwhile(ended.signal)) : undefined)?.catch(
+      (error: unknown) => log.info({ err: error, commit }, 'early runs not started'),
     );
     await Promise.allSettled([running, others]);
     let run = await running;
@@ -162,11 +157,13 @@ class RepositoryChecks implements Checks {
     const ended = new Promise<undefined>((resolve) =>
       signal.addEventListener('abort', () => resolve(undefined)),
     );
+    const headStart = pause(HEAD_START_MS, signal);
     return {
       signal,
       isSeparate: this.#early.isSeparate,
       startBase: (commit, checks) => void (signal.aborted || this.#base.start(commit, checks)),
-      run: (request) => (signal.aborted ? ended : Promise.race([this.#early.start(request), ended])),
+      run: (request) =>
+        headStart.then(() => (signal.aborted ? ended : Promise.race([this.#early.start(request), ended]))),
     };
   }
 

@@ -27,6 +27,7 @@ import { Poller } from './poller.ts';
 import { wireRequestedIssues } from './requested-issues/wiring.ts';
 import { retryTriggerChecks } from './retry-trigger-checks.ts';
 import { endTasks } from './scan-repository.ts';
+import { LabelWatch } from './label-watch.ts';
 import { Scanner } from './scanner.ts';
 import * as triggerCheckStore from './triggers/trigger-check-store.ts';
 import { TriggerChecker } from './triggers/trigger-checker.ts';
@@ -82,8 +83,21 @@ export async function wireIntake(needs: Needs): Promise<Intake> {
   const receive = onDelivery({ ...reading, account: access.account });
   await needs.inbox.consume(CONSUMERS['monitor-inbox'], receive, { entityOf: issueOfDelivery(webhooks) });
 
-  const poller = new Poller({ ...reading, lock: lockFor('monitor-poll') });
-  every('poll', settings.pollIntervalMs, async () => (await needs.isConnected()) && poller.tick());
+  const labelWatch = new LabelWatch(forge, clock, settings.pollIntervalMs);
+  const poller = new Poller({ ...reading, labelWatch, lock: lockFor('monitor-poll') });
+  const pollSignal = new WakeSignal();
+  every(
+    'poll',
+    settings.pollIntervalMs,
+    async () => (await needs.isConnected()) && poller.tick(),
+    pollSignal,
+  );
+  if (labelWatch.intervalMs !== undefined)
+    every(
+      'new labels',
+      labelWatch.intervalMs,
+      async () => (await labelWatch.hasNewLabel()) && pollSignal.wake(),
+    );
 
   const prepare = (repository: Repository) =>
     prepareRepository({ ...needs, webhook: settings.webhook }, repository);

@@ -10,6 +10,7 @@ import { type ChangeHints } from './change-hints.ts';
 import { cursorAfter, planPoll } from './domain/cursor.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { type LabelWatch } from './label-watch.ts';
 import { type RecentWrites } from './own-writes.ts';
 
 export interface PollerOptions extends Pick<
@@ -22,6 +23,7 @@ export interface PollerOptions extends Pick<
   readonly syncLog: SyncLog;
   readonly hints: ChangeHints;
   readonly recentWrites: RecentWrites;
+  readonly labelWatch: LabelWatch;
 }
 
 /** With more changed issues than this in all repositories of the server, each monitored repository is read by itself. */
@@ -85,6 +87,7 @@ export class Poller {
       for (const repository of together) await this.#readList(repository, since);
     } else {
       const changes = pages.flatMap((page) => [...page.issues, ...page.pulls]);
+      this.#options.labelWatch.polled(together, since, changes);
       await this.#options.hints.triggerEvents.searched(changes);
       for (const repository of together) {
         const isOwn = (issue: Issue) => issue.repository.id === repository.giteaId;
