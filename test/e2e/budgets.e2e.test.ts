@@ -7,12 +7,12 @@ type Budgets = Record<(typeof KINDS)[number], number>;
 
 /** About a third above the usual counts, because a poll or a repeated check can fall into a task. */
 const PER_TASK: Budgets = {
-  statements: 850,
-  commits: 205,
+  statements: 800,
+  commits: 190,
   events: 38,
   calls: 55,
-  giteaRequests: 150,
-  gitProcesses: 52,
+  giteaRequests: 130,
+  gitProcesses: 50,
 };
 /** With one repository and no open work. A job that runs once in the short measurement weighs four times. */
 const PER_IDLE_MINUTE: Budgets = {
