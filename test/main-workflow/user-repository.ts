@@ -115,7 +115,8 @@ export class UserRepository {
           `/api/v1/tasks?number=${issue}&limit=200`,
         );
         const result = items.find(({ repository }) => repository === this.fullName)?.result;
-        if (result && result.outcome !== 'done') return new Error(`${result.outcome}: ${result.reason}`);
+        if (result && !['done', 'approved'].includes(result.outcome))
+          return new Error(`${result.outcome}: ${result.reason}`);
         return (await gitea.comments(this.fullName, issue))
           .map(({ body }) => ended.exec(body)?.[1])
           .find(Boolean);
