@@ -7,14 +7,14 @@ import { isStaleStatement } from './sqlstate.ts';
 const CHECK_AFTER_IDLE_MS = 10_000;
 const CHECK_TIMEOUT_MS = 2_000;
 /** Work comes in bursts, and a new connection costs as much as a hundred statements. */
-const SURPLUS_KEPT_MS = 3_000;
+const SURPLUS_KEPT_MS = 10_000;
 /** A connection that can prepare no further statement is replaced at this age. */
 const FULL_KEPT_MS = 60_000;
 
 export interface ConnectionPoolOptions {
   /** The pool of the driver must use its settings. */
   readonly connector: Connector;
-  /** Further idle connections close after a few seconds. The driver itself has no such limit. */
+  /** Further idle connections close when they were not needed for some seconds. The driver itself has no such limit. */
   readonly maxIdleConns: number;
   /** Whether the connection leads to the server itself. A pooler may run each transaction on another one, so nothing is prepared there. */
   readonly isDirect?: (client: pg.PoolClient) => boolean;
@@ -45,6 +45,8 @@ export class ConnectionPool implements PostgresPool {
   async connect(): Promise<PostgresPoolClient> {
     for (;;) {
       const client = await this.#settings.connector.connect(() => this.#pool.connect());
+      if (this.#pool.totalCount - this.#pool.idleCount > this.#settings.maxIdleConns)
+        this.#trimming?.refresh();
       const connection = this.#connectionOf(client);
       // Kysely also accepts cursors, which this project does not use.
       if (await this.#isUsable(connection)) return connection as unknown as PostgresPoolClient;

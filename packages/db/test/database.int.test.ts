@@ -2,7 +2,7 @@ import { type DatabaseConfig, Secret } from '@whoosh/lifecycle/config';
 import { Registry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, type TestDatabase, until } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   type DB,
   isForeignKeyViolation,
@@ -134,8 +134,21 @@ describe('errors of constraints', () => {
 });
 
 describe('the pool', () => {
-  test('keeps at most the configured number of idle connections, and counts them', async () => {
-    await Promise.all(Array.from({ length: 8 }, () => sql`select pg_sleep(0.01)`.execute(db)));
+  test('keeps further idle connections while bursts need them, then closes them, and counts them', async () => {
+    const pid = sql<{ pid: number }>`select pg_backend_pid() as pid from pg_sleep(0.05)`;
+    const burst = async () =>
+      (await Promise.all(Array.from({ length: 4 }, () => pid.execute(db)))).map(({ rows }) => rows[0]?.pid);
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    using _timers = { [Symbol.dispose]: () => void vi.useRealTimers() };
+    const known = new Set(await burst());
+    expect(known.size).toBeGreaterThan(2);
+    for (let round = 0; round < 3; round += 1) {
+      await vi.advanceTimersByTimeAsync(6_000);
+      for (const each of await burst()) known.add(each);
+    }
+    expect(known.size).toBeLessThanOrEqual(4);
+    await vi.advanceTimersByTimeAsync(10_000);
+    vi.useRealTimers();
     await until(async () => (await registry.metrics()).includes('db_pool_connections{state="idle"} 2'));
     const text = await registry.metrics();
     expect(text).toContain('db_pool_connections{state="busy"} 0');
