@@ -2,6 +2,7 @@
 import { type Change, type councils, deployments, type teams } from '@whoosh/contracts';
 import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
+import { canonicalJson } from '@whoosh/stdx';
 import { correctSeatComment } from '../../conversation/domain/seat-comment.ts';
 import { lostRoundComment, teamComment } from '../../conversation/domain/team-comment.ts';
 import { forRequest } from '../../pull-requests/requests/domain/request-text.ts';
@@ -126,19 +127,21 @@ async function liveViewOf(
   }
 }
 
-/** Whether a pull request is ready depends on the team's round. */
+/** Whether a pull request is ready depends on the team's round. Returns the task as it is stored now. */
 async function followTeam(
   { clock, reconcileNow }: ProgressDeps,
   unit: UnitOfWork,
   task: Task,
   team: teams.TeamView,
-): Promise<void> {
-  const hasChanged = await saveTeamState(unit.trx, team);
+): Promise<Task> {
   const withTeam = { ...task, team: teamStateOf(team) };
-  if (hasChanged && stateReason(withTeam) !== stateReason(task)) await saveState(unit.trx, withTeam);
-  if (!hasChanged || (task.work?.result == null && team.status !== 'in_review')) return;
+  const isSaved = await saveTeamState(unit.trx, team);
+  if (!isSaved || canonicalJson(task.team ?? null) === canonicalJson(withTeam.team)) return task;
+  if (stateReason(withTeam) !== stateReason(task)) await saveState(unit.trx, withTeam);
+  if (task.work?.result == null && team.status !== 'in_review') return withTeam;
   await workStore.dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
   unit.afterCommit(reconcileNow);
+  return withTeam;
 }
 
 type OwnerInput = Extract<TaskInput, { type: 'council' | 'team' }>;
@@ -179,10 +182,12 @@ async function apply(
       if (council !== undefined && isCurrent) await deps.councilChanged(unit, task, council);
       // The status of a brief follows only its first council.
       if ((council?.plan_number ?? 1) > 1) return;
-      if (team !== undefined && isCurrent) await followTeam(deps, unit, task, team);
       const by = input.type === 'council' ? 'council' : 'composer';
       const actor = { by, causationId: message.eventId };
-      await unit.change(taskType, { id: taskId }, () => ({ ...input, at }), actor);
+      const next = { ...input, at };
+      if (team === undefined) await unit.change(taskType, { id: taskId }, () => next, actor);
+      else
+        await unit.apply(taskType, isCurrent ? await followTeam(deps, unit, task, team) : task, next, actor);
     },
     { message },
   );
