@@ -1,4 +1,4 @@
-import { type HeaderSource } from '@whoosh/beat-signatures/claims';
+import { type Msg } from '@nats-io/nats-core';
 import { type Bus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
 import { type Clock } from '@whoosh/stdx';
@@ -42,7 +42,7 @@ export class ClaimSubscriber implements Disposable {
     const subject = backbeat.claims.subject.at({ cluster, agent: 'any' }).replace(/any$/, '*');
     this.#subscription = bus.connection.subscribe(subject, {
       callback: (failure, message) => {
-        if (failure === null) this.#receive(message.subject, message.data, message.headers);
+        if (failure === null) this.#receive(message);
       },
     });
   }
@@ -52,7 +52,9 @@ export class ClaimSubscriber implements Disposable {
     this.#queue?.[Symbol.dispose]();
   }
 
-  #receive(subject: string, payload: Uint8Array, headers: HeaderSource | undefined): void {
+  /** A message parses its headers when they are first read. That is a sixth of the cost of a claim, and only signatures need them. */
+  #receive(message: Msg): void {
+    const { subject, data: payload } = message;
     const { clock, metrics, presence, currentBeat } = this.#options;
     const claim = readStatusClaim(payload);
     const beat = currentBeat();
@@ -70,6 +72,6 @@ export class ClaimSubscriber implements Disposable {
     const now = clock.now();
     const received = receivedClaim(claim, beat === undefined ? now : claimTime(claim.beat_index, beat, now));
     if (this.#queue === undefined) presence.receiveClaim(agentId, received);
-    else this.#queue.add({ agentId, claim: received, receivedAt: now, payload, headers });
+    else this.#queue.add({ agentId, claim: received, receivedAt: now, payload, headers: message.headers });
   }
 }

@@ -1,16 +1,12 @@
 import { backbeat, claimedWork } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, parseJson } from '@whoosh/stdx';
 import { type ClaimWithFiles } from '../agents/domain/agent.ts';
 import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
 
 /** Returns undefined for bytes that are no valid StatusClaim. */
 export function readStatusClaim(bytes: Uint8Array): backbeat.StatusClaim | undefined {
   if (bytes.length > backbeat.CLAIM_BYTES_MAX) return undefined;
-  try {
-    return backbeat.StatusClaim.safeParse(JSON.parse(new TextDecoder().decode(bytes))).data;
-  } catch {
-    return undefined;
-  }
+  return backbeat.StatusClaim.safeParse(parseJson(bytes)).data;
 }
 
 /** The part of a claim that the orchestrator needs. */
