@@ -11,15 +11,18 @@ const CALM = fileURLToPath(new URL('../../../services/agent-sim/workloads/calm.y
 /** The default size of the streams is too small for the claims of a large fleet. */
 export const FLEET_SETTINGS = { WHOOSH_NATS_STORAGE_MIB: '12544', BACKBEAT_TEMPO_BPM: '30' };
 
-/**
- * Registers the agents by inserting their rows, and resolves when each has sent a claim that is saved.
- *
- * @param onlineMin fewer agents suffice for a measurement that does not depend on them
- */
+interface FleetOptions {
+  /** Fewer agents suffice for a measurement that does not depend on them. */
+  readonly onlineMin?: number;
+  /** Low, because real agents run on other machines. While the cores are busy, the claims are then late. */
+  readonly priority?: number;
+}
+
+/** Registers the agents by inserting their rows, and resolves when each has sent a claim that is saved. */
 export async function startFleet(
   whoosh: RunningWhoosh,
   agents: number,
-  onlineMin = agents,
+  { onlineMin = agents, priority = constants.priority.PRIORITY_LOW }: FleetOptions = {},
 ): Promise<ServiceProcess> {
   await whoosh.database.query(
     `insert into agents (id, agent_id, name, capabilities, source, status, created_at, updated_at, last_seen)
@@ -41,8 +44,7 @@ export async function startFleet(
       NATS_PASSWORD: whoosh.run.file().nats_passwords['agent-sim'] ?? '',
     },
   });
-  // In production, agents run on other machines.
-  setPriority(fleet.pid, constants.priority.PRIORITY_LOW);
+  setPriority(fleet.pid, priority);
   const online = async () => {
     const { rows } = await whoosh.database.query<{ count: string }>(
       `select count(*) from agents where status = 'online' and last_claim is not null`,

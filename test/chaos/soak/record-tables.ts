@@ -9,6 +9,7 @@ export const RECORD_TABLES: ReadonlySet<string> = new Set([
   'task_results',
   'task_feedback',
   'task_remarks',
+  'pull_outcomes',
   'teams',
   'team_roles',
   'team_assignments',

@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { repositoryRoot } from '@whoosh/devkit';
@@ -25,27 +26,31 @@ const SHORT_SAMPLES = 20;
 const SHORT_MS_MAX = 150_000;
 const SAMPLES_FILE = join(repositoryRoot, '.whoosh', 'soak.json');
 const SEED = 1;
-/** Two cores must have time for everything, so that no backlog grows. */
+// Two cores must have time for everything, so that no backlog grows. The tasks need almost one, and so would 10,000 agents at 30 BPM.
 const LOAD_PAUSE_MS = 3_000;
+const TEMPO_BPM = 12;
 /** On a busy machine, some claims are late. */
 const ONLINE_SHARE_MIN = 0.5;
 
 export const soak: Row = {
   name: 'S1',
   subject: 'soak',
-  method: `Tasks until their merge, requests and webhooks for ${MINUTES} minutes, beside ${withCommas(AGENTS)} simulated agents. After a warm-up, the memory and handles of each process, and the size of each table, stream and folder must stay flat.`,
+  method: `Tasks until their merge, requests and webhooks for ${MINUTES} minutes, beside ${withCommas(AGENTS)} simulated agents at ${TEMPO_BPM} BPM. After a warm-up, the memory and handles of each process, and the size of each table, stream and folder must stay flat.`,
   isTest: true,
   async measure() {
     await using whoosh = await startWhoosh({
       env: {
         DEV_AGENTS: '0',
-        ...(IS_SHORT ? { DEV_PULSES: '1' } : FLEET_SETTINGS),
+        ...(IS_SHORT ? { DEV_PULSES: '1' } : { ...FLEET_SETTINGS, BACKBEAT_TEMPO_BPM: String(TEMPO_BPM) }),
         ...retentionSettings(RETENTION_S),
       },
     });
     await shortenStreams(whoosh, RETENTION_S);
     await addRepository(whoosh);
-    await using _fleet = await startFleet(whoosh, AGENTS, AGENTS * ONLINE_SHARE_MIN);
+    await using _fleet = await startFleet(whoosh, AGENTS, {
+      onlineMin: AGENTS * ONLINE_SHARE_MIN,
+      priority: constants.priority.PRIORITY_NORMAL,
+    });
     const load = await startLoad(whoosh, { pauseMs: LOAD_PAUSE_MS });
     const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: false });
     if (IS_SHORT) work.stopOpening();
