@@ -54,7 +54,10 @@ export class CommandAgent implements CodingAgent {
     const end = await Promise.race([program.exited, stopped]);
     signal.removeEventListener('abort', stop);
     if (end === undefined) return { stop: 'cancelled', message };
-    if (program.child.exitCode === 0) return { stop: 'ended', message };
+    if (program.child.exitCode === 0) {
+      await program.outputEnded();
+      return { stop: 'ended', message };
+    }
     const output = (await program.errors()) || message.slice(-1_000).trim();
     throw new AgentUnusable(`The coding agent failed: ${end}. Its last output: ${output || 'none'}`);
   }

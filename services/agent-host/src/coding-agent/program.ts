@@ -12,6 +12,8 @@ const CLOSE_TIMEOUT_MS = 1_000;
 
 export interface Program {
   readonly child: StartedProcess & { readonly stdin: Writable };
+  /** Its last output can arrive after its exit. The wait is short, because a process in the background can keep the output open. */
+  readonly outputEnded: () => Promise<unknown>;
   /** The end of its error output. Waits a moment for a program that is just ending. */
   readonly errors: () => Promise<string>;
   readonly exited: Promise<string>;
@@ -45,10 +47,12 @@ export async function startProgram({
     throw new AgentUnusable(missingProgram({ command: [...command] }), { cause });
   }
   const closed = once(child, 'close');
+  const outputEnded = () => Promise.race([closed, wait(CLOSE_TIMEOUT_MS, undefined, { ref: false })]);
   return {
     child,
+    outputEnded,
     errors: async () => {
-      await Promise.race([closed, wait(CLOSE_TIMEOUT_MS)]);
+      await outputEnded();
       return errors.trim();
     },
     exited,
