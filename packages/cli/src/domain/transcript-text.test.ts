@@ -49,6 +49,10 @@ test('a tool is printed when it ends, and before that only when it takes long', 
   ]);
 });
 
+test('what has ended without a status is not marked as passed', () => {
+  expect(print([tool('running'), tool(undefined)])).toEqual(['– npm test']);
+});
+
 test('a failure shows the end of its output, and says what is left out', () => {
   const lines = print([tool('failed', Array.from({ length: 20 }, (_, line) => line).join('\n'))]);
   expect([lines[0], lines[1], lines.at(-1)]).toEqual([

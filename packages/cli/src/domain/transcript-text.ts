@@ -8,7 +8,7 @@ type Entry = transcripts.TranscriptEntry;
 /** The end of the output of a tool or check that has failed. */
 const OUTPUT_LINES_MAX = 12;
 const JSON_BLOCK = '```json';
-const MARKS = { running: '…', done: '✓', failed: '✗' };
+const MARKS = { running: '…', done: '✓', failed: '✗', none: '–' };
 
 export function agentHeading({ role, profile, attempt, round }: taskDetails.TaskAgent): string {
   const parts = [
@@ -100,7 +100,7 @@ export class TranscriptText {
     if (kind === 'prompt')
       return [stamped(entry, `Got a prompt of ${count(text.split('\n').length, 'line')}.`, full)];
     if (kind === 'diff') return [stamped(entry, `± ${title}`, full)];
-    const head = `${MARKS[status ?? 'done']} ${kind === 'check' ? 'Check: ' : ''}${title}`;
+    const head = `${MARKS[status ?? 'none']} ${kind === 'check' ? 'Check: ' : ''}${title}`;
     return [stamped(entry, head, status === 'failed' && !this.#isFull ? lastLines(text) : full)];
   }
 }

@@ -22,7 +22,8 @@ export async function showCommand(
   const startedMs = performance.now();
   const ended = await execute().catch((cause: unknown) => {
     const text = shorten(`$ ${run}\n\n[Stopped before its end.]`, TEXT_CHARACTERS_MAX);
-    transcript.add({ ...entry, status: 'done', text });
+    // Without a status, because it has neither passed nor failed.
+    transcript.add({ ...entry, title: `${entry.title} (stopped)`, text });
     throw cause;
   });
   // Many programs only print that a download failed.
