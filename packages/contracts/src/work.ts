@@ -1,6 +1,7 @@
 /** The work of agents on a task: what they read before they begin, and the results and reviews that they submit. */
 import * as z from 'zod';
 import { CriterionResults, TrialReport } from './acceptance.ts';
+import { CHECK_CAUSES, CHECK_STATUSES, type CheckCause } from './check-verdicts.ts';
 import { ClaimBasis } from './claimed-work.ts';
 import { Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
@@ -70,8 +71,18 @@ const TestNames = z.array(text(TEST_NAME_CHARACTERS_MAX)).max(CHECK_TESTS_MAX);
 export const CheckResult = z.object({
   name: text(CHECK_NAME_CHARACTERS_MAX).min(1),
   status: z
-    .enum(['passed', 'failed', 'failed_before', 'could_not_run'])
-    .describe('About the pushed commit. `failed_before`: it fails on the base commit in the same way'),
+    .enum(CHECK_STATUSES)
+    .describe(
+      'About the pushed commit. `failed_before`: it has only failures of the base commit, beside something that passes. `could_not_run`: not checked',
+    ),
+  cause: z
+    .enum(Object.keys(CHECK_CAUSES) as CheckCause[])
+    .optional()
+    .describe('Why it is not checked'),
+  tests: z
+    .object({ passed: z.int().min(0), failed: z.int().min(0) })
+    .optional()
+    .describe('The numbers that its test runner reports'),
   exit_code: z.int().nullable().describe('Null when it was stopped at its time limit, or did not start'),
   output: text(CHECK_OUTPUT_CHARACTERS_MAX).describe('The end of its output, or why it could not run'),
   base_output: text(CHECK_OUTPUT_CHARACTERS_MAX)

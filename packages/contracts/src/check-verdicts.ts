@@ -1,0 +1,134 @@
+/** What the result of a check means. The agent host, the monitor, the page and the command line all decide with it. It loads no schema. */
+
+export const CHECK_STATUSES = ['passed', 'failed', 'failed_before', 'could_not_run'] as const;
+
+interface CauseRule {
+  /**
+   * - `environment`: the base commit has the same problem, so the repository is not set up, and no change is to blame.
+   * - `no_check`: WHOOSH has no check for this code. CI can stand in, and the pull request becomes ready without it.
+   * - `run`: the check exists, and this run has decided nothing.
+   */
+  readonly scope: 'environment' | 'no_check' | 'run';
+  /** This clause can follow the word "because". */
+  readonly reason: string;
+  /** One sentence of Markdown for a maintainer. */
+  readonly nextStep: string;
+}
+
+/** Why a check has no verdict. */
+export const CHECK_CAUSES = {
+  preparation: {
+    scope: 'environment',
+    reason: 'the checkout cannot be prepared',
+    nextStep: 'Repair the failed step on the base branch, or set it in `.whoosh.yaml`.',
+  },
+  program: {
+    scope: 'environment',
+    reason: 'a program or package is missing',
+    nextStep: 'Provide it with `tools` or `install` in `.whoosh.yaml`.',
+  },
+  service: {
+    scope: 'environment',
+    reason: 'a database or another server cannot be reached',
+    nextStep: 'Start it with `services` in `.whoosh.yaml`.',
+  },
+  setting: {
+    scope: 'environment',
+    reason: 'a variable or a file is missing',
+    nextStep: 'Provide it with `env` or `setup` in `.whoosh.yaml`.',
+  },
+  killed: {
+    scope: 'environment',
+    reason: 'a process was killed',
+    nextStep: 'Give the agents more memory, or let the check start fewer workers.',
+  },
+  machine: {
+    scope: 'environment',
+    reason: 'the machine refuses something that the check needs',
+    nextStep: 'Show the error to the operator of WHOOSH.',
+  },
+  time: {
+    scope: 'environment',
+    reason: 'the time limit is reached',
+    nextStep: 'Raise `limits.turn_minutes` in `.whoosh.yaml`, or name a shorter check there.',
+  },
+  nothing_passes: {
+    scope: 'environment',
+    reason: 'nothing passes on the base commit',
+    nextStep: 'Repair the check on the base branch, or add what it needs to `.whoosh.yaml`.',
+  },
+  incomplete: {
+    scope: 'run',
+    reason: 'the check stops before its end',
+    nextStep:
+      'Repair what stops it on the base branch, or split it into separate `checks` in `.whoosh.yaml`.',
+  },
+  tests_not_run: {
+    scope: 'run',
+    reason: 'the tests are skipped or not found',
+    nextStep: 'Set `checks` and `env` in `.whoosh.yaml` so that they run.',
+  },
+  broken_step: {
+    scope: 'run',
+    reason: 'the change breaks the preparation of the checkout',
+    nextStep: 'Repair the failed step in this pull request.',
+  },
+  run_failed: {
+    scope: 'run',
+    reason: 'WHOOSH could not finish the run',
+    nextStep: 'Push a commit to start the checks again.',
+  },
+  no_tests: {
+    scope: 'no_check',
+    reason: 'no test has run',
+    nextStep: 'Add a test, or name the right command under `checks` in `.whoosh.yaml`.',
+  },
+  uncovered: {
+    scope: 'no_check',
+    reason: 'no check covers this changed code',
+    nextStep: 'List the checks of the whole repository under `checks` in `.whoosh.yaml`.',
+  },
+} as const satisfies Record<string, CauseRule>;
+export type CheckCause = keyof typeof CHECK_CAUSES;
+
+interface Result {
+  readonly status: (typeof CHECK_STATUSES)[number];
+  readonly cause?: CheckCause | undefined;
+  readonly has_no_tests?: boolean | undefined;
+}
+
+/** Returns undefined for a check with a verdict, and when an agent of an earlier release names no cause. */
+export function causeOf({ status, cause, has_no_tests: hasNoTests }: Result): CheckCause | undefined {
+  if (status === 'passed' && hasNoTests === true) return 'no_tests';
+  return status === 'could_not_run' ? cause : undefined;
+}
+
+function hasScope(check: Result, scope: CauseRule['scope']): boolean {
+  const cause = causeOf(check);
+  return cause !== undefined && CHECK_CAUSES[cause].scope === scope;
+}
+
+/** Whether the check has passed, at most beside failures that the base commit has too. */
+export function isPassed(check: Result): boolean {
+  return (check.status === 'passed' || check.status === 'failed_before') && causeOf(check) === undefined;
+}
+
+/** Whether the result stands for code for which WHOOSH has no check. */
+export function lacksCheck(check: Result): boolean {
+  return hasScope(check, 'no_check');
+}
+
+/** Whether a check exists, and has no verdict. */
+export function isUndecided(check: Result): boolean {
+  return check.status === 'could_not_run' && !lacksCheck(check);
+}
+
+/** Whether the result keeps a pull request from becoming ready and from being merged. */
+export function isBlocking(check: Result): boolean {
+  return check.status === 'failed' || isUndecided(check);
+}
+
+/** Whether the result shows that the repository is not set up. */
+export function isSetupProblem<Check extends Result>(check: Check): check is Check & { cause: CheckCause } {
+  return hasScope(check, 'environment');
+}
