@@ -3,7 +3,7 @@ import { type acceptance } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
 import { type NotNull } from 'kysely';
-import { Memo } from '../../pull-requests/ci/memo.ts';
+import { Memo } from '../../base/memo.ts';
 import { type Project, type StepsFacts } from '../domain/facts.ts';
 import { isComplete } from './domain/tested.ts';
 

@@ -10,7 +10,7 @@ import { type Instant } from '@whoosh/stdx';
 import { type Shared } from '../../tasks/shared.ts';
 import { JobLog } from './domain/job-log.ts';
 import { type BaseVerdict, type CiLimits, type Expected, findOnBase } from './domain/judge-ci.ts';
-import { Memo } from './memo.ts';
+import { Memo } from '../../base/memo.ts';
 
 const HEADS_KEPT = 1_000;
 /** What is kept of one log has mostly some kilobytes, and at most a few megabytes. */

@@ -2,7 +2,7 @@ import { ForgeError, type ForgeRepository, isUnavailableAfter, type PullRequest 
 import { type Instant } from '@whoosh/stdx';
 import { type Shared } from '../../tasks/shared.ts';
 import { judgeMerge, type MergeState } from './domain/conflicts.ts';
-import { Memo } from './memo.ts';
+import { Memo } from '../../base/memo.ts';
 
 const PULL_REQUESTS_KEPT = 10_000;
 

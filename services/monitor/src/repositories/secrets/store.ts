@@ -132,6 +132,13 @@ export class SecretStore {
   }
 }
 
+/** Returns when each secret was last stored, by name. */
+export async function readSecretTimes(db: Connection, repositoryId: string): Promise<Map<string, Instant>> {
+  const all = db.selectFrom('repository_secrets').select(['name', 'changed_at']);
+  const rows = await all.where('repository_id', '=', repositoryId).execute();
+  return new Map(rows.map((row) => [row.name, row.changed_at.getTime()]));
+}
+
 /** The caller holds the lock of the repository. */
 export async function deleteAllSecrets(
   trx: Transaction<DB>,
