@@ -573,7 +573,9 @@ export interface LaterHeads {
   base_branch: string;
   checks: Json | null;
   commit: string;
+  inputs: Json | null;
   merged_into: Json;
+  renewal: Json | null;
   run_id: string | null;
   runs: number;
   seen_at: Timestamp;
@@ -1044,6 +1046,7 @@ export interface TaskResults {
   agent: string;
   answers: Generated<Json>;
   attempt: number;
+  base: Json | null;
   checks: Generated<Json>;
   description: string | null;
   findings: Generated<Json>;

@@ -1,0 +1,2 @@
+ALTER TABLE later_heads DROP COLUMN renewal, DROP COLUMN inputs;
+ALTER TABLE task_results DROP COLUMN base;
