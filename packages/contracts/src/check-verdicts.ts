@@ -132,3 +132,23 @@ export function isBlocking(check: Result): boolean {
 export function isSetupProblem<Check extends Result>(check: Check): check is Check & { cause: CheckCause } {
   return hasScope(check, 'environment');
 }
+
+/** Why the author of a change could give no proof. Each clause can follow the word "because". */
+export const PROOF_CAUSES = {
+  not_checked: 'the checks cannot run the tests of this code',
+  no_test_check: 'no check of this repository runs tests',
+  first_code: 'the base has no code to compare with',
+  configuration: 'only configuration and dependencies change',
+  presentation: 'only styles, media and translations change',
+} as const;
+
+/** Returns a text such as "12 passed, 1 failed". */
+export function describeTests({
+  passed,
+  failed,
+}: {
+  readonly passed: number;
+  readonly failed: number;
+}): string {
+  return failed === 0 ? `${passed} passed` : `${passed} passed, ${failed} failed`;
+}

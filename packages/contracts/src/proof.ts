@@ -28,6 +28,12 @@ export const Proof = z.object({
     .describe(
       'Says more than the verdict `unknown`. `new_code`: the tests assert something and pass, and fail on the base only because a name or module is missing. `flaky`: their results are mixed. `not_run`: the checks run none of them',
     ),
+  cause: z
+    .enum(['not_checked', 'no_test_check', 'first_code', 'configuration', 'presentation'])
+    .optional()
+    .describe(
+      'Why the author could give no proof. `not_checked`: the checks cannot run its tests. `no_test_check`: no check runs tests. `first_code`: the base has no code. `configuration` and `presentation` follow from the changed files',
+    ),
   kind: z
     .enum(CHANGE_KINDS)
     .describe(

@@ -1,6 +1,7 @@
 import { type RulesFile } from './file/rules-file.ts';
 import {
   type Check,
+  type CheckedProject,
   type Command,
   type EnvironmentPlan,
   type Install,
@@ -53,6 +54,8 @@ export function planEnvironment(
     services: Object.entries(file.services).map(([name, service]) => ({ name, ...service })),
     setup: planSetup(file, installed),
     checks: file.checks?.map(declaredCheck) ?? linted.projects.flatMap(guessedChecks).toSorted(lintersLast),
+    ...(file.checks === undefined &&
+      linted.projects.length > 0 && { projects: linted.projects.map(checkedProject) }),
     env: { ...Object.fromEntries(env.filter(([name]) => !file.secrets.includes(name))), ...file.env },
     path: file.path?.length === 0 ? [] : [...new Set([...(file.path ?? []), ...path])],
     secrets: file.secrets,
@@ -144,6 +147,11 @@ function guessedChecks({ folder, checks }: FoundProject): Check[] {
     isGuessed: true,
     ...(isLinter && { isLinter }),
   }));
+}
+
+function checkedProject(project: FoundProject): CheckedProject {
+  const { folder, extension, members = [] } = project;
+  return { folder: folder.name, extension, members, checks: guessedChecks(project).map(({ name }) => name) };
 }
 
 /** To repeat a check on the base, the host also runs all checks before it. */

@@ -36,6 +36,18 @@ export interface Check extends Command {
   readonly isLinter?: boolean;
 }
 
+/** The part of a repository that some guessed checks cover. */
+export interface CheckedProject {
+  /** Empty for the root. */
+  readonly folder: string;
+  /** A file extension of its language, such as `.py`. A Makefile has none, and covers everything below it. */
+  readonly extension?: string | undefined;
+  /** Glob patterns of the projects below the folder that its checks include. */
+  readonly members: readonly string[];
+  /** The names of its checks. */
+  readonly checks: readonly string[];
+}
+
 /** How to prepare and check a checkout, in this order: tools, install, services, setup, checks. */
 export interface EnvironmentPlan {
   readonly tools: readonly Tool[];
@@ -43,6 +55,8 @@ export interface EnvironmentPlan {
   readonly services: readonly Service[];
   readonly setup: Command | undefined;
   readonly checks: readonly Check[];
+  /** Undefined unless the checks are guessed. Those of `.whoosh.yaml` cover the whole repository. */
+  readonly projects?: readonly CheckedProject[] | undefined;
   /** Values may contain `{checkout}`, `{home}`, `{NAME.port}` and `{NAME.data}`. */
   readonly env: Readonly<Record<string, string>>;
   /** Folders for the beginning of `PATH`, relative to the checkout, such as `.venv/bin`, or beginning with `{home}/`. */

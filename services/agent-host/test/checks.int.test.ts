@@ -1,6 +1,6 @@
 /** The checks with real checkouts, workspaces and test runs. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Rest } from '@whoosh/deployed-agent';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
@@ -72,7 +72,7 @@ async function open(
   };
 }
 
-test('tells a new failure from a known one, and runs the base once for all tasks', async () => {
+test('tells a new failure from a known one, and reuses the base unless it blames the change', async () => {
   const add = (operator: string) => ({ 'add.mjs': `export default (a, b) => a ${operator} b;\n` });
   const { check, countBaseRuns, store, folder } = await open(
     { test: `${NODE} --test` },
@@ -84,13 +84,15 @@ test('tells a new failure from a known one, and runs the base once for all tasks
   );
   const known = { known_failures: ['database.test.mjs'] };
   expect((await check({ 'a.txt': 'a' })).results).toMatchObject([{ status: 'failed_before', ...known }]);
+  expect((await check({ 'a.txt': 'b' })).results).toMatchObject([{ tests: { passed: 1, failed: 1 } }]);
+  expect(countBaseRuns()).toBe(1);
   expect((await check(add('-'))).results).toMatchObject([
     { status: 'failed', new_failures: ['add.test.mjs'], ...known },
   ]);
-  expect(countBaseRuns()).toBe(1);
+  expect(countBaseRuns()).toBe(2);
   store.isAway = true;
   expect((await check(add('+'))).results).toMatchObject([{ status: 'failed_before' }]);
-  expect(countBaseRuns()).toBe(2);
+  expect(countBaseRuns()).toBe(3);
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -127,20 +129,35 @@ test.each(['setup', 'check'])(
 
 test('a recognised linter fails only for a new finding, and is named when it cannot judge', async () => {
   const { check } = await open(
-    { linter: 'cat findings; false', 'missing linter': 'no-such-program' },
+    { test: 'true', linter: 'cat findings; false', 'missing linter': 'no-such-program' },
     { findings: 'a.js:1:1: old\n' },
   );
   expect(await check({ findings: 'a.js:2:1: old\n2 files\n' })).toMatchObject({
-    results: [],
+    results: [{ name: 'test' }],
     notices: [expect.stringContaining('Not checked: `linter`'), expect.stringContaining('`missing linter`')],
   });
   expect((await check({ findings: 'a.js:1:1: old\nb.js:1:1: new\n' })).results).toMatchObject([
+    { status: 'passed' },
     { status: 'failed' },
   ]);
 });
 
+test('a linter that is the only check and cannot run has a result with the cause', async () => {
+  const { check } = await open({ linter: 'no-such-program' }, {});
+  expect((await check({})).results).toMatchObject([{ status: 'could_not_run', cause: 'program' }]);
+});
+
+test('a stored pass of the base blames no change after the base has begun to fail', async () => {
+  const { check, folder, store } = await open({ test: 'test ! -e ../../expired' }, {});
+  await check({});
+  expect(store.results.size).toBe(1);
+  writeFileSync(join(folder, 'expired'), '');
+  expect((await check({ 'README.md': 'a' })).results).toMatchObject([{ status: 'could_not_run' }]);
+});
+
 test('reads only the reports that the check has written', async () => {
-  const report = (name: string) => `<testsuite><testcase name="${name}"><failure/></testcase></testsuite>`;
+  const report = (name: string) =>
+    `<testsuite><testcase name="${name}"><failure/></testcase><testcase name="good"/></testsuite>`;
   const { check } = await open(
     { writes: 'mkdir out; cp result out/unit.xml; cat message; false', other: 'cat message; false' },
     { 'junit.xml': report('committed'), result: `\uFEFF${report('written')}`, message: 'one' },
@@ -157,9 +174,9 @@ test('a chain that stops early and a missing program could not run, and are not 
     {},
   );
   const { results } = await check({});
-  expect(results.map(({ status }) => status)).toEqual(['could_not_run', 'could_not_run', 'failed_before']);
+  expect(results.map(({ cause }) => cause)).toEqual(['incomplete', 'program', 'nothing_passes']);
   expect(results[2]?.output).toBe('');
-  expect(store.results.size).toBe(1);
+  expect(store.results.size).toBe(0);
 });
 
 test.each([

@@ -33,6 +33,39 @@ test('a bug fix without proof gets a turn that says what the host has found', as
   });
 });
 
+test('without its database, a fix gets no turn for checks or proof', async () => {
+  await using gateway = await TestGateway.start(BUG, {
+    ...FILES,
+    'tests/a.sh': 'echo "psql: Connection refused"; false',
+  });
+  expect(await playRound(gateway, [{ files: { ...FIX, ...TEST }, says }])).toMatchObject({
+    checks: [{ status: 'could_not_run', cause: 'service' }],
+    proof: { cause: 'not_checked' },
+    prompts: { length: 1 },
+  });
+});
+
+test('a fix in a project without a guessed check names the project, and gets no turn', async () => {
+  await using gateway = await TestGateway.start(BUG, {
+    'web/Makefile': 'test:\n\ttrue\n',
+    'api/Gemfile': '',
+  });
+  expect(await playRound(gateway, [{ files: { 'api/abs.rb': '1\n' }, says }])).toMatchObject({
+    checks: [{ status: 'passed' }, { name: 'api', cause: 'uncovered' }],
+    prompts: { length: 1 },
+  });
+});
+
+test('a turn that changes nothing is not asked to repair the same check again', async () => {
+  await using gateway = await TestGateway.start({ title: 'Tidy', body: '' }, FILES);
+  const { checks, prompts } = await playRound(gateway, [
+    { files: { 'abs.sh': '' }, says },
+    { says },
+    { says },
+  ]);
+  expect([checks[0]?.status, prompts.length]).toEqual(['failed', 2]);
+});
+
 test('it gets only one, also over several rounds, and a later round describes the whole change', async () => {
   await using gateway = await TestGateway.start(BUG, FILES);
   const first = await playRound(gateway, [

@@ -1,8 +1,9 @@
 import type { proof } from '@whoosh/contracts';
+import { PROOF_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { words } from './words.ts';
 
 type Found = Pick<proof.Proof, 'verdict' | 'kind' | 'is_kind_claimed'> &
-  Partial<Pick<proof.Proof, 'weakened' | 'finding'>>;
+  Partial<Pick<proof.Proof, 'weakened' | 'finding' | 'cause'>>;
 
 const NEEDS_NONE: ReadonlySet<Found['kind']> = new Set(['documentation', 'tests', 'refactoring']);
 
@@ -10,11 +11,14 @@ const NEEDS_NONE: ReadonlySet<Found['kind']> = new Set(['documentation', 'tests'
 export function proofText({
   verdict,
   finding,
+  cause,
   kind,
   is_kind_claimed: isClaimed,
   weakened = [],
 }: Found): string {
   if (weakened.length > 0) return `failed: tests are removed or weakened (${weakened.join('; ')})`;
+  if (cause !== undefined && !NEEDS_NONE.has(kind))
+    return `${cause === 'presentation' ? 'needs none' : 'none'}: ${PROOF_CAUSES[cause]}`;
   if (finding !== undefined)
     return finding === 'new_code' ? 'new code, behaviour not shown' : `the tests are ${words(finding)}`;
   if (verdict === 'passes_without' && !NEEDS_NONE.has(kind))

@@ -1,5 +1,6 @@
 /** A task for the terminal. */
 import type { taskDetails, tasks } from '@whoosh/contracts';
+import { causeOf, CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { taskWord, timeParts } from '@whoosh/contracts/words';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
@@ -69,7 +70,12 @@ function timesText(times: taskDetails.TaskTimes): string {
 function evidenceFields({ head, checks, proof, review, notices }: taskDetails.TaskEvidence) {
   const older = ({ commit }: { readonly commit: string | null }): string =>
     commit === null || commit === head ? '' : `, on the earlier commit ${commit.slice(0, 7)}`;
-  const each = checks?.items.map(({ name, status }) => `${name}: ${words(status)}`).join(', ');
+  const each = checks?.items
+    .map((check) => {
+      const cause = causeOf(check);
+      return `${check.name}: ${cause ? `not checked, because ${CHECK_CAUSES[cause].reason}` : words(check.status)}`;
+    })
+    .join(', ');
   return [
     [
       'checks',

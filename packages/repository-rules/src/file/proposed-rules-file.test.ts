@@ -13,7 +13,9 @@ const FILES: Files = {
 
 const withoutOrigin = (plan: EnvironmentPlan): unknown =>
   JSON.parse(
-    JSON.stringify(plan, (key, value) => (['isGuessed', 'recognised'].includes(key) ? undefined : value)),
+    JSON.stringify(plan, (key, value) =>
+      ['isGuessed', 'recognised', 'projects'].includes(key) ? undefined : value,
+    ),
   );
 
 test.each([

@@ -32,7 +32,7 @@ const MANIFEST =
   /^([^/]+)\/(package\.json|pyproject\.toml|setup\.py|requirements[^/]*\.txt|go\.mod|Cargo\.toml|pom\.xml|(build|settings)\.gradle(\.kts)?|CMakeLists\.txt|(GNUm|M|m)akefile)$/;
 /** The name becomes a part of commands, glob patterns and Markdown. */
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_. -]{0,99}$/u;
-const NOT_THE_PRODUCT =
+export const NOT_THE_PRODUCT =
   /^(docs?|documentation|website|site|examples?|samples?|demos?|playground|bench(es|marks?)?|perf|fuzz(ing)?|e2e|(.*[-_])?tests?|testdata|fixtures|templates?|scripts?|tools|ci|contrib|vendor|deps|external|(third|3rd)[-_]?party|node_modules|dist|build)$/i;
 
 export interface FoundProject extends Project {

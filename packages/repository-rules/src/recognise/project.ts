@@ -1,11 +1,11 @@
 import { parse } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
-import { type RepositoryFiles } from '../plan.ts';
+import { type CheckedProject, type RepositoryFiles } from '../plan.ts';
 import { type ToolNeed } from './tool-needs.ts';
 
 /** What one package manager or build tool needs in one folder. Commands and paths are relative to this folder. */
-export interface Project {
+export interface Project extends Partial<Pick<CheckedProject, 'extension' | 'members'>> {
   /** Such as "pnpm". */
   readonly name: string;
   /** The file that shows it. */

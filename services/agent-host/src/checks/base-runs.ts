@@ -44,10 +44,19 @@ export class BaseRuns {
     beside: Beside,
     beAlone: () => Promise<void>,
   ): Promise<BaseRun> {
-    const { plan, signal, log } = this.#options;
     await (this.#attempt?.commit === commit ? this.settled() : this.stop());
     const known = await this.#find(commit, failing);
-    if (known !== undefined) return known;
+    return known ? { ...known, isReused: true } : await this.run(commit, failing, beside, beAlone);
+  }
+
+  /** As `get`, but no earlier outcome counts. */
+  async run(
+    commit: string,
+    failing: readonly Check[],
+    beside: Beside,
+    beAlone: () => Promise<void>,
+  ): Promise<BaseRun> {
+    const { plan, signal, log } = this.#options;
     await beAlone();
     const checks = neededFor(plan.checks, failing);
     const background = await beside.countBackground();
@@ -97,6 +106,9 @@ export class BaseRuns {
     const checks = failing.length > 0 ? failing : plan.checks.slice(0, 1);
     const outcomes = await this.#stored.find(commit, checks);
     if (outcomes === undefined) return undefined;
+    // What this round has seen is newer than what is stored.
+    for (const [check, outcome] of last?.commit === commit ? last.run.outcomes : [])
+      outcomes.set(check, outcome);
     const run = { outcomes, missing: [], hasStoppedBackground: false };
     if (last?.commit !== commit) this.#last = { commit, checks, run };
     return run;

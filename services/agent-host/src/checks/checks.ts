@@ -4,21 +4,11 @@ import { pause } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '../domain/path-list.ts';
 import { BaseRuns } from './base-runs.ts';
+import { judgeRuns } from './domain/judge-runs.ts';
 import { type Outcome } from './domain/outcome.ts';
-import {
-  blockedResults,
-  brokenSteps,
-  describeStepWithOutput,
-  findBlockingStep,
-} from './domain/preparation.ts';
+import { brokenSteps } from './domain/preparation.ts';
 import { neededFor } from './domain/static-checks.ts';
-import {
-  failedResult,
-  ignoredFailureNotices,
-  passedResult,
-  needsBase,
-  linterResult,
-} from './domain/verdict.ts';
+import { checkResult, needsBase } from './domain/verdict.ts';
 import { EarlyRuns, hasPassed } from './early-runs.ts';
 import { runChecks } from './run-checks.ts';
 import { StoredResults } from './stored-results.ts';
@@ -33,6 +23,7 @@ import {
   type Meanwhile,
   type RunRequest,
 } from './types.ts';
+import { uncoveredResults } from './uncovered-code.ts';
 
 const REUSED =
   '[The same files have passed this check in an earlier run, so it did not run again. That run has printed:]';
@@ -68,65 +59,52 @@ class RepositoryChecks implements Checks {
     const first = reused
       ? { run: reusedRun(reused), hadCompany: false }
       : await this.#runOnHead(change, beside);
-    let head = first.run;
-    const failing = [...head.outcomes].flatMap(([check, outcome]) => (needsBase(outcome) ? [check] : []));
-    const base =
-      commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
-        ? head
-        : await this.onBase(commits.base, failing, beside);
+    const { head, base } = await this.#compare(commits, first.run, beside);
     this.#hasFixedPort ||= head.hasStoppedBackground || base.hasStoppedBackground;
-    const broken = brokenSteps(head.failedSteps, base.steps);
-    const isBroken = (name: string): boolean => broken.some((result) => result.name === name);
-    const blocking = findBlockingStep(head.failedSteps);
-    const resultOf = (check: Check, outcome: Outcome): work.CheckResult => {
-      const before = base.outcomes.get(check);
-      if (outcome.exitCode === 0) return passedResult(check, outcome, before);
-      const result = failedResult(check.name, outcome, head.missing, {
-        outcome: before,
-        missing: base.missing,
-      });
-      return check.isLinter ? linterResult(result, outcome, before) : result;
-    };
-    const isBlamed = (check: Check, outcome: Outcome) =>
-      Boolean(outcome.exitCode) && resultOf(check, outcome).status === 'failed';
-    if (broken.length === 0) head = await this.#repeatFailures(commits.head, head, isBlamed, beside);
-    const results = [...head.outcomes].map(([check, outcome]) => {
-      const [result, flaky] = [resultOf(check, outcome), head.flaky?.get(check)];
+    const { results, notices, namedSteps } = judgeRuns(checks, head, base);
+    const withFlakiness = (result: work.CheckResult): work.CheckResult => {
+      const flaky = head.flaky?.entries().find(([{ name }]) => name === result.name);
       return flaky
-        ? {
-            ...result,
-            note: [flakyNote(check, flaky, first.hadCompany), result.note].filter(Boolean).join(' '),
-          }
+        ? { ...result, note: `${flakyNote(...flaky, first.hadCompany)} ${result.note ?? ''}`.trim() }
         : result;
-    });
-    const unrun = results.filter(
-      ({ name, status }) =>
-        status === 'could_not_run' && checks.some((check) => check.name === name && check.isLinter),
-    );
-    const guessed = blocking
-      ? []
-      : head.failedSteps.filter(({ name, isGuessed }) => isGuessed && !isBroken(name));
+    };
+    const { repository, plan } = this.#options;
+    const uncovered = repository ? await uncoveredResults(repository, plan, change, head, results) : [];
     return {
-      results: [
-        ...broken,
-        ...(blocking
-          ? blockedResults(checks, blocking, isBroken(blocking.name))
-          : results.filter((result) => !unrun.includes(result))),
-      ],
-      notices: [
-        ...guessed.map(
-          (step) =>
-            `The checks ran without a step that also fails on the base commit. ${describeStepWithOutput(step)}`,
-        ),
-        ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
-        ...unrun.map(
-          ({ name }) => `Not checked: \`${name}\` also fails on the base commit, or cannot run here.`,
-        ),
-        ...changeNotices(head),
-      ],
-      namedSteps: guessed.map(({ name }) => name),
+      results: [...results.map(withFlakiness), ...uncovered],
+      notices: [...notices, ...changeNotices(head)],
+      namedSteps,
       hasStoppedBackground: this.#hasFixedPort,
       head,
+    };
+  }
+
+  /** Before the change gets the blame, the check fails twice with it, and the base runs now: a date or a server can break an unchanged base. */
+  async #compare(
+    commits: Change,
+    first: CommitRun,
+    beside: Beside,
+  ): Promise<{ head: CommitRun; base: BaseRun }> {
+    const { checks } = this.#options.plan;
+    const failing = [...first.outcomes].flatMap(([check, outcome]) =>
+      needsBase(check, outcome) ? [check] : [],
+    );
+    if (commits.base === commits.head || (failing.length === 0 && first.failedSteps.length === 0))
+      return { head: first, base: first };
+    let base = await this.onBase(commits.base, failing, beside);
+    if (base.isReused && judgeRuns(checks, first, base).results.some(({ status }) => status === 'failed'))
+      base = await this.#base.run(commits.base, failing, beside, () => this.#beAlone());
+    const hasBrokenStep = brokenSteps(first.failedSteps, base.steps).length > 0;
+    const isBlamed = (check: Check, outcome: Outcome): boolean => {
+      const result = checkResult(check, outcome, first.missing, {
+        ...base,
+        outcome: base.outcomes.get(check),
+      });
+      return outcome.exitCode !== null && result.status === 'failed' && !result.has_rewritten;
+    };
+    return {
+      head: hasBrokenStep ? first : await this.#repeatFailures(commits.head, first, isBlamed, beside),
+      base,
     };
   }
 
@@ -148,7 +126,7 @@ class RepositoryChecks implements Checks {
       await this.#beAlone();
       [run, hadCompany] = [await runChecks(this.#options, request, beside), false];
     }
-    const isPlain = run.changed.size === 0 && !run.outcomes.values().some(needsBase);
+    const isPlain = run.changed.size === 0 && !run.outcomes.entries().some((entry) => needsBase(...entry));
     if (hasPassed(run) && isPlain) await this.#stored.store(commit, run.outcomes, true);
     return { run, hadCompany };
   }

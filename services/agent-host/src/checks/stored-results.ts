@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { describeMachine } from '../environment/machine.ts';
 import { type EnvironmentOptions } from '../environment/types.ts';
 import { Outcome, OUTCOME_VERSION, withoutNames } from './domain/outcome.ts';
+import { checkResult } from './domain/verdict.ts';
 
 /** Dependencies without a fixed version change while the files stay the same. */
 const PASS_AGE_MAX_MS = 24 * 3_600_000;
@@ -73,7 +74,7 @@ export class StoredResults {
       : undefined;
   }
 
-  /** A check that could not run is not stored, because the next task may have what it lacks. */
+  /** A check that has met an obstacle or has no verdict is not stored, because the next task may have what it lacks. */
   async store(commit: string, outcomes: ReadonlyMap<Check, Outcome>, hasPassed: boolean): Promise<void> {
     const sharing = this.#sharing;
     if (sharing === undefined) return;
@@ -82,7 +83,8 @@ export class StoredResults {
         const result = [{ ...outcome, ...(hasPassed && { passedAt: Date.now() }) }, withoutNames(outcome)]
           .map(textOf)
           .find(({ length }) => length <= work.BASE_RESULT_CHARACTERS_MAX);
-        if (result === undefined || (outcome.exitCode !== 0 && outcome.gap !== undefined)) continue;
+        const alone = checkResult(check, outcome, [], { outcome, missing: [] });
+        if (result === undefined || alone.status === 'could_not_run' || outcome.obstacle) continue;
         await sharing.rest.storeBaseResult({ ...(await this.#key(sharing, commit, check)), result });
       }
     } catch (error) {

@@ -3,6 +3,7 @@ import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type CheckoutSource, type Environment, type Workspace, type Step } from '../environment/types.ts';
+import { type WorkRepository } from '../git/work-repository.ts';
 import { type Outcome, type Run } from './domain/outcome.ts';
 import { type Room } from './room.ts';
 import { type Sharing } from './stored-results.ts';
@@ -11,6 +12,8 @@ export interface ChecksOptions {
   readonly plan: EnvironmentPlan;
   readonly environment: Environment;
   readonly source: CheckoutSource;
+  /** Tells which changed code the guessed checks do not cover. */
+  readonly repository?: Pick<WorkRepository, 'changes' | 'paths'>;
   /** For the checkouts of the checks. They are deleted after each run. */
   readonly folder: string;
   /** Reads and stores results for other tasks. Untrusted code has none. */
@@ -38,7 +41,10 @@ export interface CheckRun {
 
 /** `steps` is undefined when the outcomes are stored ones. Then the preparation has passed. */
 export type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
-  Partial<Pick<CommitRun, 'steps'>>;
+  Partial<Pick<CommitRun, 'steps'>> & {
+    /** Whether the outcomes are those of an earlier run. */
+    readonly isReused?: boolean;
+  };
 
 export interface Change {
   readonly head: string;

@@ -1,8 +1,10 @@
 /** Runs the tests of a change on its base, and the tests of the base with the change. */
+import { type work } from '@whoosh/contracts';
+import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { type Check } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
-import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { type CommitRun } from '../checks/types.ts';
+import { findTestChecks } from './domain/cause.ts';
 import { type Change, WHOLE } from './domain/change/change.ts';
 import { chooseOldTests } from './domain/change/choose-tests.ts';
 import { altersTests, touchesTests } from './domain/change/test-facts.ts';
@@ -47,17 +49,22 @@ export function withoutRuns(change: Change, reason: string): Findings {
   return { ...verdict, weakened: findWeakened(change).map(({ text }) => text) };
 }
 
-export async function prove(options: ProofOptions): Promise<Findings> {
+/** @param results those of the checks on the head */
+export async function prove(
+  options: ProofOptions,
+  results: readonly work.CheckResult[] = [],
+): Promise<Findings> {
   const { commits, change, checks, all, areNew, head, beside } = options;
-  const testChecks = all.filter(
-    (check) => !isStaticCheck(check) || head?.outcomes.get(check)?.inOutput !== undefined,
-  );
+  const testChecks = findTestChecks(all, head?.outcomes);
   if (head === undefined || testChecks.length === 0 || !touchesTests(change))
     return withoutRuns(
       change,
       'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
     );
-  if (head.outcomes.size === 0) return withoutRuns(change, 'The checks could not run with the change.');
+  const isDead = (check: Check): boolean =>
+    results.some((result) => result.name === check.name && isSetupProblem(result) && !result.tests?.passed);
+  if (head.outcomes.size === 0 || testChecks.every(isDead))
+    return withoutRuns(change, 'The checks could not run with the change.');
   const proving = { ...options, head, testChecks };
   const base = areNew ? undefined : await checks.onBase(commits.base, testChecks, beside);
   const both = new Map<Check, Compared>();

@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { environments } from '@whoosh/contracts';
+import { isBlocking } from '@whoosh/contracts/check-verdicts';
 import { createChecks } from '../checks/checks.ts';
 import { sharingOf } from '../checks/stored-results.ts';
 import { createEnvironment } from '../environment/environment.ts';
@@ -56,6 +57,7 @@ export async function checkHead(
   await using checks = createChecks({
     ...options,
     room,
+    repository,
     sharing: pull?.is_trusted === false ? undefined : sharingOf(sharer, repository, options.profile),
     plan: isTip && !wanted ? { ...plan, checks: [] } : plan,
     environment,
@@ -75,7 +77,7 @@ export async function checkHead(
   const proving = { ...runner, commits, head: tried, areNew: plan !== rules.plan };
   const found = pull && (await examinePull(proving, results, pull));
   await cache.trim(signal);
-  const hasFailed = results.some(({ status }) => status === 'failed' || status === 'could_not_run');
+  const hasFailed = results.some(isBlocking);
   return {
     outcome: hasFailed ? 'failed' : 'passed',
     reason: hasFailed ? 'A check has failed, or could not run.' : null,

@@ -1,5 +1,7 @@
 /** What upkeep wants to know about the pull request of a person or a bot, beyond its checks. No model is involved. */
 import { type environments, type work } from '@whoosh/contracts';
+import { hasNoCode } from '../checks/acceptance/domain/new-project.ts';
+import { findProofCause } from '../proof/domain/cause.ts';
 import { kindOf } from '../proof/domain/kind.ts';
 import { prove } from '../proof/prove.ts';
 import { readChange } from '../proof/read-change.ts';
@@ -22,10 +24,16 @@ export async function examinePull(
     return failing ? { failing } : {};
   }
   const change = await readChange(repository, commits, { lines: all.map(({ run }) => run), head, areNew });
-  const { verdict, finding, tests, weakened, notes } = await prove({ ...options, change });
+  const { verdict, finding, tests, weakened, notes } = await prove({ ...options, change }, results);
+  const isFirst = hasNoCode(await repository.paths(commits.base));
+  const cause = findProofCause(
+    { verdict, finding },
+    { change, checks: all, outcomes: head?.outcomes, results, isFirst },
+  );
   const proof = {
     verdict,
     ...(finding && { finding }),
+    ...(cause && { cause }),
     ...kindOf(change, { ...wanted, rounds: [] }, []),
     tests: [...tests],
     weakened: [...weakened],

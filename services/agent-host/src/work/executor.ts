@@ -38,9 +38,8 @@ import { reproducedPrompt } from '../domain/plan-prompts.ts';
 import { mayGiveUp, runTestOfAgent } from './reproducer.ts';
 import { updateProblems } from './dependency-update.ts';
 import { firstPrompt } from './first-prompt.ts';
+import { FurtherTurns } from './further-turns.ts';
 
-/** Further turns in one round, by their reason. */
-const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, reproduced: 1, update: 1, moved: 5 };
 const SAVE_INTERVAL_MS = 10 * 60_000;
 
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
@@ -66,7 +65,7 @@ class Executor {
   readonly #prover: Prover;
   readonly #hooks: Hooks;
   readonly #points: ReviewItems;
-  readonly #turnsLeft = { ...TURNS_MAX };
+  readonly #turns = new FurtherTurns();
   #conversation: Conversation | undefined;
   #task: work.TaskWork;
   /** Hooks that have refused the present work, although the agent has tried again. */
@@ -137,7 +136,7 @@ class Executor {
   /** Lets the agent work, and commits what it changed. */
   async #take(prompt: string, points: readonly work.Feedback[] = []): Promise<void> {
     assert(this.#conversation, 'the agent has started');
-    const { branch } = this.#prepared;
+    const { branch, checkout } = this.#prepared;
     const before = branch.head;
     const failures = await this.#setUpAgain();
     await this.#saveProgress();
@@ -146,7 +145,7 @@ class Executor {
     const message = this.#commitMessage(await asking.finally(() => beside[Symbol.dispose]()));
     this.#prover.hear(this.#answer);
     const refusal = await branch.commit(message, this.#hooks);
-    if (refusal !== undefined && this.#mayTurn('hooks'))
+    if (refusal !== undefined && this.#turns.take('hooks', `${(await checkout.snapshot()).tree} ${message}`))
       return await this.#take(hookPrompt(refusal, message));
     if (refusal !== undefined) await branch.commit(message);
     // A commit that has passed no hook stays in the history.
@@ -177,7 +176,7 @@ class Executor {
       }
       const problems = await publisher.problems(branch.head);
       if (problems.length > 0) {
-        if (!this.#mayTurn('problems')) throw new RoundFailure(notPushed(problems));
+        if (!this.#turns.take('problems')) throw new RoundFailure(notPushed(problems));
         await this.#take(problemsPrompt(problems));
         continue;
       }
@@ -188,7 +187,7 @@ class Executor {
         continue;
       if (this.#task.request?.pull !== undefined && !this.#isSound) return;
       if (await publisher.push(() => this.#saveProgress())) return;
-      if (!this.#mayTurn('moved')) {
+      if (!this.#turns.take('moved')) {
         throw new RoundFailure(
           `Other people push to ${this.#task.branch} all the time, so the agent cannot.`,
         );
@@ -200,7 +199,7 @@ class Executor {
   async #tryTest(): Promise<boolean> {
     const found = await runTestOfAgent(this.#round, this.#prepared, this.#verifier);
     this.#needsSetup = true;
-    const isWrong = found.verdict === 'reproduced' && this.#mayTurn('reproduced');
+    const isWrong = found.verdict === 'reproduced' && this.#turns.take('reproduced');
     if (isWrong) await this.#take(followUp(reproducedPrompt(found)));
     else this.#unreproduced = found;
     return isWrong;
@@ -212,7 +211,7 @@ class Executor {
     const work = { answer: this.#answer, feedback: this.#points.newestRead, hooks: this.#hooks };
     const request = await this.#verifier.run((suiteEnded) => this.#candidate.offer(work, suiteEnded));
     this.#needsSetup ||= this.#verifier.present?.hasStoppedBackground === true;
-    if (request !== undefined && this.#mayTurn('checks')) {
+    if (request !== undefined && this.#turns.take('checks', branch.head)) {
       await this.#take(followUp(request));
       return true;
     }
@@ -222,7 +221,7 @@ class Executor {
       branch.head,
       publisher.pushed.known,
     );
-    if (this.#refusals.push === undefined || !this.#mayTurn('hooks')) return false;
+    if (this.#refusals.push === undefined || !this.#turns.take('hooks', branch.head)) return false;
     await this.#take(hookPrompt(this.#refusals.push, undefined));
     return true;
   }
@@ -231,7 +230,7 @@ class Executor {
   async #prove(): Promise<boolean> {
     const request = await this.#prover.run(this.#task);
     this.#needsSetup ||= this.#prover.hasStoppedBackground;
-    if (request === undefined || !this.#isDone || !this.#mayTurn('proof')) return false;
+    if (request === undefined || !this.#isDone || !this.#turns.take('proof')) return false;
     // The fix is finished, so a limit that ends this turn must not make the round fail.
     await this.#take(followUp(request)).catch((cause: unknown) => {
       if (!(cause instanceof RoundFailure) || endOfWork(this.#round).aborted) throw cause;
@@ -246,7 +245,7 @@ class Executor {
     const proof = await this.#prover.proofOf(this.#prepared.branch.head, this.#task);
     const problems = await updateProblems(this.#round, this.#prepared, proof);
     if (problems.length === 0) return false;
-    if (!this.#mayTurn('update')) throw new RoundFailure(notPushed(problems));
+    if (!this.#turns.take('update')) throw new RoundFailure(notPushed(problems));
     await this.#take(problemsPrompt(problems, 'Keep the update, and restore the tests.'));
     return true;
   }
@@ -284,7 +283,7 @@ class Executor {
     await this.#round.git.repository.fetch([baseBranch.name]);
     const mayMove = branch.base !== this.#unmerged?.commit;
     if (!isChanged && !(mayMove && (await baseBranch.findForeign(branch.head)) !== undefined)) return false;
-    if (this.#mayTurn('moved')) return true;
+    if (this.#turns.take('moved')) return true;
     throw new RoundFailure('The base of the pull request changes all the time, so the agent cannot push.');
   }
 
@@ -313,10 +312,6 @@ class Executor {
       throw new RoundFailure(`The agent could not merge the new commits of ${name}. Conflicts: ${files}.`);
     }
     this.#unmerged = { commit: theirs, notice: `The branch conflicts with \`${name}\` in ${files}.` };
-  }
-
-  #mayTurn(reason: keyof typeof TURNS_MAX): boolean {
-    return this.#turnsLeft[reason]-- > 0;
   }
 
   /** Returns whether the agent had a further turn. */

@@ -5,6 +5,7 @@ import { fetchUpdate } from './dependency-update.ts';
 import { type Prepared } from './prepare.ts';
 import { endOfWork, type Round } from './round.ts';
 import { type Verifier } from './verifier.ts';
+import { findProofCause } from '../proof/domain/cause.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { type Claim, kindOf } from '../proof/domain/kind.ts';
 import { proofPrompt } from '../proof/domain/prompt.ts';
@@ -69,9 +70,22 @@ export class Prover {
       last?.findings ?? withoutRuns(change, 'The round has ended before the tests ran on the base.');
     const reason =
       this.#reason ?? task.rounds.findLast(({ proof }) => proof?.weakened_reason)?.proof?.weakened_reason;
+    const { plan, present } = this.#verifier;
+    const facts = {
+      change,
+      checks: plan.checks,
+      outcomes: present?.head?.outcomes,
+      results: present?.results ?? [],
+    };
+    // A repair of the base is proven by the check that fails there, whatever files it changes.
+    const cause =
+      task.request?.upkeep?.failing === undefined
+        ? findProofCause({ verdict, finding }, { ...facts, isFirst: await this.#verifier.isFirstCode() })
+        : undefined;
     return {
       verdict,
       ...(finding && { finding }),
+      ...(cause && { cause }),
       ...kindOf(change, task, this.#claims),
       tests: [...tests],
       weakened: [...weakened],
@@ -93,7 +107,7 @@ export class Prover {
     return this.#verifier.plan !== this.#prepared.read.plan;
   }
 
-  async #prove(commits: Commits, change: Change, { head }: CheckRun): Promise<Findings> {
+  async #prove(commits: Commits, change: Change, { head, results }: CheckRun): Promise<Findings> {
     const { task, git, log } = this.#round;
     const { workspace } = this.#prepared;
     const beside = {
@@ -108,7 +122,7 @@ export class Prover {
     try {
       return await this.#verifier.withChecks(plan, async (checks) => {
         const runner = { ...options, checks, all: plan.checks };
-        const found = await prove(runner);
+        const found = await prove(runner, results);
         const lost =
           task.reproduction && (await findWeakenedReproduction(runner, task.reproduction, commits.head));
         const { failing, update } = task.request?.upkeep ?? {};
@@ -129,7 +143,16 @@ export class Prover {
 
 /** The checks have not passed for a change whose tests they do not run, whatever they do on the base. */
 export function unrunTests(proof: proofs.Proof | undefined): work.CheckResult[] {
-  if (proof?.finding !== 'not_run') return [];
+  if (proof?.finding !== 'not_run' || proof.cause !== undefined) return [];
   const note = `Not checked. ${proof.note ?? ''}`;
-  return [{ name: 'the tests of the change', status: 'could_not_run', exit_code: null, output: '', note }];
+  return [
+    {
+      name: 'the tests of the change',
+      status: 'could_not_run',
+      cause: 'tests_not_run',
+      exit_code: null,
+      output: '',
+      note,
+    },
+  ];
 }

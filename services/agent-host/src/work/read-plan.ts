@@ -89,7 +89,7 @@ export async function planOfChange(
   if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
   const own = await planOf(repository, head, file);
   if (isUnchecked && hasTests(own)) return own;
-  const withChecks = { ...own, checks: plan.checks };
+  const withChecks = { ...own, checks: plan.checks, projects: plan.projects };
   return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;
 }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type acceptance, type project } from '@whoosh/contracts';
+import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { hasNoCode } from '../checks/acceptance/domain/new-project.ts';
 import { criteriaPrompt, environmentPrompt } from '../domain/acceptance-prompts.ts';
@@ -78,19 +79,27 @@ export class Verifier implements AsyncDisposable {
    * @param onOwnTestsPassed see `startEarly`
    */
   async run(onOwnTestsPassed: OnPassed): Promise<string | undefined> {
-    const { branch, base } = this.#prepared;
+    const { branch } = this.#prepared;
     const { results, head } = await this.#round.timer.measure('checks', () => this.#run(onOwnTestsPassed));
     const step = this.#step;
-    if (step === undefined) return checksPrompt(results);
     const open = unmet(head?.acceptance);
-    const failures = [checksPrompt(results), criteriaPrompt(step, open, branch.leftOut('plan'))];
+    const failures = [checksPrompt(results), step && criteriaPrompt(step, open, branch.leftOut('plan'))];
     if (failures.some((each) => each !== undefined)) return failures.filter(Boolean).join('\n\n');
-    if (open.length === 0 && results.every(({ status }) => status === 'passed')) return undefined;
-    const isFirst = hasNoCode(await this.#round.git.repository.paths(base));
-    // In a repository with code, the cause is often out of the agent's reach.
-    if (this.#hasAskedForEnvironment && !isFirst) return undefined;
-    this.#hasAskedForEnvironment = true;
-    return environmentPrompt(results, open, isFirst);
+    const { failing, update } = this.#round.task.request?.upkeep ?? {};
+    // The problems of the base are the work of its repair, and of a project's first step.
+    if (failing !== undefined && update === undefined) return environmentPrompt(results, open, false);
+    if (step === undefined) return undefined;
+    if (await this.isFirstCode()) return environmentPrompt(results, open, true);
+    if (this.#hasAskedForEnvironment) return undefined;
+    if (results.some(isSetupProblem) && step.step > 1) return undefined;
+    const request = environmentPrompt(results, open, false);
+    this.#hasAskedForEnvironment = request !== undefined;
+    return request;
+  }
+
+  /** Whether the base commit has no code yet. */
+  isFirstCode(): Promise<boolean> {
+    return this.#round.git.repository.paths(this.#prepared.base).then(hasNoCode);
   }
 
   /** Results with a failure are not reused, because a test can fail at random. */
@@ -137,6 +146,6 @@ export class Verifier implements AsyncDisposable {
     const sharing = isTrusted ? sharingOf(sharer, git.repository, profile) : undefined;
     const signal = endOfWork(this.#round);
     const parts = { source: git.source, folder: folder.checks, sharing, room, report, signal, log };
-    return createChecks({ ...parts, plan, environment });
+    return createChecks({ ...parts, repository: git.repository, plan, environment });
   }
 }

@@ -1,4 +1,4 @@
-import { type Ecosystem, textAt, valueAt } from '../project.ts';
+import { type Ecosystem, textAt, textsAt, valueAt } from '../project.ts';
 import { versionInRange } from '../tool-needs.ts';
 
 export const cargo: Ecosystem = {
@@ -16,6 +16,8 @@ export const cargo: Ecosystem = {
       tools: [versionInRange('rust', lowest && `>=${lowest}`, folder.pathOf('Cargo.toml'))],
       install: { steps: ['cargo fetch'], key: ['**/Cargo.toml', 'Cargo.lock', '.cargo/config*'] },
       ownSetup: /\bcargo +(fetch|build|vendor)\b/,
+      extension: '.rs',
+      members: textsAt(workspace, testsAll ? 'members' : 'default-members'),
       checks: [{ name: 'cargo test', run: `cargo test${testsAll ? ' --workspace' : ''} --no-fail-fast` }],
       // Another target needs a standard library of its own.
       lintLine: (command) =>

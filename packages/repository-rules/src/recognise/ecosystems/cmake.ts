@@ -38,6 +38,8 @@ export const cmake: Ecosystem = {
       ],
       setup: [configure],
       ownSetup: /\bcmake\b/,
+      extension: '.c',
+      members: ['**'],
       checks: [
         hasTests
           ? {

@@ -18,6 +18,8 @@ export const go: Ecosystem = {
         ? undefined
         : { steps: ['go mod download'], key: ['**/go.mod', '**/go.sum', 'go.work'] },
       ownSetup: /\bgo +(mod|get)\b/,
+      extension: '.go',
+      members: folder.has('go.work') ? ['**'] : [],
       checks: [{ name: 'go test', run: `go test ${packages}` }],
       lintLine: (command) => (/^go vet\b/.test(command) || GOFMT_CHECK.test(command) ? command : undefined),
       // Go makes its module cache read-only, and then the home folder cannot be deleted.

@@ -43,6 +43,8 @@ export const gradle: Ecosystem = {
       },
       lintLine: (line) => javaLintLine(/^(\.\/)?gradlew?$/, command, line),
       ownSetup: /\bgradlew?\b/,
+      extension: '.java',
+      members: ['**'],
       checks: [
         {
           name: 'gradle test',

@@ -33,6 +33,8 @@ export const maven: Ecosystem = {
       },
       lintLine: (command) => javaLintLine(/^(\.\/)?mvnw?$/, mvn, command),
       ownSetup: /\bmvnw?\b/,
+      extension: '.java',
+      members: folder.text('pom.xml').includes('<module>') ? ['**'] : [],
       checks: [{ name: 'mvn test', run, reports: [`**/${REPORTS}`] }],
     };
   },

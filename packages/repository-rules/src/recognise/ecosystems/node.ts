@@ -1,4 +1,12 @@
-import { type Ecosystem, type Folder, keysAt, type ProjectCheck, textAt, valueAt } from '../project.ts';
+import {
+  type Ecosystem,
+  type Folder,
+  keysAt,
+  type ProjectCheck,
+  textAt,
+  textsAt,
+  valueAt,
+} from '../project.ts';
 import { versionInRange } from '../tool-needs.ts';
 import { nodeLinters, splitTestScript } from './node-linters.ts';
 import { choosePackageManager, type PackageManager } from './node-package-managers.ts';
@@ -31,11 +39,23 @@ export const node: Ecosystem = {
       setup: needsInstall ? manager.setup : [],
       ownSetup:
         /\b(npm|pnpm|yarn|bun) +(ci|i|install|clean-install)\b|\byarn *($|[;&|]|--)|\bcorepack\b|node_modules(?!\/\.bin)/m,
+      extension: '.js',
+      members: listMembers(folder, manifest),
       checks,
       ...nodeLinters(manifest, manager, checks),
     };
   },
 };
+
+/** Without arguments, `node --test` searches all folders, and does not name the files that it runs. */
+function listMembers(folder: Folder, manifest: unknown): string[] {
+  if (/^node(?: --\S+)* --test(?: --\S+)*$/.test(textAt(manifest, 'scripts', 'test') ?? '')) return ['**'];
+  return [
+    ...textsAt(manifest, 'workspaces'),
+    ...textsAt(manifest, 'workspaces', 'packages'),
+    ...textsAt(folder.yaml('pnpm-workspace.yaml'), 'packages'),
+  ];
+}
 
 function checksOf(folder: Folder, manager: PackageManager, isWorkspace: boolean): ProjectCheck[] {
   const manifest = folder.json('package.json');

@@ -18,7 +18,7 @@ const TEST_FILES_NAMED_MAX = 30;
 export function pythonProject(
   folder: Folder,
   newest?: string,
-): Pick<Project, 'checks' | 'path' | 'ownSetup'> & {
+): Pick<Project, 'checks' | 'extension' | 'path' | 'ownSetup'> & {
   readonly python: ToolNeed;
   /** The packages that the guessed check needs. */
   readonly runner: readonly string[];
@@ -28,6 +28,7 @@ export function pythonProject(
     .map((path) => folder.text(path))
     .join('\n');
   const common = {
+    extension: '.py',
     python: pythonVersion(folder, newest),
     path: ['.venv/bin'],
     ownSetup: /\b(pip3?|pipenv|poetry|pdm|uv) +(install|sync)\b|\b(venv|virtualenv)\b|requirements\S*\.txt/,

@@ -4,12 +4,13 @@ import { withoutControls } from '@whoosh/stdx';
 import * as z from 'zod';
 import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
 import { comparableDigest, findErrors } from './comparable.ts';
+import { findObstacle, Obstacle } from './obstacle.ts';
 import { withoutPassedGoTests } from './reports/compiled.ts';
 import { readOutput, readReportFiles } from './reports/read-reports.ts';
-import { findAll, numbering, splitLines, type TestReport } from './reports/report.ts';
+import { findAll, numbering, SCRIPT_FILE, splitLines, type TestReport } from './reports/report.ts';
 
 /** Raise it when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 3;
+export const OUTCOME_VERSION = 4;
 const ERROR_CHARACTERS_MAX = 200;
 
 const Tests = z.object({
@@ -37,6 +38,9 @@ export const Outcome = z.object({
   rewritten: z.record(z.string(), z.string()).optional(),
   /** Which part of the check has not run. */
   gap: z.enum(['time', 'program', 'tests', 'rest', 'chain']).optional(),
+  /** Whether the runner has found tests, and skipped all of them. */
+  isSkipped: z.boolean().optional(),
+  obstacle: Obstacle.optional(),
 });
 export type Outcome = z.infer<typeof Outcome>;
 
@@ -57,6 +61,10 @@ const FAIL_FAST =
   /(?:^|\s)(?:--?fail-?fast|--bail)\b(?![= ](?:0|false))|\b(?:mocha\b.* -b|unittest\b.* -f)\b/;
 const MISSING =
   /(?:command not found|: not found|Error 12[67])$|Cannot find (?:module|package) '[^./]|No module named|Missing script:/m;
+const SKIPPED =
+  /\b[1-9]\d* (?:tests? )?(?:skip|pending|ignored)|\bskipped[ :=]+[1-9]|--- SKIP: |# SKIP\b(?! +0)/i;
+/** node:test counts each file without tests as one passed test, also a helper in the folder `test`. */
+const HELPER_FILE = /(?:^|\/)tests?\/(?!\S*(?:test|spec)[^/]*$)\S+$/;
 
 export function outcomeOf(check: FinishedCheck): Outcome {
   const { exitCode, isCut, checkout, home } = check;
@@ -77,19 +85,43 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const isVerbose = text.includes('=== RUN ');
   const shown = isVerbose ? withoutPassedGoTests(text) : text;
   const reports = [inFiles, inOutput].filter((report) => report !== undefined);
-  const errors = exitCode === 0 ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines)];
+  const failures = reports[0]?.failures ?? [];
+  const hasFailed = exitCode !== 0 || failures.length > 0;
+  const messages =
+    inFiles?.failures.flatMap(({ message, detail }) => splitLines(message ?? detail ?? '')) ?? [];
+  const gap = findGap(check, lines, reports);
+  const errors = !hasFailed ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines)];
   return {
     exitCode,
     output: (isVerbose ? shown : withoutMark(check.output))
       .slice(-work.CHECK_OUTPUT_CHARACTERS_MAX)
       .toWellFormed(),
-    outputDigest: comparableDigest(exitCode === 0 ? '' : shown),
+    outputDigest: comparableDigest(hasFailed ? shown : ''),
     isCut,
     errors: Object.fromEntries(errors.map(([key, line]) => [key, line.slice(0, ERROR_CHARACTERS_MAX)])),
     inFiles: inFiles && testsOf(inFiles),
     inOutput: inOutput && testsOf(inOutput),
-    gap: findGap(check, lines, reports),
+    gap,
+    ...(gap === 'tests' && !hasFailed && SKIPPED.test(text) && { isSkipped: true }),
+    ...(hasFailed && { obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length) }),
   };
+}
+
+/** Whether the exit code is 0, and a known runner has come to its end with passed tests and no failed one. */
+export function isPass(outcome: Outcome): boolean {
+  return outcome.exitCode === 0 && outcome.gap === undefined && !countTests(outcome)?.failed;
+}
+
+/** Returns undefined when no known runner has reported anything. */
+export function countTests({ inFiles, inOutput }: Outcome): work.CheckResult['tests'] {
+  const tests = inFiles ?? inOutput;
+  if (tests === undefined) return undefined;
+  const { passed, names = [], failures } = tests;
+  const hasSingleTests = failures.some(({ name }) => !HELPER_FILE.test(name));
+  const helpers = hasSingleTests
+    ? names.filter((name) => SCRIPT_FILE.test(name) && HELPER_FILE.test(name))
+    : [];
+  return { passed: Math.max(0, passed - helpers.length), failed: failures.length };
 }
 
 /** The output, and the failures in report files. A runner that writes such a file may print nothing else. */
@@ -130,7 +162,12 @@ function findGap(
     ({ passed, failures }) => passed > 0 || failures.some(({ detail }) => detail === undefined),
   );
   if (exitCode === null) return 'time';
-  if (exitCode === 0) return reports.length > 0 && !hasRunTests ? 'tests' : undefined;
+  if (exitCode === 0) {
+    // What WHOOSH has not read completely counts as the output of an unknown script.
+    if (reports.length === 0 || check.isCut || check.reports.includes(undefined)) return undefined;
+    if (reports.every((report) => report.isStopped || !report.isComplete)) return 'rest';
+    return hasRunTests ? undefined : 'tests';
+  }
   if (exitCode === 126 || exitCode === 127) return 'program';
   if (isChain && !wholeOutput.includes(LAST_COMMAND_MARK)) return 'chain';
   // npm, pnpm and yarn print the scripts that they run.

@@ -44,6 +44,7 @@ export function blockedResults(checks: readonly Check[], step: Step, isBroken: b
   return checks.map(({ name }, index) => ({
     name,
     status: 'could_not_run',
+    cause: isBroken ? 'broken_step' : 'preparation',
     exit_code: null,
     output: isBroken || index > 0 ? '' : step.output,
     note: `${describeStep(step)}${isBroken ? '' : ' The base commit cannot be prepared either.'}`,

@@ -105,7 +105,12 @@ if (env.WHOOSH_RUNNER) {
     const results = [];
     let first;
     events.emit = function (event, test, error) {
-      if (!first && event === 'start' && this.suite) (first = this), delete env.WHOOSH_RUNNER;
+      if (!first && event === 'start' && this.suite) {
+        first = this;
+        delete env.WHOOSH_RUNNER;
+        // Half a report stays when a test ends the process.
+        fs.writeFileSync(report, '{');
+      }
       if (this === first && (event === 'pass' || event === 'fail')) {
         const path = test.titlePath ? test.titlePath() : [test.title];
         const failureMessages = error ? [String(error.stack || error.message || error)] : [];

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { LAST_COMMAND_MARK, prepareLine } from './command-line.ts';
 import { type FinishedCheck, outcomeOf } from './outcome.ts';
 import { checksPrompt } from './prompt.ts';
-import { failedResult, ignoredFailureNotices, passedResult } from './verdict.ts';
+import { checkResult, ignoredFailureNotices } from './verdict.ts';
 
 type Run = Partial<FinishedCheck> & { readonly output: string; readonly report?: string };
 
@@ -17,11 +17,12 @@ function recorded(runner: string, variant = 'base'): Run {
   return (JSON.parse(readFileSync(file, 'utf8')) as Record<string, Run>)[variant]!;
 }
 
+const CHECK = { name: 'test', run: 'sh test.sh', isGuessed: true, reports: [] };
 const PLACE = { line: 'sh test.sh', isChain: false, isCut: false, checkout: '/checkout', home: '/run/home' };
 const outcome = (run: Run) =>
   outcomeOf({ ...PLACE, exitCode: 1, reports: [], wholeOutput: run.output, ...run });
 const compare = (head: Run, base: Run, missing: string[] = []) =>
-  failedResult('test', outcome(head), missing, { outcome: outcome(base), missing });
+  checkResult(CHECK, outcome(head), missing, { outcome: outcome(base), missing });
 const append = (run: Run, text: string): Run => ({ ...run, output: run.output + text });
 
 describe.each([
@@ -136,18 +137,18 @@ test.each<[string, Run, RegExp]>([
   ['cargo test without --no-fail-fast', recorded('cargo-x'), /further tests/],
   ['an exit in a Go test', recorded('go', 'broken'), /further tests/],
   ['mocha --bail', { ...recorded('mocha'), line: 'mocha --bail' }, /further tests/],
-  ['an error during collection', recorded('pytest', 'broken'), /missing/],
+  ['an error during collection', recorded('pytest', 'broken'), /No module named/],
   ['a suite that does not load', recorded('rspec', 'broken'), /before any single test/],
   [
     'a compiler error',
     { line: 'cargo test', output: 'error: could not compile `m`' },
     /before any single test/,
   ],
-  ['a missing program', { exitCode: 127, output: 'sh: 1: tox: not found' }, /missing/],
+  ['a missing program', { exitCode: 127, output: 'sh: 1: tox: not found' }, /tox: not found/],
   [
     'a program that make misses',
     { exitCode: 2, output: 'make: *** [Makefile:2: test] Error 127\n' },
-    /missing/,
+    /Error 127/,
   ],
   ['the time limit', { exitCode: null, output: '' }, /time limit/],
   ['the first command of a chain', { isChain: true, output: 'lint: bad' }, /chain/],
@@ -159,8 +160,11 @@ test.each<[string, Run, RegExp]>([
 test.each<[string, Run]>([
   ['pytest without a short summary', recorded('pytest-rn')],
   ['cargo test --quiet', recorded('cargo-q')],
-  ['a package that does not compile, beside tests that run', recorded('go-build')],
-  ['the last command of a chain', { isChain: true, output: `${LAST_COMMAND_MARK}\nbad` }],
+  [
+    'a package that does not compile, beside tests that pass',
+    append(recorded('go-build'), 'ok  \tm/d\t0.1s\n'),
+  ],
+  ['the last command of a chain', { ...append(recorded('mocha'), `${LAST_COMMAND_MARK}\n`), isChain: true }],
   ['tests after a linter in an npm script', append(recorded('mocha'), '> eslint . && mocha\n')],
 ])('%s on both sides fails in the same way', (_, run) => {
   expect(compare(run, run).status).toBe('failed_before');
@@ -170,10 +174,10 @@ describe('without a report', () => {
   test('paths, ports, times and ids do not count', () => {
     const run = (checkout: string, n: number): Run => ({
       checkout,
-      output: `2026-01-0${n}T10:00:0${n}Z ${checkout}/db.sh: pid 1${n} cannot reach 127.0.0.1:4000${n} after ${n}.5s, see /tmp/log.x${n}Yz`,
+      output: `2026-01-0${n}T10:00:0${n}Z ${checkout}/db.sh: pid 1${n} gives up on 127.0.0.1:4000${n} after ${n}.5s, see /tmp/log.x${n}Yz`,
     });
     expect(compare(run('/a', 1), run('/b/c', 2))).toMatchObject({
-      status: 'failed_before',
+      status: 'could_not_run',
       base_output: expect.stringContaining('Z db.sh'),
     });
   });
@@ -211,11 +215,24 @@ test('a failed test behind the exit code 0 gets a notice', () => {
 });
 
 test('a recognised check that passes without a test says so', () => {
-  const check = { name: 'test', run: 'go test ./...', isGuessed: true, reports: [] };
-  expect(passedResult(check, outcome(recorded('go-none'))).has_no_tests).toBe(true);
-  expect(
-    passedResult(check, outcome({ exitCode: 0, output: 'ok  \tm\t0.1s\n' })).has_no_tests,
-  ).toBeUndefined();
+  const [none, some] = [recorded('go-none'), { exitCode: 0, output: 'ok  \tm\t0.1s\n' }];
+  expect(compare(none, none)).toMatchObject({ has_no_tests: true, cause: 'no_tests' });
+  expect(compare(some, none).has_no_tests).toBeUndefined();
+  expect(compare(none, some).status).toBe('failed');
+});
+
+test.each([
+  [
+    'a Go package whose tests are all skipped',
+    0,
+    '=== RUN   TestA\n--- SKIP: TestA (0.00s)\nPASS\nok  \tm\t0.1s\n',
+  ],
+  ['a helper file of node:test', 1, 'ok 1 - test/helpers.js\nnot ok 2 - reads rows\n1..2\n'],
+])('%s is no passed test', (_, exitCode, output) => {
+  expect(compare({ exitCode, output }, { exitCode, output })).toMatchObject({
+    cause: 'nothing_passes',
+    tests: { passed: 0 },
+  });
 });
 
 test.each([

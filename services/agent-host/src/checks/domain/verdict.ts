@@ -1,8 +1,14 @@
-/** Decides the status of a check. A failure is `failed_before` only when nothing suggests that the change has added to it. */
+/**
+ * Decides whether one check is passed, failed by the change, or not checked. A failure is `failed_before` only when the runner has come to its
+ * end, other tests pass, and nothing suggests that the change has added to it.
+ */
 import { type work } from '@whoosh/contracts';
+import { type CheckCause } from '@whoosh/contracts/check-verdicts';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '../../domain/path-list.ts';
-import { type Outcome, type Tests } from './outcome.ts';
+import { quoteError, sharedObstacle } from './obstacle.ts';
+import { countTests, isPass, type Outcome, type Tests } from './outcome.ts';
+import { isStaticCheck } from './static-checks.ts';
 
 export interface Base {
   /** Undefined when the check could not start there. */
@@ -11,46 +17,85 @@ export interface Base {
   readonly missing: readonly string[];
 }
 
-type Verdict = Pick<work.CheckResult, 'status' | 'note' | 'new_failures' | 'known_failures'>;
+type Verdict = Omit<work.CheckResult, 'name' | 'exit_code' | 'output'>;
 
 const SOURCES = ['inFiles', 'inOutput'] as const;
 
-const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, string>> = {
-  time: 'It reaches its time limit, also on the base commit. `limits.turn_minutes` in `.whoosh.yaml` sets the limit.',
-  program:
-    'A program or package is missing, also on the base commit. `tools` and `install` in `.whoosh.yaml` can provide it.',
-  tests: 'It fails before any single test has a result, also on the base commit.',
-  rest: 'It stops at a failure that the base commit also has, so further tests may not have run.',
-  chain:
-    'It is a chain of commands that also fails on the base commit, so its later commands may not have run. List them as separate checks in `.whoosh.yaml`.',
+const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, readonly [CheckCause, string]>> = {
+  time: ['time', 'It was stopped at its time limit.'],
+  program: ['program', 'A program or package is missing.'],
+  tests: ['nothing_passes', 'It fails before any single test has a result.'],
+  rest: ['incomplete', 'Its runner stops early, so further tests may not have run.'],
+  chain: ['incomplete', 'It is a chain of commands, and its later commands may not have run.'],
 };
 
+/** pytest, unittest and Maven print such a line with the name of each failed test. */
+const NAMES_A_TEST = /^(?:ERROR\b|\[ERROR\] )/;
+
 /** Whether the result of this outcome depends on that of the base. */
-export function needsBase({ exitCode, rewritten = {} }: Outcome): boolean {
-  return exitCode !== 0 || Object.keys(rewritten).length > 0;
+export function needsBase(check: Check, outcome: Outcome): boolean {
+  return !hasCheckPassed(check, outcome) || Object.keys(outcome.rewritten ?? {}).length > 0;
+}
+
+function hasCheckPassed(check: Check, outcome: Outcome): boolean {
+  return isStaticCheck(check) ? outcome.exitCode === 0 : isPass(outcome);
+}
+
+/** @param missing sentences about what is missing in the environment of the change */
+export function checkResult(
+  check: Check,
+  head: Outcome,
+  missing: readonly string[],
+  base: Base,
+): work.CheckResult {
+  const { outcome: before } = base;
+  const tests = countTests(head);
+  const result = { name: check.name, exit_code: head.exitCode, output: head.output, ...(tests && { tests }) };
+  if (hasCheckPassed(check, head)) return { ...result, ...judgePass(head, before) };
+  if (hasNoTests(head)) return { ...result, ...judgeEmptyRun(check, head, before) };
+  const verdict = judgeFailure(check, head, missing, base);
+  // Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's.
+  const isExcused =
+    check.isLinter &&
+    verdict.status === 'failed' &&
+    head.exitCode &&
+    before?.exitCode &&
+    findNewErrors(head, before).length === 0;
+  return {
+    ...result,
+    ...(before !== undefined && !isPass(before) && { base_output: before.output }),
+    ...(isExcused ? notChecked(head, missing) : verdict),
+  };
+}
+
+function hasNoTests(outcome: Outcome): boolean {
+  return outcome.exitCode === 0 && outcome.gap === 'tests' && !countTests(outcome)?.failed;
+}
+
+function judgeEmptyRun({ isGuessed }: Check, { isSkipped }: Outcome, base: Outcome | undefined): Verdict {
+  if (base !== undefined && isPass(base))
+    return failed('It runs tests on the base commit, and none with the change.');
+  if (isGuessed && !isSkipped) return { status: 'passed', cause: 'no_tests', has_no_tests: true };
+  return {
+    status: 'could_not_run',
+    cause: isSkipped && base?.isSkipped ? 'nothing_passes' : 'tests_not_run',
+    note: isSkipped ? 'It skips all of its tests.' : 'It finds no test.',
+  };
 }
 
 /** A pass is about the commit only when no tracked file had to change for it. */
-export function passedResult(
-  { name, isGuessed }: Check,
-  { output, gap, rewritten = {} }: Outcome,
-  base?: Outcome,
-): work.CheckResult {
-  const result = { name, exit_code: 0, output };
+function judgePass({ rewritten = {} }: Outcome, base: Outcome | undefined): Verdict {
   const paths = Object.keys(rewritten);
-  if (paths.length === 0)
-    return { ...result, status: 'passed', ...(isGuessed && gap === 'tests' && { has_no_tests: true }) };
+  if (paths.length === 0) return { status: 'passed' };
   const own = paths.filter((path) => base?.rewritten?.[path] !== rewritten[path]);
   const note = `It passes only after \`install\`, \`setup\` or the check itself has changed ${pathList(own.length > 0 ? own : paths)}.`;
   return own.length > 0
     ? {
-        ...result,
         status: 'failed',
         has_rewritten: true,
         note: `${note} Make these changes, and commit them.`,
       }
     : {
-        ...result,
         status: 'failed_before',
         has_rewritten: true,
         note: `${note} The base commit needs them too.`,
@@ -64,53 +109,74 @@ export function ignoredFailureNotices({ name }: Check, outcome: Outcome): string
   return [`The check \`${name}\` has the exit code 0, but it reports a failed test: ${failure.name}`];
 }
 
-/** @param missing sentences about what is missing in the environment of the change */
-export function failedResult(
-  name: string,
+function judgeFailure(
+  check: Check,
   head: Outcome,
   missing: readonly string[],
-  base: Base,
-): work.CheckResult {
-  const { outcome } = base;
-  return {
-    name,
-    exit_code: head.exitCode,
-    output: head.output,
-    ...(outcome !== undefined && outcome.exitCode !== 0 && { base_output: outcome.output }),
-    ...judge(head, missing, base),
-  };
-}
-
-/** Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's. */
-export function linterResult(
-  result: work.CheckResult,
-  head: Outcome,
-  base: Outcome | undefined,
-): work.CheckResult {
-  if (result.status !== 'failed' || !head.exitCode || !base?.exitCode) return result;
-  const hasNewFinding = Object.keys(head.errors).some((key) => !Object.hasOwn(base.errors, key));
-  return hasNewFinding ? result : { ...result, status: 'could_not_run' };
-}
-
-function judge(head: Outcome, missing: readonly string[], { outcome: base, missing: onBase }: Base): Verdict {
+  { outcome: base, missing: onBase }: Base,
+): Verdict {
   if (base === undefined)
     return failed(['WHOOSH does not know whether it also fails on the base commit.', ...onBase].join(' '));
   const lists = compareTests(head, base);
-  if (base.exitCode === 0) return { ...failed('It passes on the base commit.'), ...lists };
-  if (lists.new_failures !== undefined) return { status: 'failed', ...lists };
-  if (missing.length > 0) {
-    if (onBase.length === 0) return failed(missing.join(' '));
-    return { status: 'could_not_run', note: `${missing.join(' ')} The check also fails on the base commit.` };
+  if (hasCheckPassed(check, base) || hasNoTests(base)) {
+    const early = head.exitCode === 0 && head.gap === 'rest' ? ` ${GAPS.rest[1]}` : '';
+    return {
+      ...failed(`It ${hasNoTests(base) ? 'runs no test' : 'passes'} on the base commit.${early}`),
+      ...lists,
+    };
   }
+  if (missing.length > 0 && onBase.length === 0) return { ...failed(missing.join(' ')), ...lists };
+  const { new_failures: added, ...known } = lists;
+  if (isObstructed(check, head, base)) return { ...notChecked(head, missing), ...known };
+  if (added !== undefined) return { status: 'failed', ...lists };
+  if (missing.length > 0) return notChecked(head, missing);
   if (onBase.length > 0)
     return failed(
       ['It also fails on the base commit, but in an incomplete environment.', ...onBase].join(' '),
     );
   const difference = findDifference(head, base);
   if (difference !== undefined)
-    return { ...failed(`It also fails on the base commit, but ${difference}`), ...lists };
-  if (head.gap !== undefined) return { status: 'could_not_run', note: GAPS[head.gap], ...lists };
-  return { status: 'failed_before', ...lists };
+    return { ...failed(`It also fails on the base commit, but ${difference}`), ...known };
+  const tests = countTests(head);
+  const isKnown = tests === undefined ? isStaticCheck(check) : tests.passed > 0;
+  const hasEnded = head.gap === undefined && head.obstacle?.cause !== 'killed';
+  return { ...(isKnown && hasEnded ? { status: 'failed_before' } : notChecked(head, missing)), ...known };
+}
+
+/** Whether the same problem outside of the change makes both sides fail. Then a new test fails too, however right it is. */
+function isObstructed(check: Check, head: Outcome, base: Outcome): boolean {
+  const failures = SOURCES.flatMap((source) =>
+    splitFailures(head[source], base[source]).others.map((name) => ({ name, before: base[source] })),
+  );
+  if (failures.some(({ name, before }) => before?.names?.includes(name))) return false;
+  const obstacle = sharedObstacle(head.obstacle, base.obstacle);
+  // Such a run ends at another test each time.
+  if (obstacle?.cause === 'killed' || obstacle?.cause === 'time') return true;
+  const [now, before] = [countTests(head), countTests(base)];
+  const hasNewError = findNewErrors(head, base).some((line) => !now?.failed || !NAMES_A_TEST.test(line));
+  if (obstacle === undefined)
+    return before?.passed === 0 && now?.passed === 0 && head.gap === base.gap && !hasNewError;
+  if (!before?.passed) return !hasNewError || !isStaticCheck(check);
+  // Beside passing tests, each further failure must show the obstacle too.
+  const isExplained =
+    obstacle.count > (base.obstacle?.count ?? 0) ||
+    failures.every((each) => each.before?.failures.some(({ name }) => name === each.name));
+  return failures.length > 0 && isExplained && !hasNewError && (now?.passed ?? 0) >= before.passed;
+}
+
+/** Names the most specific cause of a failure that the base has too. */
+function notChecked({ obstacle, gap, errors, output }: Outcome, missing: readonly string[]): Verdict {
+  const status = 'could_not_run';
+  if (missing.length > 0) return { status, cause: 'preparation', note: missing.join(' ') };
+  if (obstacle !== undefined) return { status, cause: obstacle.cause, note: obstacle.text };
+  const [cause, note] = gap === undefined ? (['nothing_passes', ''] as const) : GAPS[gap];
+  const error =
+    Object.values(errors).find((line) => !line.endsWith('|-')) ?? output.trim().split('\n').at(-1);
+  return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
+}
+
+function findNewErrors(head: Outcome, base: Outcome): string[] {
+  return Object.entries(head.errors).flatMap(([key, line]) => (Object.hasOwn(base.errors, key) ? [] : line));
 }
 
 function failed(note: string): Verdict {
@@ -123,7 +189,9 @@ function compareTests(head: Outcome, base: Outcome): Pick<Verdict, 'new_failures
     const { known, others } = splitFailures(head[source], base[source]);
     // A base that has not run all of its tests may have the other failures too.
     const isCertain =
-      base.exitCode === 0 || (base[source]?.isComplete === true && !base.isCut && base.gap === undefined);
+      isPass(base) ||
+      hasNoTests(base) ||
+      (base[source]?.isComplete === true && !base.isCut && base.gap === undefined);
     return { known, added: isCertain ? others : [] };
   }).toReversed();
   const { known = [], added = [] } =
@@ -145,7 +213,7 @@ function splitFailures(head: Tests | undefined, base: Tests | undefined) {
 /** Returns the end of a sentence, or undefined when both fail in the same way. */
 function findDifference(head: Outcome, base: Outcome): string | undefined {
   if (head.gap === 'time') return base.gap === 'time' ? undefined : 'only the change reaches the time limit.';
-  const error = Object.entries(head.errors).find(([key]) => !Object.hasOwn(base.errors, key))?.[1];
+  const [error] = findNewErrors(head, base);
   if (error !== undefined) return `without this error: ${error}`;
   if (head.gap !== base.gap) return 'at another point.';
   for (const source of SOURCES) {

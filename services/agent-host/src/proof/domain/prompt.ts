@@ -12,7 +12,15 @@ const FINDINGS: Readonly<Record<Exclude<proofs.ProofResult, 'proven'>, string>> 
 };
 
 /** The request for the one further turn: for a bug fix without proof, and for tests that are flaky or do not run. */
-export function proofPrompt({ verdict, finding, kind, note, weakened }: proofs.Proof): string | undefined {
+export function proofPrompt({
+  verdict,
+  finding,
+  cause,
+  kind,
+  note,
+  weakened,
+}: proofs.Proof): string | undefined {
+  if (cause !== undefined && cause !== 'first_code') return undefined;
   const isFix = kind === 'fix';
   if (verdict === 'proven' || !(isFix || finding === 'flaky' || finding === 'not_run')) return undefined;
   return [

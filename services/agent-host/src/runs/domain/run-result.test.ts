@@ -17,13 +17,15 @@ const REPORT: environments.RunReport = {
 const CHECK = { name: 'test', run: 'make test', isGuessed: true, reports: [] };
 const STEP = { name: 'install', run: 'npm ci', status: 'failed', exitCode: 1, output: 'E401' } as const;
 const NOTHING = { steps: [], missing: [], outcomes: new Map(), prepared: [] };
+const SOME_FAIL = { passed: 1, failures: [{ name: 'adds' }], isComplete: true };
 const outcomes = (change: Partial<Outcome>) =>
   new Map([[CHECK, { exitCode: 0, output: '', outputDigest: '', isCut: false, errors: {}, ...change }]]);
 
 test.each([
   [{}, 'passed', null],
-  [{ exitCode: 1 }, 'failed', 'The check `test` has failed.'],
-  [{ exitCode: null, gap: 'time' }, 'failed', 'The check `test` has failed.'],
+  [{ exitCode: 1, inOutput: SOME_FAIL }, 'failed', 'The check `test` has failed.'],
+  [{ exitCode: 1 }, 'could_not_run', 'The check `test` could not run.'],
+  [{ exitCode: null, gap: 'time' }, 'could_not_run', 'The check `test` could not run.'],
   [{ exitCode: 127, gap: 'program' }, 'could_not_run', 'The check `test` could not run.'],
 ] as const)('a check that ends with %j is %s', (change, status, reason) => {
   expect(setupResult(REPORT, [CHECK], { ...NOTHING, outcomes: outcomes(change) })).toMatchObject({

@@ -3,7 +3,7 @@ import { type environments, type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { describeStep, findBlockingStep } from '../../checks/domain/preparation.ts';
-import { passedResult } from '../../checks/domain/verdict.ts';
+import { checkResult } from '../../checks/domain/verdict.ts';
 import { type Step } from '../../environment/types.ts';
 import { type RunResult } from './run-result.ts';
 
@@ -28,8 +28,11 @@ export function setupResult(
   const failedSteps = steps.filter(({ status }) => status === 'failed');
   const ofSteps = failedSteps.map(describeStep);
   const results = checks.map((check) =>
-    checkResult(check, outcomes.get(check), findBlockingStep(failedSteps)),
+    resultOnBase(check, outcomes.get(check), missing, findBlockingStep(failedSteps)),
   );
+  // Pull requests go on without a recognised linter that cannot run, so it is no problem of the setup.
+  if (checks.some(({ isLinter }) => !isLinter))
+    for (const [index, result] of results.entries()) if (checks[index]?.isLinter) delete result.cause;
   const problems = [
     ...ofSteps,
     ...results
@@ -66,9 +69,10 @@ export function setupResult(
   };
 }
 
-function checkResult(
+function resultOnBase(
   check: Check,
   outcome: Outcome | undefined,
+  missing: readonly string[],
   blocking: Step | undefined,
 ): work.CheckResult {
   const { name } = check;
@@ -76,16 +80,13 @@ function checkResult(
     return {
       name,
       status: 'could_not_run',
+      cause: 'preparation',
       exit_code: null,
       output: '',
       ...(blocking && { note: describeStep(blocking) }),
     };
-  if (outcome.exitCode === 0) return passedResult(check, outcome);
-  const ended = { name, exit_code: outcome.exitCode, output: outcome.output };
-  if (outcome.gap === 'program') {
-    const note = 'A program or package is missing. `tools` and `install` in `.whoosh.yaml` can provide it.';
-    return { ...ended, status: 'could_not_run', note };
-  }
-  const note = 'It was stopped at its time limit, `limits.turn_minutes`.';
-  return { ...ended, status: 'failed', ...(outcome.gap === 'time' && { note }) };
+  // Compared with itself, the commit gets the result that a change without effect would get.
+  const base = { outcome: { ...outcome, rewritten: undefined }, missing };
+  const { base_output: _, known_failures: __, ...result } = checkResult(check, outcome, missing, base);
+  return result.status === 'failed_before' ? { ...result, status: 'failed' } : result;
 }

@@ -1,4 +1,5 @@
 /** Reads from Gitea how the pull requests have ended, once for each end. */
+import { isUndecided } from '@whoosh/contracts/check-verdicts';
 import { type Connection } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, isUnavailableAfter, type PullRequest } from '@whoosh/forge';
 import { ofAttempt } from '../../base/row-keys.ts';
@@ -72,7 +73,7 @@ async function readKnownMerges(db: Connection, key: AttemptKey): Promise<Map<str
   const known = new Map<string, boolean>();
   const later = await laterHeadStore.find(db, key);
   // Until a run has ended, `mergedInto` is a guess. A run that broke has proven nothing.
-  if (later?.checks?.every(({ status }) => status !== 'could_not_run')) {
+  if (later?.checks?.every((check) => !isUndecided(check))) {
     known.set(later.commit, later.mergedInto.length > 0);
     for (const merge of later.mergedInto.slice(0, -1)) known.set(merge, true);
   }

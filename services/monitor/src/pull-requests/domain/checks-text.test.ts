@@ -13,7 +13,7 @@ const text = (...checks: Partial<work.CheckResult>[]) => {
 test.each<[Partial<work.CheckResult>, string[]]>([
   [
     { status: 'could_not_run', note: 'A program is missing.' },
-    ['**Could not run:** `test`', 'is missing.', 'wrong sum'],
+    ['**Not checked:** `test`', 'is missing.', 'wrong sum'],
   ],
   [{ status: 'failed_before', known_failures: ['reads rows'] }, ['reads rows']],
   [{ status: 'failed_before', base_output: 'on main' }, ['wrong sum', 'on main']],

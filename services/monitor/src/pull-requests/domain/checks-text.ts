@@ -1,8 +1,9 @@
 /** What a pull request says about the checks that the agent host has run: what a person can rely on, and what not. */
 import { type work } from '@whoosh/contracts';
+import { causeOf, CHECK_CAUSES, describeTests, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeBlock, codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
-import { foldedSection, names, type Style } from './inline-text.ts';
+import { CELL, foldedSection, someOf, type Style } from './inline-text.ts';
 
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */
 const DETAILS_CHARACTERS_MAX = 30_000;
@@ -11,9 +12,9 @@ type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten';
 
 const LABELS: readonly (readonly [Kind, string])[] = [
   ['failed', 'Failed'],
-  ['could_not_run', 'Could not run'],
+  ['could_not_run', 'Not checked'],
   ['passed', 'Passed'],
-  ['no_tests', 'No error, but no test has run'],
+  ['no_tests', 'Not checked'],
   ['rewritten', 'Needs changes of tracked files, as on the base'],
   ['failed_before', 'Fails on the base in the same way'],
 ];
@@ -23,13 +24,29 @@ export function checkGroups(checks: readonly work.CheckResult[], style: Style): 
   // The pass of a check has a note when it was flaky.
   const limits = new Set(checks.flatMap(({ status, note }) => (status === 'passed' && note) || []));
   const groups = LABELS.flatMap(([kind, label]) => {
-    const members = checks.filter((check) => kindOf(check) === kind).map(({ name }) => name);
-    return members.length === 0 ? [] : [`${style.strong(`${label}:`)} ${names(members, style)}`];
+    const members = checks.filter((check) => kindOf(check) === kind);
+    return [...Map.groupBy(members, causeOf)].map(([cause, same]) => {
+      const shown = same.map(
+        ({ name, tests }) =>
+          `${style.name(name)}${tests && tests.passed + tests.failed > 0 ? ` (${describeTests(tests)})` : ''}`,
+      );
+      const why = cause === undefined ? '' : `, because ${CHECK_CAUSES[cause].reason}`;
+      return `${style.strong(`${label}:`)} ${someOf(shown, (text) => text, ', ')}${why}`;
+    });
   });
   return [
     ...groups,
     ...[...limits].map((note) => `${style.strong('But:')} ${style.text(note.replace(/\.$/, ''))}`),
   ];
+}
+
+/** The first paragraph of a pull request whose checks have no verdict: the cause, and one next step. Otherwise it is empty. */
+export function notCheckedLead(checks: readonly work.CheckResult[] = []): string {
+  const check = checks.find(isSetupProblem) ?? checks.find((each) => each.cause === 'incomplete');
+  if (check?.cause === undefined) return '';
+  const { reason, nextStep } = CHECK_CAUSES[check.cause];
+  const finding = `${code(check.name)} has this problem with and without the change. ${CELL.text(check.note ?? '')}`;
+  return `> **Not checked, because ${reason}.** ${finding.trim()}\n>\n> **Next step:** ${nextStep}`;
 }
 
 /** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */
@@ -71,6 +88,7 @@ function describe(check: work.CheckResult): string {
   const hasOutput = exitCode !== null || output.trim() !== '';
   return [
     `${code(name)}${end}${note === undefined ? '' : `: ${sanitizeLine(note, 1_000).replaceAll(/[[$]/g, '\\$&')}`}`,
+    check.cause !== undefined && !isSetupProblem(check) && CHECK_CAUSES[check.cause].nextStep,
     added.length > 0 && section('Tests that fail only with this change', added.join('\n')),
     known.length > 0 && section('Tests that also fail on the base', known.join('\n')),
     hasOutput && section('The end of its output', output),

@@ -5,7 +5,7 @@ import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { isScheduled } from '../../tasks/domain/request.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type Work } from '../../tasks/domain/work.ts';
-import { checkDetails } from './checks-text.ts';
+import { checkDetails, notCheckedLead } from './checks-text.ts';
 import { criteriaDetails } from './criteria-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
 import { CELL, foldedSection, names, NAMES_MAX, shortCommit } from './inline-text.ts';
@@ -99,7 +99,7 @@ function summary({ evidence, readiness, warnings, cost, results }: DescriptionPa
   const passed = evidence.checks?.filter(({ status }) => status === 'passed') ?? [];
   const inTable = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
   const notices = evidence.notices.filter((notice) => !inTable.includes(notice));
-  return [table.join('\n'), warningList([...warnings, ...notices])];
+  return [notCheckedLead(evidence.checks), table.join('\n'), warningList([...warnings, ...notices])];
 }
 
 function differenceLines({ unplanned, unchanged }: taskPlans.PlanDifferences): string[] {

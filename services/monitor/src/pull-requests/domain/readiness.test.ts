@@ -224,8 +224,8 @@ describe('a row and its status', () => {
       { rounds: [{ checks: [{ ...PASSED, name: 'lint' }, FAILED] }] },
     ],
     [
-      '**No error, but no test has run:** `test`',
-      'success',
+      '**Not checked:** `test`, because no test has run',
+      'pending',
       { rounds: [{ checks: [{ ...PASSED, has_no_tests: true }] }] },
     ],
     ['No results for this commit yet', 'pending', { later: { checks: undefined } }],
@@ -237,6 +237,33 @@ describe('a row and its status', () => {
   ])('the checks %s are %s', (text, state, given) => {
     const { row, status } = show(given);
     expect([row('Checks'), status('checks')?.state]).toEqual([text, state]);
+  });
+
+  test('a missing database leads the text, and CI does not stand in for its check', () => {
+    const checks: work.CheckResult[] = [
+      { ...FAILED, status: 'could_not_run', cause: 'service', tests: { passed: 0, failed: 2 } },
+    ];
+    const { body, row, status, readiness } = show({
+      rounds: [{ checks }],
+      ci: { state: 'success', reported: ['ci'] },
+    });
+    expect(body).toMatch(/^> \*\*Not checked, because a database.*\n>\n> \*\*Next step:.*`services`/);
+    expect(row('Checks')).toContain('`test` (0 passed, 2 failed)');
+    expect([status('checks')?.state, readiness.state]).toEqual(['failure', 'blocked']);
+  });
+
+  test.each<[string, Partial<CiState>]>([
+    ['pending', {}],
+    ['pending', { state: 'success', reported: ['lint', 'tests'], failingOnBase: ['tests'] }],
+    ['success', { state: 'success', reported: ['tests'] }],
+  ])('code without a check is ready, and %s with the CI %j', (state, ci) => {
+    const checks: work.CheckResult[] = [
+      PASSED,
+      { ...FAILED, name: 'api', status: 'could_not_run', cause: 'uncovered' },
+    ];
+    const { body, status, readiness } = show({ rounds: [{ checks }], ci });
+    expect([status('checks')?.state, readiness.state]).toEqual([state, 'ready']);
+    expect(body.includes('but changed code is not checked')).toBe(state === 'pending');
   });
 
   test('a repository without checks passes only by its CI', () => {
@@ -257,8 +284,18 @@ describe('a row and its status', () => {
     ['**No proof:** no test', 'failure', { verdict: 'no_test', kind: 'feature' }],
     ['**No proof:** no test', 'failure', { verdict: 'no_test', kind: 'other' }],
     [
+      '**No proof:** the base has no code to compare with',
+      'pending',
+      { verdict: 'no_test', cause: 'first_code' },
+    ],
+    [
+      '**Needs none:** only styles, media and translations change',
+      'success',
+      { verdict: 'no_test', cause: 'presentation' },
+    ],
+    [
       '**Unknown:** the tests could not decide<br>The base does not build',
-      'failure',
+      'pending',
       { verdict: 'unknown', note: 'The base does not build.' },
     ],
     ["**Unknown:** the agent's host has not looked for proof", 'pending', undefined],

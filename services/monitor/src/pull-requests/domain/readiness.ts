@@ -1,5 +1,6 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work, type tasks } from '@whoosh/contracts';
+import { isBlocking } from '@whoosh/contracts/check-verdicts';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../tasks/domain/feedback.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
@@ -107,7 +108,7 @@ function reviewReasons({ review, team, submitted, equivalent }: Evidence): Hold[
 function checkReasons({ checks, hasChecks }: Evidence): Hold[] {
   if (checks === undefined) return [];
   const named = (status: work.CheckResult['status']): string[] =>
-    checks.filter((check) => check.status === status).map(({ name }) => name);
+    checks.filter((check) => check.status === status && isBlocking(check)).map(({ name }) => name);
   return [
     ...about('checks_failed', named('failed'), (list) => `${list} failed`),
     ...about('checks_unknown', named('could_not_run'), (list) => `${list} could not run`),

@@ -1,5 +1,6 @@
 /** What checks, proof and review say about the head. Each verdict is a row of the table and a commit status, so the two cannot disagree. */
 import { type proof } from '@whoosh/contracts';
+import { isBlocking, lacksCheck, PROOF_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { type CommitStatus } from '@whoosh/forge';
 import { RUNNER_ADVICE } from '../../repositories/domain/warnings.ts';
 import { checkGroups } from './checks-text.ts';
@@ -31,8 +32,14 @@ export function checksVerdict(
   const inGitea = ci === undefined ? verdict('pending') : ciVerdict(ci, style);
   if (checks === undefined) return worstOf(verdict('pending', 'No results for this commit yet'), inGitea);
   if (checks.length > 0) {
-    const hasFailed = checks.some(({ status }) => status === 'failed' || status === 'could_not_run');
-    return worstOf(verdict(hasFailed ? 'failure' : 'success', ...checkGroups(checks, style)), inGitea);
+    const state = checks.some(isBlocking)
+      ? 'failure'
+      : checks.some(lacksCheck) && !hasPassedCi(ci)
+        ? 'pending'
+        : 'success';
+    const standIn =
+      state === 'success' && checks.some(lacksCheck) ? ['CI stands in where WHOOSH has no check'] : [];
+    return worstOf(verdict(state, ...checkGroups(checks, style), ...standIn), inGitea);
   }
   const label = style.strong('Not checked:');
   if (hasChecks)
@@ -41,12 +48,23 @@ export function checksVerdict(
       inGitea,
     );
   if (ci !== undefined && ci.state !== 'none')
-    return worstOf(inGitea, verdict('success', 'WHOOSH knows no checks of its own for this repository'));
+    return worstOf(
+      inGitea,
+      verdict(
+        hasPassedCi(ci) ? 'success' : 'pending',
+        'WHOOSH knows no checks of its own for this repository',
+      ),
+    );
   const advice = `Name them in a file ${style.name('.whoosh.yaml')}, for example ${style.name('checks: [npm test]')}`;
   return worstOf(
     verdict('pending', `${label} WHOOSH knows no checks for this repository. ${advice}`),
     inGitea,
   );
+}
+
+/** CI can stand in for a missing check only with a job that has passed. A job that fails on the base too can be the one with the tests. */
+function hasPassedCi(ci: CiState | undefined): boolean {
+  return ci?.state === 'success' && ci.reported.length > 0 && ci.failingOnBase.length === 0;
 }
 
 function ciVerdict(ci: CiState, style: Style): Verdict {
@@ -111,9 +129,15 @@ function judgeProof(found: proof.Proof, style: Style): Verdict {
     no_test: 'no test',
     unknown: 'the tests could not decide',
   }[found.finding ?? found.verdict];
+  if (found.cause === 'presentation')
+    return verdict('success', `${style.strong('Needs none:')} ${PROOF_CAUSES.presentation}`);
   if (exemption === undefined || found.finding !== undefined) {
-    const label = (found.finding ?? found.verdict) === 'unknown' ? 'Unknown:' : 'No proof:';
-    return verdict('failure', `${style.strong(label)} ${lack}`);
+    // A failure is only what the author could have done better.
+    if (found.cause !== undefined)
+      return verdict('pending', `${style.strong('No proof:')} ${PROOF_CAUSES[found.cause]}`);
+    return (found.finding ?? found.verdict) === 'unknown'
+      ? verdict('pending', `${style.strong('Unknown:')} ${lack}`)
+      : verdict('failure', `${style.strong('No proof:')} ${lack}`);
   }
   const needless = `${style.strong('Needs none:')} ${exemption}${isClaimed ? ", which is only the agent's word" : ''}`;
   return verdict(
@@ -140,13 +164,13 @@ export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict 
 }
 
 /** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */
-export function caveatOf({ proof: found }: Pick<Evidence, 'proof'>): string {
-  if (found === undefined) return '';
+export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 'checks' | 'ci'>): string {
   const caveats = [
-    ...(found.verdict !== 'proven' && found.kind === 'fix'
+    ...(checks?.some(lacksCheck) && !hasPassedCi(ci) ? ['changed code is not checked'] : []),
+    ...(found?.kind === 'fix' && found.verdict !== 'proven' && found.cause !== 'presentation'
       ? [found.finding === 'new_code' ? 'no test shows the bug' : 'the bug fix has no proof']
       : []),
-    ...(found.weakened.length > 0 ? ['tests are removed or weakened'] : []),
+    ...(found?.weakened.length ? ['tests are removed or weakened'] : []),
   ];
   return caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`;
 }

@@ -1,4 +1,5 @@
 /** Moves the pull request of an attempt through the merge queue. The reconciliation of the attempt calls it, after it has read the feedback. */
+import { isBlocking } from '@whoosh/contracts/check-verdicts';
 import { type PullRequest, type Review } from '@whoosh/forge';
 import { settleAll } from '@whoosh/lifecycle';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
@@ -231,8 +232,7 @@ export class MergeQueue {
     assert(repositoryId, 'a task with a pull request has a repository');
     const { baseBranch, headCommit } = pull;
     // A test can fail at random, and the cause of a broken run can be gone.
-    if (checks.some(({ status }) => status === 'failed' || status === 'could_not_run'))
-      await repeatChecks(db, due, headCommit);
+    if (checks.some(isBlocking)) await repeatChecks(db, due, headCommit);
     if (!isOwnAdmission(admission) && (await queueStore.line(db, { repositoryId, baseBranch })).length === 0)
       await workStore.pullRequestsDue(db, repositoryId, baseBranch, clock.now());
     const entry: Entry = {

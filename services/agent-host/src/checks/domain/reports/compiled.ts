@@ -18,7 +18,8 @@ export const readGo: Reader = (lines) => {
       printed.push(line);
       continue;
     }
-    if (state.startsWith('ok') && !rest.includes('[no tests to run]')) passed += 1;
+    const isVerbose = hasLine(printed, /^=== RUN /);
+    if (state.startsWith('ok') && !isVerbose && !rest.includes('[no tests to run]')) passed += 1;
     for (const test of findAll(printed, /^\s*--- PASS: (\S+)/)) names.push(`${name} › ${test}`);
     const tests = findAll(printed, /^\s*--- FAIL: (\S+)/);
     if (state === 'FAIL' && rest.endsWith('failed]')) failures.push({ name, detail: compilerErrors });

@@ -6,7 +6,12 @@ export const readPytest: Reader = (lines) => {
     lines,
     /^=* ?((?:\d+ [a-z ]+,? ?){1,12}|no tests ran) in [\d.]+s(?: \([\d:]+\))? ?=*$/,
   );
-  if (summaries.length === 0) return undefined;
+  if (summaries.length === 0) {
+    const hasStarted = hasLine(lines, /^collected \d+ items?/);
+    return hasStarted && !hasLine(lines, /^=+ .* in [\d.]+ ?s.* =+$/)
+      ? { passed: 0, failures: [], isComplete: false, isStopped: true }
+      : undefined;
+  }
   const sections = (title: string): string[] =>
     lines.flatMap((line, index) =>
       /^=+ (.*) =+$/.exec(line)?.[1] === title ? blockAfter(lines, index, /^=+ .* =+$/).split('\n') : [],

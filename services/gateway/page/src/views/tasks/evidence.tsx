@@ -1,5 +1,6 @@
 /** The checks, the proof and the review. Only a pass on the newest commit is green. */
 import type { proof as proofs, taskDetails, work } from '@whoosh/contracts';
+import { causeOf, CHECK_CAUSES, describeTests, PROOF_CAUSES } from '@whoosh/contracts/check-verdicts';
 import type { ComponentChildren } from 'preact';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 import { Prose } from '../../parts/prose.tsx';
@@ -18,7 +19,7 @@ const CHECK: Readonly<Record<work.CheckResult['status'], string>> = {
   passed: 'passed',
   failed: 'failed',
   failed_before: 'fails on the base in the same way',
-  could_not_run: 'could not run',
+  could_not_run: 'not checked',
 };
 const PROOFS: Readonly<Record<proofs.ProofResult, readonly [...Verdict, string]>> = {
   proven: ['Proven', 'good', 'These tests fail without the change and pass with it:'],
@@ -55,6 +56,7 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
       </Part>
       <Part name="Proof" head={head} of={proof} verdict={proof && proofVerdict(proof)}>
         {proof && <Proof proof={proof} />}
+        {proof?.cause && <p class="hint">WHOOSH asks for no proof, because {PROOF_CAUSES[proof.cause]}.</p>}
       </Part>
       <Part
         name="Review"
@@ -88,6 +90,7 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
 function proofVerdict({
   verdict,
   finding,
+  cause,
   weakened,
   is_passed: isPassed,
 }: NonNullable<Found['proof']>): Verdict {
@@ -95,7 +98,8 @@ function proofVerdict({
   if (finding === 'new_code') return ['New code', isPassed ? 'good' : 'wait'];
   if (verdict !== 'proven' && isPassed === true) return ['Needs none', 'good'];
   const [text, tone] = PROOFS[finding ?? verdict];
-  return [text, isPassed === false ? 'bad' : tone];
+  const isFailure = isPassed === false && cause === undefined && (finding ?? verdict) !== 'unknown';
+  return [text, isFailure ? 'bad' : tone];
 }
 
 interface PartProps {
@@ -129,16 +133,19 @@ function Part({ name, head, of, verdict, children }: PartProps) {
 
 function Check({ check }: { check: work.CheckResult }) {
   const { name, status, output, note, new_failures: failures = [] } = check;
+  const cause = causeOf(check);
   return (
     <li>
       <details>
         <summary>
           <code>{name}</code>{' '}
           <small class={status === 'failed' ? 'refused' : ''}>
-            {check.has_no_tests ? 'ran no test' : CHECK[status]}
+            {cause === undefined ? CHECK[status] : `not checked, because ${CHECK_CAUSES[cause].reason}`}
+            {check.tests && ` (${describeTests(check.tests)})`}
           </small>
         </summary>
         {note !== undefined && <p>{note}</p>}
+        {cause !== undefined && <Prose text={CHECK_CAUSES[cause].nextStep} mediaType="text/markdown" />}
         {failures.length > 0 && <p>Fail only with the change: {failures.join(', ')}</p>}
         <pre class="verbatim">{output.trim() || 'No output.'}</pre>
       </details>

@@ -7,7 +7,7 @@ import { goalOf, isTrial } from '../../../tasks/domain/request.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { isFinal, type Task, type TeamHappened } from '../../../tasks/domain/task.ts';
 import { type Work } from '../../../tasks/domain/work.ts';
-import { checkDetails } from '../../domain/checks-text.ts';
+import { checkDetails, notCheckedLead } from '../../domain/checks-text.ts';
 import { type DescribedResult, screenshotList } from '../../domain/description.ts';
 import { CELL } from '../../domain/inline-text.ts';
 import { answerList, warningList } from '../../domain/pull-request-text.ts';
@@ -118,7 +118,12 @@ function evidence(result: RequestResult): string[] {
     '|:--|:--|',
     ...rows.map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
   ];
-  return [table.join('\n'), screenshotList(result.screenshots ?? []), checkDetails(result.checks)];
+  return [
+    notCheckedLead(result.checks),
+    table.join('\n'),
+    screenshotList(result.screenshots ?? []),
+    checkDetails(result.checks),
+  ];
 }
 
 /** Adapts a comment about the team to a task without a label. After the end of the task, its team has nothing more to say. */

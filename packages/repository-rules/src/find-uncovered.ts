@@ -1,0 +1,156 @@
+/**
+ * Finds the changed source that no guessed check covers. A file belongs to the nearest folder with a manifest of its language. That project is
+ * covered when it has a check, when it is a member of a project with a check, or when the output of the checks shows that they have entered it.
+ */
+import { type CheckedProject } from './plan.ts';
+import { NOT_THE_PRODUCT } from './recognise/find-projects.ts';
+
+interface Language {
+  readonly source: RegExp;
+  readonly manifest: RegExp;
+  /** Projects in other languages have such files too, such as the scripts of a page or a native extension. */
+  readonly isEmbedded?: boolean;
+  /** The checks of a workspace build each member, also one without tests. */
+  readonly isCompiled?: boolean;
+}
+
+const LANGUAGES: readonly Language[] = [
+  {
+    source: /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/,
+    manifest: /^(?:package\.json|deno\.jsonc?)$/,
+    isEmbedded: true,
+  },
+  { source: /\.py$/, manifest: /^(?:pyproject\.toml|setup\.(?:py|cfg)|Pipfile|requirements.*\.txt)$/ },
+  { source: /\.go$/, manifest: /^go\.mod$/, isCompiled: true },
+  { source: /\.rs$/, manifest: /^Cargo\.toml$/, isCompiled: true },
+  {
+    source: /\.(?:java|kt|scala|groovy)$/,
+    manifest: /^(?:pom\.xml|build\.sbt|(?:build|settings)\.gradle(?:\.kts)?)$/,
+    isCompiled: true,
+  },
+  {
+    source: /\.(?:c|cc|cpp|cxx|h|hpp)$/,
+    manifest: /^(?:CMakeLists\.txt|meson\.build)$/,
+    isEmbedded: true,
+    isCompiled: true,
+  },
+  { source: /\.e?rb$/, manifest: /^Gemfile$|\.gemspec$/ },
+  { source: /\.php$/, manifest: /^composer\.json$/ },
+  { source: /\.[cf]s$/, manifest: /\.[cf]sproj$/ },
+  { source: /\.exs?$/, manifest: /^mix\.exs$/ },
+  { source: /\.swift$/, manifest: /^Package\.swift$/ },
+  { source: /\.dart$/, manifest: /^pubspec\.yaml$/ },
+  { source: /\.zig$/, manifest: /^build\.zig$/ },
+];
+
+const NO_SOURCE =
+  /\.(?:mdx?|rst|adoc|png|jpe?g|gif|svg|webp|ico)$|(?:^|\/)(?:\.|LICEN[CS]E|(?:testdata|fixtures|__fixtures__|vendor)\/)/;
+const TEST_FILE = /(?:^|\/)(?:(?:tests?|__tests__|spec)\/|tests?[_.])|[._-](?:test|spec)\.\w+$/;
+
+export interface CoverageFacts {
+  /** The projects whose checks count. */
+  readonly projects: readonly CheckedProject[];
+  readonly changed: readonly string[];
+  /** All files of the changed commit. */
+  readonly paths: readonly string[];
+  /** The output of the checks, and the names of their tests. */
+  readonly reported: string;
+}
+
+/** Returns the changed files by the folders of their projects. Outside of such a folder, the first part of the path stands for it. */
+export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
+  const manifests = new Map(
+    LANGUAGES.map((language) => [
+      language,
+      new Set(facts.paths.filter((path) => language.manifest.test(fileName(path))).map(parentFolder)),
+    ]),
+  );
+  const known = new Map<string, boolean>();
+  const covers = (folder: string, language: Language): boolean =>
+    known.getOrInsertComputed(`${language.source.source} ${folder}`, () =>
+      isCovered(folder, language, facts),
+    );
+  const uncovered = new Map<string, string[]>();
+  for (const path of facts.changed.filter((each) => !NO_SOURCE.test(each))) {
+    const [top = path] = path.split('/');
+    const own = LANGUAGES.find(({ source, manifest }) => source.test(path) || manifest.test(fileName(path)));
+    const languagesIn = (folder: string): Language[] =>
+      (own ? [own] : LANGUAGES).filter((language) => manifests.get(language)?.has(folder));
+    const folder = foldersAbove(path).find((each) => languagesIn(each).length > 0);
+    if (!folder && (own === undefined || NOT_THE_PRODUCT.test(top))) continue;
+    const isChecked =
+      folder === undefined
+        ? facts.projects.some(
+            (project) => isBelow(path, project.folder) && (own?.isEmbedded || hasLanguage(project, own)),
+          )
+        : languagesIn(folder).some((language) => covers(folder, language));
+    if (!isChecked) uncovered.getOrInsert(folder || top, []).push(path);
+  }
+  return uncovered;
+}
+
+function isCovered(
+  folder: string,
+  language: Language,
+  { projects, paths, reported }: CoverageFacts,
+): boolean {
+  const above = projects.filter((project) => isBelow(`${folder}/`, project.folder));
+  if (
+    above.some(
+      (project) =>
+        project.extension === undefined || (project.folder === folder && hasLanguage(project, language)),
+    )
+  )
+    return true;
+  const allTests = paths.filter((path) => language.source.test(path) && TEST_FILE.test(path));
+  const tests = allTests.filter((path) => isBelow(path, folder));
+  return above.some((project) => {
+    const prefix = project.folder && `${project.folder}/`;
+    const inside = folder.slice(prefix.length);
+    const isMember = hasLanguage(project, language) && project.members.some((glob) => matches(inside, glob));
+    const hasCommonTests = allTests.some((path) => path.startsWith(`${prefix}test`));
+    if (isMember && (language.isCompiled || tests.length > 0 || hasCommonTests)) return true;
+    // npm prints a script such as `> cd client && npm test`, and pytest names `api/test_tax.py` as `api.test_tax`.
+    const words =
+      reported.match(/^[>$] .*/gm)?.flatMap((line) => line.split(/\/?(?:[\s=;]|$)(?:\.\/)?/)) ?? [];
+    const stems = tests.map((path) => path.slice(prefix.length).replace(/\.\w+$/, ''));
+    return (
+      (inside !== '' && words.includes(inside)) ||
+      stems.some(
+        (stem) => reported.includes(`${stem}.`) || reported.includes(`${stem.replaceAll('/', '.')} ›`),
+      )
+    );
+  });
+}
+
+function hasLanguage({ extension }: CheckedProject, language: Language | undefined): boolean {
+  return extension === undefined || language?.source.test(extension) === true;
+}
+
+/** Workspaces name their members as in `./packages/*` and `apps/**`. */
+function matches(folder: string, glob: string): boolean {
+  const [names, parts] = [folder.split('/'), glob.split('/').filter((part) => part !== '' && part !== '.')];
+  const end = parts.indexOf('**');
+  if (end === -1 && names.length !== parts.length) return false;
+  return names.slice(0, end === -1 ? undefined : end).every((name, index) => {
+    const [start = '', ...rest] = (parts[index] ?? '').split('*');
+    return rest.length === 0 ? name === start : name.startsWith(start) && name.endsWith(rest.at(-1) ?? '');
+  });
+}
+
+function isBelow(path: string, folder: string): boolean {
+  return folder === '' || path.startsWith(`${folder}/`);
+}
+
+function fileName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+function parentFolder(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+/** Returns the nearest folder first, and the root last. */
+function foldersAbove(path: string): string[] {
+  return path === '' ? [] : [parentFolder(path), ...foldersAbove(parentFolder(path))];
+}

@@ -1,0 +1,84 @@
+/** Turns the runs of all checks on a change and on its base into the results for a pull request. */
+import { type work } from '@whoosh/contracts';
+import { isPassed } from '@whoosh/contracts/check-verdicts';
+import { type Check } from '@whoosh/repository-rules';
+import { type Step } from '../../environment/types.ts';
+import { type Outcome } from './outcome.ts';
+import { blockedResults, brokenSteps, describeStepWithOutput, findBlockingStep } from './preparation.ts';
+import { isStaticCheck } from './static-checks.ts';
+import { checkResult, ignoredFailureNotices } from './verdict.ts';
+
+export interface Side {
+  readonly outcomes: ReadonlyMap<Check, Outcome>;
+  /** Sentences about what is missing in its checkout and environment. */
+  readonly missing: readonly string[];
+  /** Undefined when the outcomes are stored ones. Then the preparation has passed. */
+  readonly steps?: readonly Step[];
+}
+
+export interface Judged {
+  readonly results: readonly work.CheckResult[];
+  readonly notices: readonly string[];
+  /** The failed steps that the notices name. */
+  readonly namedSteps: readonly string[];
+}
+
+export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Judged {
+  const failedSteps = head.steps?.filter(({ status }) => status === 'failed') ?? [];
+  const broken = brokenSteps(failedSteps, base.steps);
+  const isBroken = (step: Step): boolean => broken.some(({ name }) => name === step.name);
+  const blocking = findBlockingStep(failedSteps);
+  if (blocking !== undefined) {
+    const results = [...broken, ...blockedResults(checks, blocking, isBroken(blocking))];
+    return { results, notices: [], namedSteps: [] };
+  }
+  const all = [...head.outcomes].map(([check, outcome]) => ({
+    check,
+    result: checkResult(check, outcome, head.missing, {
+      outcome: base.outcomes.get(check),
+      missing: base.missing,
+    }),
+  }));
+  const hasEvidence = all.some(({ result }) => isEvidence(result));
+  const hasPassedTests = all.some(({ check, result }) => !isStaticCheck(check) && isEvidence(result));
+  const hasOthers = all.some(
+    ({ check, result }) => !check.isLinter || result.status === 'failed' || isEvidence(result),
+  );
+  // Nobody has asked for a guessed check. Where it turns out to be useless, the others decide.
+  const useless = all.filter(({ check, result }) =>
+    check.isLinter ? hasOthers && result.status === 'could_not_run' : hasPassedTests && result.has_no_tests,
+  );
+  const results = all
+    .filter((each) => !useless.includes(each))
+    .map(({ check, result }): work.CheckResult =>
+      result.status === 'failed_before' && !hasEvidence && !(check.isLinter && hasOthers)
+        ? {
+            ...result,
+            status: 'could_not_run',
+            cause: 'nothing_passes',
+            note: 'It fails on the base commit in the same way, and no other check passes.',
+          }
+        : result,
+    );
+  const guessed = failedSteps.filter((step) => !isBroken(step));
+  return {
+    results: [...broken, ...results],
+    notices: [
+      ...guessed.map(
+        (step) =>
+          `The checks ran without a step that also fails on the base commit. ${describeStepWithOutput(step)}`,
+      ),
+      ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
+      ...useless.map(
+        ({ check: { name, isLinter } }) =>
+          `Not checked: \`${name}\` ${isLinter ? 'also fails on the base commit, or cannot run here' : 'finds no test'}.`,
+      ),
+    ],
+    namedSteps: guessed.map(({ name }) => name),
+  };
+}
+
+/** A linter that fails as on the base shows no new problem, but it does not show that anything works. */
+function isEvidence(result: work.CheckResult): boolean {
+  return isPassed(result) && (result.exit_code === 0 || (result.tests?.passed ?? 0) > 0);
+}

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { findObstacle, sharedObstacle } from './obstacle.ts';
+
+const find = (line: string) => findObstacle(1, [line], 1);
+
+test.each([
+  ['dial tcp 127.0.0.1:5432: connect: connection refused', 'service'],
+  ['django.db.utils.OperationalError: (2002, "Can\'t connect to local server")', 'service'],
+  ['java.lang.IllegalStateException: Could not find a valid Docker environment.', 'service'],
+  ["E   ModuleNotFoundError: No module named 'yaml'", 'program'],
+  ['Error: spawnSync ffmpeg ENOENT', 'program'],
+  ["E   KeyError: 'SECRET_KEY'", 'setting'],
+  ['Error: DATABASE_URL is not set', 'setting'],
+  ["Error: ENOENT: no such file or directory, open 'config/local.json'", 'setting'],
+  ['OSError: [Errno 28] No space left on device', 'machine'],
+  ["  signal: 'SIGKILL'", 'killed'],
+  ['make: *** [Makefile:2: test] Killed', 'killed'],
+  ["Error: Cannot find module './own.js'", undefined],
+  ['✔ retries after ECONNREFUSED (2ms)', undefined],
+  ['AssertionError: 3 is not 4', undefined],
+])('the line %s shows the cause %s', (line, cause) => {
+  expect(find(line)?.cause).toBe(cause);
+});
+
+test('a kill names its signal and memory, but 137 failed tests are no kill', () => {
+  expect(findObstacle(137, [], 0)?.text).toMatch(/SIGKILL.*memory/);
+  expect(findObstacle(137, [], 137)).toBeUndefined();
+});
+
+test('another missing package is another obstacle', () => {
+  expect(sharedObstacle(find("No module named 'a'"), find("No module named 'b'"))).toBeUndefined();
+});

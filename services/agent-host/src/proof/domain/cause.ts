@@ -1,0 +1,54 @@
+/** Decides whether the author of a change could have given it proof. If not, the lack of proof costs no turn, and is no failure. */
+import { type proof as proofs, type work } from '@whoosh/contracts';
+import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import { type Check } from '@whoosh/repository-rules';
+import { type Outcome } from '../../checks/domain/outcome.ts';
+import { isStaticCheck } from '../../checks/domain/static-checks.ts';
+import { type Change } from './change/change.ts';
+import { listsDependencies } from './change/file-roles.ts';
+
+const PRESENTATION =
+  /\.(?:css|pcss|s[ac]ss|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|[ot]tf|eot|mp[34]|webm|pot?|xlf|xliff)$|(?:^|\/)(?:locales?|i18n|translations)\/.*\.(?:json|ya?ml|properties)$/i;
+/** Examples: `.gitignore`, `.gitea/workflows/ci.yml`, `Dockerfile` and `compose.yaml`. */
+const CONFIGURATION =
+  /^\.|(?:^|\/)(?:\.[^/]+|(?:Docker|Container)file[^/]*|(?:docker-)?compose[^/]*\.ya?ml|CODEOWNERS|renovate\.json5?)$/;
+
+export interface ProofFacts {
+  readonly change: Pick<Change, 'product'>;
+  readonly checks: readonly Check[];
+  readonly outcomes: ReadonlyMap<Check, Outcome> | undefined;
+  readonly results: readonly work.CheckResult[];
+  /** Whether the base commit has no code yet. */
+  readonly isFirst: boolean;
+}
+
+export function findTestChecks(checks: readonly Check[], outcomes: ProofFacts['outcomes']): Check[] {
+  return checks.filter((check) => !isStaticCheck(check) || outcomes?.get(check)?.inOutput !== undefined);
+}
+
+export function findProofCause(
+  { verdict, finding }: Pick<proofs.Proof, 'verdict' | 'finding'>,
+  { change: { product }, checks, outcomes, results, isFirst }: ProofFacts,
+): proofs.Proof['cause'] {
+  if (verdict === 'proven' || finding === 'new_code' || finding === 'flaky') return undefined;
+  if (verdict === 'no_test' && product.length > 0) {
+    const rest = product.filter(({ path }) => !PRESENTATION.test(path));
+    if (rest.length === 0) return 'presentation';
+    if (rest.every(({ path }) => CONFIGURATION.test(path) || listsDependencies(path))) return 'configuration';
+  }
+  const testChecks = findTestChecks(checks, outcomes);
+  if (testChecks.length === 0) return 'no_test_check';
+  if (isFirst) return finding === undefined ? 'first_code' : undefined;
+  const isUnchecked = results.some((result) => {
+    const check = testChecks.find(({ name }) => name === result.name);
+    if (check === undefined) return result.cause === 'uncovered';
+    // The tests of the change can be among the known failures.
+    const isObstructed = result.status === 'failed_before' && outcomes?.get(check)?.obstacle !== undefined;
+    return (
+      result.cause === 'incomplete' ||
+      (isObstructed && verdict === 'unknown' && finding === undefined) ||
+      isSetupProblem(result)
+    );
+  });
+  return isUnchecked ? 'not_checked' : undefined;
+}
