@@ -8,9 +8,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { localPostgresClient, startEmbeddedPostgres } from '@whoosh/devkit';
 import { FIXTURES } from './unpack-fixture.ts';
 
-/** The database is stored as a dump. The other files are logs and caches, or each start writes them again. */
+/** The database is stored as a dump. The other files are logs, caches and clones, or each start writes them again. */
 const LEFT_OUT =
-  /^(postgres|cache|logs|agents|work|admin|prometheus.*|nats\/(ports|nats-server\.conf)|gitea\/(.*\/)?(app\.ini|log|hooks))$/;
+  /^(postgres|cache|logs|agents|work|admin|clones|registry|prometheus.*|nats\/(ports|nats-server\.conf)|gitea\/(.*\/)?(app\.ini|log|hooks))$/;
 /** Only psql or a newer server would understand these lines. */
 const NOT_PORTABLE = /^(\\(un)?restrict |SET transaction_timeout ).*\n/gm;
 

@@ -1,6 +1,6 @@
-/** `node fill-installation.ts FOLDER` runs the WHOOSH of this checkout in a new folder, and leaves a task in each state and a project in work. */
+/** `node fill-installation.ts FOLDER` runs the WHOOSH of this checkout in a new folder, and leaves upkeep, a plan, settings, a task in each state and a project in work. */
 import { mkdir } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { type briefs, tasks } from '@whoosh/contracts';
 import { sampleBrief } from '@whoosh/sample-gitea/brief';
 import { until } from '@whoosh/testkit';
@@ -13,14 +13,32 @@ import {
   teamsOf,
 } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { SCRIPT_AGENT } from '../../main-workflow/user-repository.ts';
+import { storePlan } from './stored-plan.ts';
+import { PROVIDER_ENV, startProvider, storeSettings } from './stored-settings.ts';
+import { storeUpkeep, UPKEEP_ENV } from './stored-upkeep.ts';
 
-const WAIT = { timeoutMs: 180_000, everyMs: 500 };
+const WAIT = { timeoutMs: 600_000, everyMs: 500 };
 
 const [given] = process.argv.slice(2);
 if (given === undefined) throw new Error('Usage: node fill-installation.ts FOLDER');
 const directory = resolve(given);
 await mkdir(directory, { mode: 0o755 });
-await using whoosh = await startWhoosh({ directory, env: { DEV_AGENTS: '0' } });
+await using _provider = await startProvider();
+const env = { DEV_AGENTS: '0', ...UPKEEP_ENV, ...PROVIDER_ENV };
+// The built-in agent cannot plan a task or repair an update, so a first run has a script as its agent.
+{
+  const agent = `'${join(import.meta.dirname, 'planning-agent.sh')}' {prompt_file}`;
+  await using first = await startWhoosh({
+    directory,
+    inOneProcess: true,
+    env: { ...SCRIPT_AGENT, ...env, WHOOSH_AGENT_COMMAND: agent },
+  });
+  await addRepository(first);
+  await storeSettings(first);
+  await Promise.all([storePlan(first), storeUpkeep(first)]);
+}
+await using whoosh = await startWhoosh({ directory, env });
 const { gitea, rest } = whoosh;
 const path = `/repos/${REPOSITORY}/issues`;
 
@@ -38,7 +56,6 @@ function untilState(number: number, state: tasks.TaskState) {
   return until(read, { ...WAIT, describe: `#${number} is ${state}` });
 }
 
-await addRepository(whoosh);
 const brief = (await gitea.open(REPOSITORY, { ...sampleBrief, labels: [tasks.BRIEF_LABEL] })).number;
 const [done, inReview, stopped] = [await open('done'), await open('in_review'), await open('stopped')];
 const [needsYou, failed] = [

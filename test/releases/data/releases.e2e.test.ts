@@ -8,9 +8,14 @@ import { until } from '@whoosh/testkit';
 import pg from 'pg';
 import { expect, test } from 'vitest';
 import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { expectStoredPlan } from './stored-plan.ts';
+import { expectStoredSettings, PROVIDER_ENV, startProvider } from './stored-settings.ts';
+import { expectStoredUpkeep, UPKEEP_ENV } from './stored-upkeep.ts';
 import { FIXTURES, hashOldSample, unpackFixture } from './unpack-fixture.ts';
 
 const RELEASES = readdirSync(FIXTURES).flatMap((name) => /^([0-9a-f]+)\.tar\.gz$/.exec(name)?.[1] ?? []);
+/** These releases had no upkeep, no plans of tasks and no stored settings. */
+const BEFORE_UPKEEP = ['36ee9ab', '9d4e5a18', '2d83196c', '36e944f0'];
 const WAIT = { timeoutMs: 90_000, everyMs: 250 };
 
 interface Entity {
@@ -24,15 +29,17 @@ type Stored = Awaited<ReturnType<typeof readStored>>;
 async function readStored(database: pg.Client | pg.Pool) {
   const rows = async <Row extends object>(sql: string) => (await database.query<Row>(sql)).rows;
   return {
-    tasks: await rows<Entity & { number: number }>(
-      'select id, number, title, kind, attempt, status from tasks order by id',
+    tasks: await rows<Entity & { repository_id: string; number: number }>(
+      'select id, repository_id, number, title, kind, attempt, status from tasks order by id',
     ),
     councils: await rows<Entity>('select id, task_id, status from councils order by id'),
     teams: await rows('select id from teams order by id'),
     reports: await rows<{ window_id: string }>('select window_id from bar_reports'),
-    repositories: await rows<{ id: string }>('select id, gitea_id, full_name from repositories order by id'),
-    comments: await rows<{ number: number; id: number }>(
-      'select number, gitea_comment_id::int as id from issue_comments join tasks on tasks.id = task_id where gitea_comment_id is not null',
+    repositories: await rows<{ id: string; full_name: string }>(
+      'select id, gitea_id, full_name from repositories order by id',
+    ),
+    comments: await rows<{ task_id: string; id: number }>(
+      'select task_id, gitea_comment_id::int as id from issue_comments where gitea_comment_id is not null',
     ),
   };
 }
@@ -112,15 +119,18 @@ async function expectStoredStates({ rest }: RunningWhoosh): Promise<void> {
 }
 
 test('there is an archive for each release', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['36ee9ab', '9d4e5a18', '2d83196c', '36e944f0']));
+  expect(RELEASES).toEqual(expect.arrayContaining([...BEFORE_UPKEEP, '070a2473']));
 });
 
 test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', async (release) => {
+  const hasUpkeep = !BEFORE_UPKEEP.includes(release);
+  const startedAt = new Date();
+  await using _provider = hasUpkeep ? await startProvider() : undefined;
   let before!: Stored;
   let oldFiles = {};
   await using whoosh = await startWhoosh({
     inOneProcess: true,
-    env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '1' },
+    env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '1', ...(hasUpkeep && { ...UPKEEP_ENV, ...PROVIDER_ENV }) },
     async prepare(directory) {
       before = await restore(release, directory);
       oldFiles = await hashOldSample(directory);
@@ -160,10 +170,11 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
   expect(after.teams).toEqual(before.teams);
   expect(after.repositories).toEqual(before.repositories);
   expect(after.comments).toEqual(expect.arrayContaining(before.comments));
-  for (const { number } of before.tasks) {
-    const comments = await gitea.comments('acme/orders', number);
-    const known = before.comments.filter((comment) => comment.number === number);
-    expect(comments.map(({ id }) => ({ number, id }))).toEqual(expect.arrayContaining(known));
+  for (const task of before.tasks) {
+    const repository = before.repositories.find(({ id }) => id === task.repository_id)!;
+    const comments = await gitea.comments(repository.full_name, task.number);
+    const known = before.comments.filter((comment) => comment.task_id === task.id);
+    expect(comments.map(({ id }) => ({ task_id: task.id, id }))).toEqual(expect.arrayContaining(known));
     // The marker at the end of a comment names its attempt and its subject.
     const markers = comments.map(({ body }) => body.split(':').slice(-2).join());
     expect(markers).toEqual([...new Set(markers)]);
@@ -176,4 +187,8 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
   expect(await list('dead-letters')).toEqual([]);
   expect(await hashOldSample(whoosh.directory)).toEqual(oldFiles);
   await expectStoredStates(whoosh);
+  if (!hasUpkeep) return;
+  await expectStoredSettings(whoosh);
+  await expectStoredPlan(whoosh);
+  await expectStoredUpkeep(whoosh, startedAt);
 });
