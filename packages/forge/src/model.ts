@@ -324,6 +324,7 @@ export interface Check {
   readonly job: string;
   /** Null for other CI systems. */
   readonly event: CiEvent | null;
+  /** `skipped` also stands for the success of a status that is no CI, such as Renovate's. */
   readonly state: 'pending' | 'passed' | 'skipped' | 'failed' | 'cancelled';
   readonly description: string;
   /** Absolute, or empty. */

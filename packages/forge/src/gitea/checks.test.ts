@@ -17,6 +17,16 @@ test.each([
   expect(summarizeChecks({ checks, isComplete: true }).state).toBe(combined);
 });
 
+test.each([
+  { status: 'skipped' },
+  { status: 'success', description: 'Has been skipped' },
+  { status: 'success', context: 'renovate/stability-days' },
+  { status: 'success', context: 'license/cla' },
+])('%o has reported, but is no CI that has passed', (status) => {
+  const { state, reported } = summarizeChecks({ checks: read(status), isComplete: true });
+  expect([state, reported.length]).toEqual(['none', 1]);
+});
+
 test('a status of WHOOSH is no check', () => {
   expect(read({ context: 'whoosh/proof' })).toEqual([]);
 });

@@ -12,6 +12,10 @@ const FAILED: ReadonlySet<string> = new Set(['error', 'failure']);
 const PASSED: ReadonlySet<string> = new Set(['success', 'warning']);
 /** Actions reports a cancelled job as a failure with one of these descriptions, in every language of the page. */
 const CANCELLED = /^(?:Has been c|C)ancell?ed(?: after \S+)?$/;
+/** Actions can report a skipped job as a success with this description. */
+const SKIPPED = /^(?:Has been s|S)kipped$/;
+/** These statuses are about the age of a release or a contributor's signature, so their success says nothing about the code. */
+const NO_CI = /^(?:renovate\/|license\/cla$|dco$)/i;
 const WORST_FIRST: readonly Check['state'][] = ['failed', 'cancelled', 'pending', 'passed', 'skipped'];
 const ACTIONS_EVENT = / \((push|pull_request)\w*\)$/;
 /** Woodpecker and Drone name the event in a segment, as in `ci/woodpecker/pr/test`. */
@@ -63,7 +67,7 @@ export function toChecks(statuses: readonly Status[], page: string): Check[] {
       name,
       job: name.replace(ACTIONS_EVENT, '').replace(EVENT_SEGMENT, ''),
       event: (ACTIONS_EVENT.exec(name)?.[1] as Check['event'] | undefined) ?? null,
-      state: stateOf(status.status, description),
+      state: stateOf(status.status, name, description),
       description,
       url: link === '' ? '' : (URL.parse(link, page)?.href ?? link),
       updatedAt: status.updated_at,
@@ -82,10 +86,11 @@ export function isOfActions(page: string, { url }: Check): boolean {
 }
 
 /** Gitea stores any word as a state. An unknown one counts as `pending`. */
-function stateOf(word: string, description: string): Check['state'] {
+function stateOf(word: string, name: string, description: string): Check['state'] {
   if (FAILED.has(word)) return CANCELLED.test(description) ? 'cancelled' : 'failed';
   if (word === 'skipped') return 'skipped';
-  return PASSED.has(word) ? 'passed' : 'pending';
+  if (!PASSED.has(word)) return 'pending';
+  return SKIPPED.test(description) || NO_CI.test(name) ? 'skipped' : 'passed';
 }
 
 export function summarizeChecks({ checks, isComplete }: CheckList): Checks {
@@ -96,5 +101,5 @@ export function summarizeChecks({ checks, isComplete }: CheckList): Checks {
   if (failed.length > 0) return { state: 'failure', failed, reported };
   if (!isComplete || checks.some(({ state }) => state === 'pending' || state === 'cancelled'))
     return { state: 'pending', failed, reported };
-  return { state: checks.length === 0 ? 'none' : 'success', failed, reported };
+  return { state: checks.some(({ state }) => state === 'passed') ? 'success' : 'none', failed, reported };
 }

@@ -49,7 +49,7 @@ export class CiReader {
     const others = async (commit: string | null): Promise<Check[]> => {
       // Gitea can have lost a commit that a push has replaced.
       const list = commit ? await ci.listChecks(commit).catch(unlessGone) : undefined;
-      return list?.checks.filter(({ event }) => event === null) ?? [];
+      return list?.checks.filter(({ event, state }) => event === null && state !== 'skipped') ?? [];
     };
     return this.#expected.get([pull.url, pull.headCommit], async () => {
       const [events, before, onBase] = await Promise.all([

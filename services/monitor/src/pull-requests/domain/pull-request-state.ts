@@ -9,6 +9,8 @@ export interface CiState extends Checks {
   readonly failingOnBase: readonly string[];
   /** Checks that no runner has started within the limit. `state` stays `pending`. */
   readonly notStarted: readonly string[];
+  /** These checks have reported without testing anything. Missing without any. */
+  readonly skipped?: readonly string[];
   /** The pending checks of the forge's own CI on which no runner works. Missing without any. */
   readonly withoutRunner?: readonly string[];
   /** `state` is `pending`, although no check is known to run. */

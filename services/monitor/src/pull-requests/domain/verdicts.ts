@@ -83,7 +83,7 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
   if (stalled.length > 0)
     return verdict('pending', ...stalled, ...(ci.withoutRunner ? [RUNNER_ADVICE] : []), ...known);
   if (ci.state === 'pending') return verdict('pending', ...ciWaitLines(ci, style), ...known);
-  const passed = ci.reported.filter((name) => !ci.failingOnBase.includes(name));
+  const passed = ci.reported.filter((name) => ![...ci.failingOnBase, ...(ci.skipped ?? [])].includes(name));
   return verdict('success', ...line('Passed in CI:', passed), ...known);
 }
 

@@ -2,6 +2,7 @@ import { type Check } from '@whoosh/forge';
 import { expect, test } from 'vitest';
 import { ciWaitLines } from '../../domain/ci-wait-text.ts';
 import { PLAIN } from '../../domain/inline-text.ts';
+import { checksVerdict } from '../../domain/verdicts.ts';
 import {
   type CiFacts,
   findOnBase,
@@ -32,6 +33,12 @@ test('a repository without CI does not wait, and is read often as long as CI can
     (ageMs) => judge([], { ageMs }).recheckMs,
   );
   expect(intervals).toEqual([10_000, 20_000, 60_000, undefined]);
+});
+
+test('a skipped job is not named as passed, and alone does not stand in for checks', () => {
+  const verdict = (...all: Check[]) => checksVerdict({ checks: [], hasChecks: false, ci: judge(all) }, PLAIN);
+  expect(verdict(check('test', 'skipped')).state).toBe('pending');
+  expect(verdict(check('test', 'skipped'), check('lint', 'passed')).lines).toContain('Passed in CI: lint');
 });
 
 test('CI is said to run only while a check does', () => {

@@ -76,7 +76,8 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
   const isBusy = running.some(({ name }) => quietMs < PICK_UP_MS || !waiting.includes(name));
   const isPending = isExpecting || open.length > 0 || isOwed || !facts.isComplete;
   const isRunning = isExpecting || running.length > 0 || (isOwed && !isOverdue);
-  const ended = checks.length > inherited.length ? 'success' : 'none';
+  const skipped = checks.filter(({ state }) => state === 'skipped');
+  const ended = checks.some(({ state }) => state === 'passed') ? 'success' : 'none';
   const intervalMs = Math.max(INTERVAL.msMin, quietMs * INTERVAL.share);
   const mayStillReport = checks.length === 0 && facts.expected.isAny && ageMs < limits.startMs;
   return {
@@ -88,6 +89,7 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
     notStarted: [...names(notStarted), ...(isOverdue ? repeated : [])],
     unfinished: names(unfinished),
     toRepair: mayWait && (isExpecting || isBusy) ? [] : failed,
+    ...(skipped.length > 0 && { skipped: names(skipped) }),
     ...(mayStillReport && { mayStillReport }),
     ...(withoutRunner.length > 0 && { withoutRunner }),
     ...(isPending && running.every(({ name }) => waiting.includes(name)) && { isIdle: true }),
