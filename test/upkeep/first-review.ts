@@ -62,5 +62,8 @@ export async function playFirstReview(whoosh: RunningWhoosh): Promise<void> {
     expect(second.body).toContain(text);
   expect(await list(`/pulls/1/reviews/${second.id}/comments`)).toMatchObject([{ path: 'later.mjs' }]);
   await scene.untilRun(({ result }) => result === 'reported');
-  expect([await list('/issues/1/comments'), (await list('/pulls/1/reviews')).length]).toEqual([[table], 2]);
+  expect([await list('/issues/1/comments'), (await list('/pulls/1/reviews')).length]).toMatchObject([
+    [{ id: table.id, body: expect.stringContaining('| Proof |') }],
+    2,
+  ]);
 }

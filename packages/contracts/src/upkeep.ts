@@ -23,12 +23,16 @@ export const FailingTests = z.object({
   check: Name,
   tests: z.array(Name).max(PROOF_ITEMS_MAX).describe('The name of the check, where the runner names no test'),
   source: z.enum(['inFiles', 'inOutput']).optional().describe('The report that names them'),
+  is_step: z
+    .boolean()
+    .optional()
+    .describe('A step of the preparation fails. `check` is its command, and `tests` has its name'),
 });
 export type FailingTests = z.infer<typeof FailingTests>;
 
-/** What the host of a run needs to examine the tip of the default branch. */
+/** What the host of a run needs to examine the tip of the default branch, or an update that may be repaired. */
 export const BreakageOrder = z.object({
-  good: Commit.optional().describe('The newest commit that is known to have passed'),
+  good: Commit.optional().describe('The search for a commit that passes begins here'),
   known: z.array(Name).max(KNOWN_FAILURES_MAX).describe('Failures that have an issue already'),
   is_red_in_ci: z.boolean(),
 });
@@ -41,6 +45,12 @@ export const Breakage = z.object({
       '`known`: only known failures. `broken`: a new one in every run. `flaky`: a new one in some runs',
     ),
   repaired: z.array(Name).max(KNOWN_FAILURES_MAX).describe('The known failures that pass now'),
+  removed: z
+    .array(Name)
+    .max(KNOWN_FAILURES_MAX)
+    .optional()
+    .describe('The known failures that no longer exist, while all checks pass'),
+  has_no_checks: z.boolean().optional().describe('WHOOSH has no check that it could run, so CI stands in'),
   failing: FailingTests.optional(),
   failure: text(FAILURE_CHARACTERS_MAX).optional().describe('What the runner has printed'),
   bisection: Bisection.optional().describe('Missing when the tests pass on no earlier commit that was tried'),

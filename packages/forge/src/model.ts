@@ -409,6 +409,8 @@ export interface CommitNode {
 export interface PullCommit extends CommitNode {
   readonly author: string;
   readonly committer: string;
+  /** The author's name in the commit, and the login of the account with that address, if there is one. */
+  readonly authorNames?: readonly string[];
 }
 
 export interface Webhook {

@@ -218,7 +218,7 @@ export function testPeople(isGitea: boolean): void {
       { title: 'WIP: Mine', draft: true, head: { ref: 'topic', sha } },
     ]);
     expect(await bot.pulls.listCommits(number)).toMatchObject([
-      { id: sha, author: 'dev@example.com' },
+      { id: sha, author: 'dev@example.com', authorNames: expect.arrayContaining(['dev']) },
       { author: 'bot@example.com' },
     ]);
   });

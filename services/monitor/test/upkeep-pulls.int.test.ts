@@ -78,6 +78,59 @@ describe("a person's pull request", () => {
     expect(await running.tasks()).toEqual([]);
   });
 
+  test('loses its results with another environment or base, and gets new ones without a reviewer', async () => {
+    await using running = await open('first_review: proof', REVIEWS);
+    const { dev, admin } = running.on;
+    const setRules = (more: string) =>
+      dev.commit(REPO, {
+        branch: 'main',
+        files: { '.whoosh.yaml': `upkeep: {first_review: review}\n${more}` },
+      });
+    const start = await running.push();
+    await running.push();
+    await dev.commit(REPO, { branch: 'release', files: { release: '1' } });
+    await admin.protect(REPO, 'main', {
+      enable_push: true,
+      enable_status_check: true,
+      status_check_contexts: ['whoosh/checks'],
+    });
+    running.pullReport = check('passed');
+    const commit = await push(dev, 'topic');
+    const { number } = await dev.createPull(REPO, { head: 'topic', title: 'Topic' });
+    const statuses = () => dev.statuses(REPO, commit, 'whoosh/checks');
+    const untilShown = (text: string) =>
+      until(async () => (await dev.comments(REPO, number))[0]?.body.includes(text), { describe: text });
+    await untilShown('Passed');
+    await setRules('# No check depends on this.');
+    await running.pass(20 * MINUTE_MS);
+    expect([running.heads.length, await statuses()]).toEqual([1, ['success']]);
+
+    await running.control(REVIEWS, 'pause');
+    await setRules('env: {STRICT: 1}');
+    await untilShown('**Outdated:** the rules or secrets');
+    running.pullReport = check('failed');
+    await running.control(REVIEWS, 'resume');
+    await untilShown('Failed');
+    running.pullReport = check('passed');
+    await dev.changeBase(REPO, number, 'release');
+    await untilShown('Passed');
+    running.pullReport = undefined;
+    await dev.forcePush(REPO, 'release', start);
+    await untilShown('Not checked');
+    expect(await statuses()).toEqual([
+      'success',
+      'pending',
+      'failure',
+      'pending',
+      'success',
+      'pending',
+      'pending',
+    ]);
+    await push(dev, 'topic');
+    await untilShown('**Outdated:** the pull request has another commit');
+    expect([running.heads.length, await running.tasks()]).toEqual([4, []]);
+  });
+
   test('of an outsider needs a request or the daily allowance, and always real isolation', async () => {
     await using running = await RunningUpkeep.open('first_review: off', { upkeep: 'unisolated' });
     const { dev, admin } = running.on;
@@ -121,7 +174,7 @@ describe("a person's pull request", () => {
     await until(() => running.heads.length === 3);
   });
 
-  test('gets its table at once, and its review when the budget allows it', async () => {
+  test('gets its table at once, and its review when the budget allows it, also after a retarget', async () => {
     await using running = await open('first_review: review', REVIEWS);
     const { dev } = running.on;
     running.conditions.budget.spent_usd = 20;
@@ -135,11 +188,14 @@ describe("a person's pull request", () => {
     }
     await running.until(REVIEWS, ({ reason }) => reason?.includes('WHOOSH_BUDGET_UPKEEP'));
     expect([(await dev.comments(REPO, 2)).length, await running.tasks()]).toEqual([1, []]);
+    await dev.commit(REPO, { branch: 'release', files: { release: '1' } });
+    await dev.changeBase(REPO, 2, 'release');
+    await until(() => running.heads.length === 2);
     running.conditions.budget.spent_usd = 0;
     await running.pass();
     await running.until(REVIEWS, ({ last_run: last }) => last?.task_id);
     expect(await running.tasks()).toMatchObject([{ number: 2, goal: 'review', upkeep_source: REVIEWS }]);
-    expect(running.heads).toHaveLength(1);
+    expect(running.heads).toHaveLength(2);
   });
 });
 
@@ -200,7 +256,34 @@ describe('the red update of a bot', () => {
     );
   });
 
-  test('waits for room without an issue, keeps its repair when it is closed, and loses it when it turns green', async () => {
+  test("is checked beside Renovate's own status and a second bot, and gets a reason for a person's commit", async () => {
+    await using running = await open('failed_updates: [renovate, changelog], check_heads: true', UPDATES);
+    const bot = await running.addUser('renovate');
+    running.pullReport = check('passed');
+    await push(bot, 'update');
+    const commit = await push(await running.addUser('changelog'), 'update');
+    await bot.setStatus(REPO, commit, 'renovate/stability-days', 'pending');
+    await bot.createPull(REPO, { head: 'update', title: 'Update' });
+    await running.until(UPDATES, ({ last_run: last }) => last?.result === 'passed');
+    await push(running.on.dev, 'update');
+    await running.until(UPDATES, ({ last_run: last }) => last?.text.includes('is by dev'));
+    expect(running.heads).toMatchObject([{ commit }]);
+  });
+
+  test('is checked again before an issue blames it, when it has waited long for its agent', async () => {
+    await using running = await open('failed_updates: [renovate]', UPDATES);
+    running.conditions.budget.spent_usd = 20;
+    running.pullReport = check('failed');
+    await openUpdate(running, await running.addUser('renovate'), 'update', 'v1');
+    await running.pass(120 * MINUTE_MS);
+    running.pullReport = check('failed_before');
+    running.conditions.budget.spent_usd = 0;
+    await running.pass();
+    await running.until(UPDATES, ({ last_run: last }) => last?.result === 'known');
+    expect(await running.on.dev.issues(REPO)).toEqual([]);
+  });
+
+  test('waits for room without an issue, keeps its repair when it is closed, and loses it when its checks pass again', async () => {
     await using running = await open('failed_updates: [renovate], open_pull_requests: 1', UPDATES);
     const { dev } = running.on;
     const bot = await running.addUser('renovate');
@@ -211,8 +294,12 @@ describe('the red update of a bot', () => {
     await running.until(UPDATES, ({ reason }) => reason?.includes('open_pull_requests'));
     expect(await dev.issues(REPO)).toHaveLength(1);
 
-    await dev.setStatus(REPO, await push(dev, 'one'), 'ci', 'success');
-    await untilChecked(running, 1);
+    for (const verdict of ['known', 'passed'] as const) {
+      expect((await dev.pull(REPO, 3)).state).toBe('open');
+      running.pullReport = { breakage: { verdict, repaired: [] } };
+      await dev.setStatus(REPO, await push(dev, 'one'), 'ci', 'success');
+      await untilChecked(running, 1);
+    }
     await until(async () => (await dev.pull(REPO, 3)).state === 'closed');
     await running.work(UPDATES, {});
     await dev.editIssue(REPO, 4, { state: 'closed' });

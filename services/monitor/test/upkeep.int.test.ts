@@ -28,7 +28,33 @@ async function turnRed(running: RunningUpkeep, finding: (commit: string) => upke
   return commit;
 }
 
+async function untilChecked(running: RunningUpkeep, commit: string): Promise<void> {
+  const isChecked = `select from upkeep_runs where facts ->> 'commit' = $1 and step = 'ended'`;
+  await until(async () => (await running.on.sql.query(isChecked, [commit])).rowCount === 1);
+  await running.pass();
+}
+
 describe('a red default branch', () => {
+  test.each(['success', undefined] as const)(
+    'is found when CI fails behind a tip with the status %s',
+    async (status) => {
+      await using running = await RunningUpkeep.open('red_branch: report');
+      await running.until(RED, () => true);
+      await running.pass();
+      const bad = await running.push();
+      const tip = await running.push(status);
+      await running.pass();
+      running.finding = broken(bad);
+      await running.on.dev.setStatus(REPO, bad, 'ci', 'failure');
+      await running.pass(60_000);
+      await untilChecked(running, tip);
+      expect([await issuesOf(running), running.orders.length]).toMatchObject([
+        [{ title: 'main is red: adds' }],
+        1,
+      ]);
+    },
+  );
+
   test('gets one issue and one fix, which are closed when somebody else repairs it', async () => {
     await using running = await RunningUpkeep.open('red_branch: fix');
     const { dev } = running.on;
@@ -50,7 +76,14 @@ describe('a red default branch', () => {
     expect([issue!.title, others]).toEqual(['main is red: adds', []]);
     expect(issue!.body).toContain(`**The first bad commit** is ${bad}`);
 
-    await running.push('success');
+    running.finding = { verdict: 'known', repaired: [] };
+    await untilChecked(running, await running.push('success'));
+    expect((await dev.pull(REPO, 2)).state).toBe('open');
+
+    running.finding = { verdict: 'passed', repaired: ['adds'] };
+    await running.push();
+    await running.pass();
+    await running.pass(60_000);
     await running.until(RED, ({ last_run: last }) => last?.result === 'repaired');
     expect([(await dev.issue(REPO, 1)).state, (await dev.pull(REPO, 2)).state]).toEqual(['closed', 'closed']);
     expect((await dev.comments(REPO, 1)).filter(({ body }) => body.includes('**Repaired:**'))).toHaveLength(

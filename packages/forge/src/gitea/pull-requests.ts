@@ -74,17 +74,20 @@ const SignatureDocument = z
     return { commit: sha, state: verification?.verified ? 'verified' : failed };
   });
 
-const Address = z.object({ email: Text }).transform(({ email }) => email.toLowerCase());
+const Person = z.object({ email: Text, name: Text });
 const PullCommitDocument = z
   .object({
     sha: z.string(),
     parents: listOf(z.object({ sha: z.string() })),
-    commit: z.object({ author: Address, committer: Address }),
+    author: Author.catch(null),
+    commit: z.object({ author: Person, committer: Person }),
   })
-  .transform(({ sha, parents, commit }): PullCommit => ({
+  .transform(({ sha, parents, author, commit }): PullCommit => ({
     id: sha,
     parents: parents.map((parent) => parent.sha),
-    ...commit,
+    author: commit.author.email.toLowerCase(),
+    committer: commit.committer.email.toLowerCase(),
+    authorNames: [commit.author.name, ...(author ? [author.login] : [])],
   }));
 
 const ReviewDocument = z.object({

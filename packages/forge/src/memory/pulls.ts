@@ -175,7 +175,13 @@ export function memoryPulls(context: Context): PullRequests {
       ),
     listCommits: (number) =>
       commitsBetween(context.open(), startOf(context.open(), get(number)), get(number).pull.headCommit).map(
-        ({ id, parents, author }) => ({ id, parents, author, committer: author }),
+        ({ id, parents, author }) => ({
+          id,
+          parents,
+          author,
+          committer: author,
+          authorNames: author.split('@', 1),
+        }),
       ),
     listSignatures: (number) => [{ commit: get(number).pull.headCommit.id, state: 'unsigned' }],
     getDiff: (number) => diffOf(context.open(), get(number)),

@@ -35,7 +35,7 @@ export const UpkeepRules = z
       .boolean()
       .default(false)
       .describe(
-        'Without CI: WHOOSH runs the checks on each new head itself, for `red_branch` and `failed_updates`',
+        'WHOOSH runs the checks on each new head itself, whatever CI says, for `red_branch` and `failed_updates`',
       ),
     failed_updates: z
       .array(z.string().regex(/^[\w.-]{1,100}$/, 'write the login of the bot, such as `renovate`'))

@@ -93,6 +93,10 @@ async function readViews(db: Connection, filter: Filter): Promise<upkeep.SourceV
     .where(
       sql<boolean>`facts -> 'isPauseNotice' is null and (result is distinct from 'known' or facts ? 'pull')`,
     )
+    // So does a later check that only confirms this failure or its repair.
+    .where(
+      sql<boolean>`(facts ? 'isRecheck' and result in ('passed', 'reported') and not facts ?| array['reason', 'issue']) is not true`,
+    )
     .orderBy('run.repository_id')
     .orderBy('source')
     .orderBy('run.id', 'desc')

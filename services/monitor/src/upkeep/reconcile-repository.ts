@@ -13,7 +13,9 @@ import { afterReview, ended, endOfTask, findPausingFailure, isReview } from './d
 import { type Conditions, sourceNames } from './domain/source.ts';
 import { followUpdates } from './pulls/failed-updates.ts';
 import { followReviews } from './pulls/first-review.ts';
+import { withdrawOutdated } from './pulls/outdated-results.ts';
 import * as pullStore from './pulls/pull-store.ts';
+import { withdrawResults } from './pulls/shown-results.ts';
 import { followBranch } from './red-branch.ts';
 import { type DueRepository, saveRules } from './repository-store.ts';
 import * as runStore from './run-store.ts';
@@ -38,7 +40,6 @@ export async function reconcileRepository(deps: UpkeepDeps, due: DueRepository):
   if (!isMonitored(repository)) return null;
   const remote = forge.repository(repository.giteaId);
   const { rules, isInvalid } = due.pushes === due.pushesRead ? due : await readRules(deps, remote, due);
-  if (isInvalid) return null;
   const names = sourceNames(rules);
   let sources = await sourceStore.list(db, due.id);
   for (const name of names) {
@@ -58,6 +59,13 @@ export async function reconcileRepository(deps: UpkeepDeps, due: DueRepository):
     conditions: () => (conditions ??= readConditions(deps)),
   };
   const works = sources.map((source) => new SourceWork(place, source));
+  if (isInvalid) {
+    // Nothing starts, but the results of the last valid file no longer count.
+    const reviews = works.find(({ source }) => source.name === upkeep.FIRST_REVIEW);
+    const errors = reviews ? [...(await withdrawOutdated(reviews, withdrawResults)).values()] : [];
+    if (errors.length > 0) throw errors[0];
+    return null;
+  }
   // An ended task makes room for every source.
   for (const work of works) await followTasks(work);
   const [times, errors] = [[clock.now() + OPEN_INTERVAL_MS], [] as unknown[]];

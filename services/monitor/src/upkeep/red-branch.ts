@@ -1,25 +1,28 @@
 /** The source that watches the default branch: CI gives the hint, and a run without a model establishes the facts. */
-import { upkeep } from '@whoosh/contracts';
-import { type CheckList } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { breakageText, fixOrder, repairedText } from './domain/issue-text.ts';
 import {
   afterCheck,
   afterIssue,
+  areRepaired,
   ciState,
+  failedJobs,
+  findLastCheck,
   isRepairable,
-  isRepairedInCheck,
-  isRepairedInCi,
+  isRepaired,
   knownFailures,
+  passesInCi,
+  planCheck,
+  type Tip,
 } from './domain/red-branch.ts';
 import { ended, inStep, type Run } from './domain/run.ts';
+import { readEarlierCommits } from './earlier-commits.ts';
 import * as sourceStore from './source-store.ts';
 import { type SourceWork } from './source-work.ts';
 
 /** Without a webhook, nothing tells that CI has ended. So a new tip is read this often, for this long. */
 const CI_INTERVAL_MS = 15_000;
 const CI_WATCHED_MS = 60 * 60_000;
-const JOBS_MAX = 20;
 
 /** Returns when to look again, if that is sooner than usual. */
 export async function followBranch(work: SourceWork): Promise<Instant | undefined> {
@@ -32,46 +35,62 @@ export async function followBranch(work: SourceWork): Promise<Instant | undefine
   const since = work.memory?.tip?.commit === commit ? work.memory.tip.since : now;
   const ci = await remote.ci.listChecks(commit);
   const state = ciState(ci);
+  const earlier = rules?.check_heads === true ? [] : await readEarlierCommits(work, commit);
+  const oldCommit = work.memory?.oldCommit ?? commit;
+  const followsFailure = earlier.some(({ dueAt }) => dueAt === null);
+  const tip = { commit, ageMs: Math.abs(now - since), ci, isOld: commit === oldCommit, followsFailure };
+  const seemsGood = state === 'green' && !followsFailure && !work.runs.some(isRepairable);
   await work.remember({
-    oldCommit: work.memory?.oldCommit ?? commit,
+    oldCommit,
     tip: { commit, since },
-    ...(state === 'green' && { goodCommit: commit }),
+    earlier,
+    ...(seemsGood && { goodCommit: commit }),
   });
-  for (const run of work.runs.filter(isRepairable))
-    if (isRepairedInCi(run, ci)) await work.closeRepaired(run, (open) => repairedText(commit, open));
+  await closeRepaired(work, tip);
   if (work.source.pause !== null) return undefined;
   // Without a sandbox, the source says so before the first failure.
   if (await work.mayRunCode()) {
     for (const run of inStep(work.runs, 'announcing')) await announce(work, run, branch);
     for (const run of inStep(work.runs, 'starting')) await startFix(work, run);
-    if (inStep(work.runs, 'checking').length === 0) await checkTip(work, { branch, commit, ci });
+    if (inStep(work.runs, 'checking').length === 0) await checkTip(work, branch, tip);
   }
   const isOpen = state === 'pending' || (state === 'none' && rules?.check_heads !== true);
-  return isOpen && Math.abs(now - since) < CI_WATCHED_MS ? now + CI_INTERVAL_MS : undefined;
+  if (isOpen && tip.ageMs < CI_WATCHED_MS) return now + CI_INTERVAL_MS;
+  const times = earlier.flatMap(({ dueAt }) => dueAt ?? []);
+  return times.length === 0 ? undefined : Math.min(...times);
 }
 
-async function checkTip(
-  work: SourceWork,
-  { branch, commit, ci }: { readonly branch: string; readonly commit: string; readonly ci: CheckList },
-): Promise<void> {
+/** Only a check of the present tip can close an issue. */
+async function closeRepaired(work: SourceWork, { commit, ci }: Tip): Promise<void> {
+  const last = findLastCheck(work.runs);
+  const found = last?.facts.commit === commit ? last.facts.finding : undefined;
+  if (found === undefined) return;
+  for (const run of work.runs.filter((each) => each !== last && isRepairable(each))) {
+    const { issue, finding } = run.facts;
+    const isUnprovable = finding?.failing ? found.verdict === 'passed' : passesInCi(run, ci);
+    if (isRepaired(run, found, ci))
+      await work.closeRepaired(run, (open) => repairedText(run, { commit, found }, open));
+    // A person decides what no run can show, as for a skipped test. The next failure then gets its own issue.
+    else if (isUnprovable && issue && (await work.place.remote.issues.find(issue))?.state !== 'open')
+      await work.change(run, { isStanding: false });
+  }
+}
+
+async function checkTip(work: SourceWork, branch: string, tip: Tip): Promise<void> {
   const { source, memory, place } = work;
-  const { deps, rules } = place;
-  const state = ciState(ci);
-  const needsCheck =
-    state === 'red' ||
-    (state === 'none' && rules?.check_heads === true) ||
-    (state === 'green' && work.runs.some(isRepairable));
-  const cause = source.isRequested ? deps.newId() : `${commit}${state === 'red' ? ' red' : ''}`;
-  const isNew = commit !== memory?.oldCommit && !work.runs.some((run) => run.cause === cause);
-  if (!source.isRequested && !(needsCheck && isNew)) return;
-  const failed = ci.checks.filter((check) => check.state === 'failed').slice(0, JOBS_MAX);
+  const { commit, ci } = tip;
+  const plan = source.isRequested
+    ? { cause: place.deps.newId() }
+    : planCheck(tip, work.runs, place.rules?.check_heads === true);
+  if (plan === undefined) return;
+  const { cause, ...purpose } = plan;
   const breakage = {
     ...(memory?.goodCommit !== undefined && { good: memory.goodCommit }),
-    known: knownFailures(work.runs).slice(0, upkeep.KNOWN_FAILURES_MAX),
-    is_red_in_ci: state === 'red',
+    known: knownFailures(work.runs),
+    is_red_in_ci: ciState(ci) === 'red',
   };
   const head = { commit, branch, base_branch: branch, breakage };
-  const facts = { commit, jobs: failed.map(({ name, url }) => ({ name, url })) };
+  const facts = { commit, jobs: failedJobs(ci), ...purpose };
   await work.startCheck({ cause, facts }, head, async (trx) => {
     if (source.isRequested) await sourceStore.save(trx, source, { is_requested: false });
   });
@@ -87,10 +106,10 @@ async function takeFinding(work: SourceWork, run: Run): Promise<void> {
   }
   const { commit = '' } = run.facts;
   if (finding.verdict === 'passed') await work.remember({ goodCommit: commit });
-  for (const earlier of work.runs.filter(isRepairable))
-    if (isRepairedInCheck(earlier, { ...run.facts, finding }))
-      await work.closeRepaired(earlier, (open) => repairedText(commit, open));
-  const standing = work.runs.filter(({ isStanding }) => isStanding);
+  const standing = work.runs.filter(({ isStanding, facts }) => {
+    const tests = facts.finding?.failing?.tests;
+    return isStanding && !(tests && areRepaired(tests, finding));
+  });
   await work.change(run, afterCheck(run, finding, standing));
 }
 

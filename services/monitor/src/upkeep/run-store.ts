@@ -30,11 +30,16 @@ export async function list(db: Connection, repositoryId: string): Promise<Run[]>
 
 /** Returns false when its cause has had a run. Also deletes the oldest runs of its source. */
 export async function add(db: Connection, repositoryId: string, run: Run): Promise<boolean> {
-  const { id, source, cause, step, facts, createdAt } = run;
+  const { id, source, cause, step, result, facts, createdAt, endedAt } = run;
   const values = { id, source, cause, step, facts: JSON.stringify(facts), created_at: new Date(createdAt) };
   const added = await db
     .insertInto('upkeep_runs')
-    .values({ ...values, repository_id: repositoryId })
+    .values({
+      ...values,
+      repository_id: repositoryId,
+      result,
+      ended_at: endedAt === null ? null : new Date(endedAt),
+    })
     .onConflict((conflict) => conflict.doNothing())
     .returning('id')
     .executeTakeFirst();

@@ -74,12 +74,13 @@ export class SourceWork {
 
   /** @param alongside is stored in the same transaction, unless the cause has had a run */
   async add(
-    given: Pick<Run, 'cause' | 'step' | 'facts'>,
+    given: Pick<Run, 'cause' | 'step' | 'facts'> & Partial<Pick<Run, 'result'>>,
     alongside?: (trx: Transaction<DB>, run: Run) => Promise<void>,
   ): Promise<void> {
     const { deps, repository, runs } = this.place;
     const begun = { id: deps.newId(), source: this.source.name, createdAt: deps.clock.now() };
-    const run = { ...given, ...begun, result: null, isStanding: false, endedAt: null };
+    const endedAt = given.step === 'ended' ? begun.createdAt : null;
+    const run = { result: null, ...given, ...begun, isStanding: false, endedAt };
     const isNew = await deps.db.transaction().execute(async (trx) => {
       if (!(await runStore.add(trx, repository.id, run))) return false;
       await alongside?.(trx, run);

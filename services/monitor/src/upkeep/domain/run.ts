@@ -41,6 +41,12 @@ export interface RunFacts {
   readonly commit?: string;
   readonly jobs?: readonly FailedJob[];
   readonly finding?: upkeep.Breakage;
+  /** When the check of `pull` has ended. */
+  readonly checkedAt?: Instant | null;
+  /** Head, base or environment of `pull` has changed since its check began. */
+  readonly isOutdated?: true;
+  /** It was started to find out whether the failure of an earlier run is repaired. */
+  readonly isRecheck?: true;
   /** It only tells people that its source is paused. */
   readonly isPauseNotice?: true;
   readonly issue?: number;
@@ -95,6 +101,7 @@ export function findPausingFailure(runs: readonly Run[], resumedAt: Instant | nu
   const last = runs
     .filter(({ endedAt }) => endedAt !== null && endedAt > (resumedAt ?? 0))
     .filter(({ result, facts }) => !NEUTRAL.has(result) && facts.isPauseNotice !== true)
+    .filter(({ facts }) => facts.isRecheck !== true || facts.issue !== undefined)
     // Otherwise anybody could pause a source.
     .filter(({ facts }) => facts.pull?.isOutsider !== true)
     .toSorted((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0))

@@ -14,11 +14,23 @@ export interface Memory {
   /** The tip of the default branch when the source was turned on. It starts no work. */
   readonly oldCommit?: string;
   readonly goodCommit?: string;
-  readonly tip?: { readonly commit: string; readonly since: Instant };
+  readonly tip?: SeenCommit;
+  /** CI can still fail on these commits before the tip, and WHOOSH has checked neither them nor a later one. */
+  readonly earlier?: readonly EarlierCommit[];
   /** Changes of pull requests are noted for this source. `listed`: those that were open before it are known. */
   readonly pulls?: 'noted' | 'listed';
   /** The runs of the last day for authors without write access. */
   readonly outsiders?: readonly OutsiderRun[];
+}
+
+export interface SeenCommit {
+  readonly commit: string;
+  readonly since: Instant;
+}
+
+export interface EarlierCommit extends SeenCommit {
+  /** When to read its CI again. Null means that CI has failed. */
+  readonly dueAt: Instant | null;
 }
 
 export interface OutsiderRun {

@@ -30,12 +30,16 @@ const RESULTS: Readonly<Record<upkeep.RunResult, string>> = {
   merged: 'Its pull request is merged.',
   closed: 'Its pull request was closed.',
   stopped: 'It was stopped.',
-  outdated: 'The branch has moved on.',
+  outdated:
+    'Its results no longer count: the branch, its base or its environment has changed, or they are too old.',
   failed: 'It has failed.',
 };
 
 const REVIEW_RESULTS: Partial<typeof RESULTS> = { reported: 'The pull request has its results.' };
-const UPDATE_RESULTS: Partial<typeof RESULTS> = { known: 'The checks fail on the base in the same way.' };
+const UPDATE_RESULTS: Partial<typeof RESULTS> = {
+  known: 'The checks fail on the base in the same way.',
+  stopped: 'WHOOSH does not repair it.',
+};
 
 function pauseReason(pause: Pause, by: string | null): string {
   if (pause === 'person') return `${by ?? 'A person'} has paused it.`;

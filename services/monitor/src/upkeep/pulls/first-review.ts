@@ -3,16 +3,17 @@ import { type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
 import { readDiscussion } from '../../intake/trigger-events/read-discussion.ts';
-import { upkeepMarker } from '../domain/issue-text.ts';
 import { ended, isBusy, type Run } from '../domain/run.ts';
 import { type SourceWork } from '../source-work.ts';
+import { isReviewOwed } from './domain/inputs.ts';
 import { admitOutsider } from './domain/outsiders.ts';
-import { failedCheckText, reviewResults } from './domain/review-table.ts';
+import { failedCheckResults, reviewResults } from './domain/review-table.ts';
+import { isNamedBot } from './domain/update.ts';
 import { earlierFindings, listReviews } from './earlier-reviews.ts';
+import { showTable, withdrawResults, withdrawReview, writeStatuses } from './shown-results.ts';
 import { checkPull, findUnchanged, type Next, type Seen, watchPulls } from './watch-pulls.ts';
 
 const MINUTE_MS = 60_000;
-const TABLE_MARKER = upkeepMarker('table');
 
 export function followReviews(work: SourceWork): Promise<Instant | undefined> {
   const steps = [
@@ -20,17 +21,18 @@ export function followReviews(work: SourceWork): Promise<Instant | undefined> {
     ['starting', goOn],
     ['announcing', goOn],
   ] as const;
-  return watchPulls(work, { steps, look });
+  return watchPulls(work, { steps, look, withdraw: withdrawResults });
 }
 
 async function look(work: SourceWork, seen: Seen): Promise<Next> {
   const { deps, repository, remote, rules, conditions } = work.place;
   const { pull, facts, since, cause } = seen;
   const { number, headCommit: commit, author } = pull;
+  if (facts.hasNewBase) await withdrawReview(work, pull);
   if (pull.state !== 'open' || pull.isDraft || author === null || rules === null) return 'idle';
   const refusal = await deps.access.refusalOf(repository.giteaId, author.login);
-  const isNamedBot = rules.failed_updates.some((login) => login.toLowerCase() === author.login.toLowerCase());
-  if (refusal === 'bot' || isNamedBot || (await isOwn(work, pull))) return 'done';
+  if (refusal === 'bot' || isNamedBot(rules.failed_updates, author.login) || (await isOwn(work, pull)))
+    return 'done';
   const isOutsider = refusal !== undefined && refusal !== 'own_user';
   const isTrusted = !isOutsider && pull.headRepository === repository.giteaId;
   const task = await work.findTask(number);
@@ -39,7 +41,9 @@ async function look(work: SourceWork, seen: Seen): Promise<Next> {
   if (isOutsider && !isAsked && rules.outsiders_per_day === 0) return 'idle';
   const now = deps.clock.now();
   const quietAt = since + rules.quiet_minutes * MINUTE_MS;
-  if (!isAsked && (facts.done ?? facts.old) !== undefined && now < quietAt) return { at: quietAt };
+  const isRenewal = commit === facts.done;
+  if (!isAsked && !isRenewal && (facts.done ?? facts.old) !== undefined && now < quietAt)
+    return { at: quietAt };
   // `WHOOSH_UPKEEP=unisolated` does not count here.
   if (!isTrusted && (await conditions()).installation?.is_isolated !== true)
     return { at: now + OPEN_INTERVAL_MS, wait: 'untrusted_code' };
@@ -54,10 +58,12 @@ async function look(work: SourceWork, seen: Seen): Promise<Next> {
   // The request of a maintainer has its own agent.
   const runFacts = {
     pull: { number, commit, isTrusted, isOutsider },
-    endsAs: isAsked ? 'reported' : undefined,
+    endsAs: isAsked || (isRenewal && !isReviewOwed(work.runs, number, commit)) ? 'reported' : undefined,
   } as const;
-  await checkPull(work, seen, runFacts, { proof: { title: pull.title, labels: [...labels] }, earlier });
-  return 'done';
+  return await checkPull(work, seen, runFacts, {
+    proof: { title: pull.title, labels: [...labels] },
+    earlier,
+  });
 }
 
 /** With a person's token, the pull requests of this person have the same author as those of WHOOSH. */
@@ -75,7 +81,7 @@ async function takeResults(work: SourceWork, run: Run): Promise<void> {
   const commit = run.facts.pull?.commit ?? '';
   const facts = report
     ? { ...reviewResults(commit, report), sameAs: report.merged_into ?? [] }
-    : ({ report: failedCheckText(commit, reason), reason: reason ?? undefined, endsAs: 'failed' } as const);
+    : ({ ...failedCheckResults(commit, reason), reason: reason ?? undefined, endsAs: 'failed' } as const);
   await work.change(run, { step: 'announcing', facts });
 }
 
@@ -90,11 +96,13 @@ async function goOn(work: SourceWork, run: Run): Promise<void> {
   const since = reviews.at(-1)?.head;
   const isReviewed = since !== undefined && [pull.headCommit, ...sameAs].includes(since);
   const wantsReview = rules?.first_review === 'review' && endsAs === undefined && !isReviewed;
-  if (run.step === 'announcing') await writeStatuses(work, run, pull);
+  if (run.step === 'announcing') await writeStatuses(work, pull, run.facts.statuses);
   const isFree = before === undefined || !isBusy(before);
   if (wantsReview && !isFree) work.wait ??= 'other_work';
   const mayStart = wantsReview && isFree && !pull.isDraft && (await work.mayStartAgent(false));
   const issue = mayStart ? await remote.issues.find(pull.number) : undefined;
+  if (run.step === 'announcing')
+    await showTable(work, pull.number, table, { mayCreate: issue === undefined });
   if (issue !== undefined) {
     const review = {
       table,
@@ -103,34 +111,6 @@ async function goOn(work: SourceWork, run: Run): Promise<void> {
     };
     return await work.startTask(run, { issue, before, pull }, { order: '', review });
   }
-  if (run.step === 'announcing') await showTable(work, pull.number, table);
   if (!wantsReview) await work.change(run, ended(endsAs ?? 'reported'));
   else if (run.step === 'announcing') await work.change(run, { step: 'starting' });
-}
-
-/** Only where a protection asks for them. Elsewhere, WHOOSH marks no commit of a person as red. */
-async function writeStatuses(
-  { place: { remote } }: SourceWork,
-  { facts }: Run,
-  pull: PullRequest,
-): Promise<void> {
-  const { ownChecks } = await remote.branches.getRequirements(pull.baseBranch);
-  for (const status of facts.statuses ?? [])
-    if (ownChecks.some(({ names }) => names.includes(status.name)))
-      await remote.statuses.create(pull.headCommit, { ...status, url: pull.url });
-}
-
-/** A pull request has one such comment, so a later push notifies nobody. */
-async function showTable(
-  { place: { deps, remote } }: SourceWork,
-  number: number,
-  table: string,
-): Promise<void> {
-  const [own, comments] = [await deps.forge.getOwnUser(), await remote.issues.listComments(number)];
-  const known = comments.find(
-    ({ author, body }) => own !== undefined && author?.id === own.id && body.trimEnd().endsWith(TABLE_MARKER),
-  );
-  const body = `${table}\n\n${TABLE_MARKER}`;
-  if (known === undefined || !(await remote.issues.updateComment(known.id, body)))
-    await remote.issues.createComment(number, body);
 }

@@ -3,6 +3,7 @@ import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type Source, type Wait } from '../domain/source.ts';
+import { type Inputs } from './domain/inputs.ts';
 
 type Key = Pick<Source, 'repositoryId' | 'name'>;
 
@@ -16,6 +17,14 @@ export interface PullFacts {
   readonly done?: string | undefined;
   readonly head?: { readonly commit: string; readonly since: Instant } | undefined;
   readonly wait?: Wait | undefined;
+  /** What the check of `done` depends on. */
+  readonly inputs?: Inputs | undefined;
+  /** The results of `done` no longer count, so this head needs another check too. */
+  readonly isWithdrawn?: true | undefined;
+  /** The base has changed while a reviewer was working, so the status of that review must still be withdrawn. */
+  readonly hasNewBase?: true | undefined;
+  /** The statuses that a protection has required of this head. They stay up to date when its next base requires none. */
+  readonly statuses?: readonly string[] | undefined;
 }
 
 export interface PullRow {
@@ -87,6 +96,12 @@ export async function save(db: Connection, { repositoryId, name }: Key, row: Pul
         .doUpdateSet({ facts: values.facts, due_at: dueAt }),
     )
     .execute();
+}
+
+export async function addFacts(db: Connection, key: Key, number: number, facts: PullFacts): Promise<void> {
+  await sql`
+    update upkeep_pulls set facts = facts || ${JSON.stringify(facts)}::jsonb
+    where repository_id = ${key.repositoryId} and source = ${key.name} and number = ${number}`.execute(db);
 }
 
 export async function remove(db: Connection, key: Key, { number, hints }: PullRow): Promise<void> {

@@ -1,5 +1,5 @@
 /** What the sources that watch pull requests share: which ones to look at, and the check of a head. */
-import { type environments } from '@whoosh/contracts';
+import { type environments, type upkeep } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
@@ -7,6 +7,8 @@ import { clockOffset } from '../../conversation/domain/context.ts';
 import { inStep, type Run, type RunFacts, type WatchedPull } from '../domain/run.ts';
 import * as sourceStore from '../source-store.ts';
 import { type SourceWork } from '../source-work.ts';
+import { type Inputs } from './domain/inputs.ts';
+import { readInputs, type Withdraw, withdrawOutdated } from './outdated-results.ts';
 import * as store from './pull-store.ts';
 
 /** For one source. Further heads wait for the end of a check. */
@@ -23,43 +25,52 @@ export interface Seen {
   readonly cause: string;
 }
 
-/** `done`: this head needs nothing more. `idle`: only a change of the pull request helps. Otherwise when to look again. */
-export type Next = 'done' | 'idle' | { readonly at: Instant; readonly wait?: store.PullFacts['wait'] };
+/**
+ * `done`: this head needs nothing more. `inputs`: the same, until they change. `idle`: only a change of the pull request helps. Otherwise
+ * when to look again.
+ */
+export type Next =
+  | 'done'
+  | 'idle'
+  | { readonly inputs?: Inputs; readonly at?: Instant; readonly wait?: store.PullFacts['wait'] };
 
 export interface Watcher {
   /** What happens in each step of a run. */
   readonly steps: readonly (readonly [Run['step'], (work: SourceWork, run: Run) => Promise<void>])[];
-  /** For a pull request with a head that is new, or a closed one. */
+  /** For a pull request with a head that is new or has lost its results, or a closed one. */
   readonly look: (work: SourceWork, seen: Seen) => Promise<Next>;
+  readonly withdraw?: Withdraw;
 }
 
 /** Returns when to look again. A pull request that fails does not stop the others. */
-export async function watchPulls(work: SourceWork, { steps, look }: Watcher): Promise<Instant | undefined> {
+export async function watchPulls(
+  work: SourceWork,
+  { steps, look, withdraw }: Watcher,
+): Promise<Instant | undefined> {
   const { source, place } = work;
   const { db, clock, log } = place.deps;
   if (work.memory?.pulls === undefined) await work.remember({ pulls: 'noted' });
+  const unread = await withdrawOutdated(work, withdraw);
   if (source.pause !== null) return undefined;
-  let rows = await store.list(db, source);
+  const rows = await store.list(db, source);
   if (
     source.isRequested ||
     work.memory?.pulls !== 'listed' ||
     rows.some(({ number }) => number === store.ALL_OPEN)
-  ) {
+  )
     await listOpen(work, rows);
-    rows = await store.list(db, source);
-  }
   if (!(await work.mayRunCode())) return undefined;
-  const errors: unknown[] = [];
+  const errors = [...unread.values()];
   for (const [step, act] of steps)
-    for (const run of inStep(work.runs, step))
+    for (const run of inStep(work.runs, step).filter(({ facts }) => !unread.has(facts.pull?.number ?? 0)))
       await act(work, run).catch((error: unknown) => errors.push(error));
   const times: Instant[] = [];
   let reads = 0;
-  for (const row of rows) {
+  for (const row of await store.list(db, source)) {
     let { dueAt, facts } = row;
     const isDue = dueAt !== null && dueAt <= clock.now();
     // The end of a run is a hint.
-    if (isDue && mustWait(work, row.number)) continue;
+    if (isDue && (unread.has(row.number) || mustWait(work, row.number))) continue;
     if (isDue && (reads += 1) <= PULLS_READ_MAX)
       ({ dueAt, facts } = await lookAt(work, row, look).catch(async (error: unknown) => {
         log.warn(
@@ -93,7 +104,8 @@ async function listOpen(work: SourceWork, rows: readonly store.PullRow[]): Promi
   const since = (memory?.since ?? now) + clockOffset(forge.time, now);
   for (const { number, headCommit: commit, isDraft, openedAt } of pulls) {
     const row = rows.find((each) => each.number === number) ?? { number, facts: {}, hints: 0, dueAt: null };
-    if (source.isRequested) await store.save(db, source, { ...row, facts: {}, dueAt: now });
+    if (source.isRequested)
+      await store.save(db, source, { ...row, facts: { statuses: row.facts.statuses }, dueAt: now });
     else if (memory?.pulls !== 'listed' && !isDraft && (openedAt ?? 0) < since)
       await store.save(db, source, { ...row, facts: { old: commit } });
     else if (!isDraft && ![row.facts.old, row.facts.done, row.facts.head?.commit].includes(commit))
@@ -109,33 +121,35 @@ async function lookAt(work: SourceWork, row: store.PullRow, look: Watcher['look'
   const { source, place } = work;
   const { db, clock } = place.deps;
   const pull = row.number === store.ALL_OPEN ? undefined : await place.remote.pulls.find(row.number);
-  const { old, done, head: known } = row.facts;
+  const { old, done, head: known, isWithdrawn, statuses } = row.facts;
   const commit = pull?.headCommit ?? '';
   const head = known?.commit === commit ? known : { commit, since: clock.now() };
-  const isNew = pull !== undefined && commit !== old && commit !== done;
+  const isNew = pull !== undefined && (isWithdrawn === true || (commit !== old && commit !== done));
   // The cause must be the same after a crash.
-  if (isNew && head !== known) await store.save(db, source, { ...row, facts: { old, done, head } });
+  if (isNew && head !== known) await store.save(db, source, { ...row, facts: { ...row.facts, head } });
   const cause = `${row.number} ${commit} ${head.since}`;
   const next = isNew ? await look(work, { pull, facts: row.facts, since: head.since, cause }) : 'idle';
-  const { at = null, wait } = typeof next === 'object' && pull?.state === 'open' ? next : {};
-  const facts = {
-    old,
-    done: next === 'done' ? commit : done,
-    head: isNew && next !== 'done' ? head : undefined,
-    wait,
-  };
+  const { at = null, wait, inputs } = typeof next === 'object' && pull?.state === 'open' ? next : {};
+  const facts =
+    next === 'done' || inputs !== undefined
+      ? { old, done: commit, inputs, statuses }
+      : { ...row.facts, head: isNew ? head : undefined, wait, hasNewBase: undefined };
   const after = { ...row, facts, dueAt: at };
   await (pull?.state === 'open' ? store.save(db, source, after) : store.remove(db, source, row));
   return after;
 }
 
 /** @param more what the host should find out beside the checks */
-export function checkPull(
+export async function checkPull(
   work: SourceWork,
   { pull, cause }: Seen,
   facts: RunFacts & { readonly pull: WatchedPull },
-  more: { readonly proof?: { title: string; labels: string[] }; readonly earlier?: string[] } = {},
-): Promise<void> {
+  more: {
+    readonly proof?: { title: string; labels: string[] };
+    readonly earlier?: string[];
+    readonly breakage?: upkeep.BreakageOrder;
+  } = {},
+): Promise<Next> {
   const { number, commit, isTrusted } = facts.pull;
   const head: environments.RunHead = {
     commit,
@@ -143,13 +157,17 @@ export function checkPull(
     branch: `refs/pull/${number}/head`,
     base_branch: pull.baseBranch,
     ...(more.earlier && { earlier_heads: more.earlier }),
+    ...(more.breakage && { breakage: more.breakage }),
     pull: { number, is_trusted: isTrusted, ...(more.proof && { proof: more.proof }) },
   };
-  return work.startCheck({ cause, facts }, head);
+  const inputs = await readInputs(work, pull);
+  await work.startCheck({ cause, facts }, head);
+  return { inputs };
 }
 
-/** Undefined when it is closed, or has another head than the run. */
+/** Undefined when it is closed, or has other inputs than the run. */
 export async function findUnchanged({ place }: SourceWork, { facts }: Run): Promise<PullRequest | undefined> {
+  if (facts.isOutdated) return undefined;
   const pull = await place.remote.pulls.find(facts.pull?.number ?? 0);
   return pull?.state === 'open' && pull.headCommit === facts.pull?.commit ? pull : undefined;
 }

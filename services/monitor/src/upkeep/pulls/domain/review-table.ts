@@ -12,6 +12,9 @@ import {
   worstOf,
 } from '../../../pull-requests/domain/verdicts.ts';
 import { type RunFacts } from '../../domain/run.ts';
+import { type ChangedInput } from './inputs.ts';
+
+type Results = Pick<RunFacts, 'statuses'> & { readonly report: string };
 
 /** Gitea shows CI beside the table. */
 const WITHOUT_CI = {
@@ -23,10 +26,7 @@ const WITHOUT_CI = {
   notStarted: [],
 } as const;
 
-export function reviewResults(
-  commit: string,
-  report: environments.RunReport,
-): Pick<RunFacts, 'report' | 'statuses'> {
+export function reviewResults(commit: string, report: environments.RunReport): Results {
   const { checks, proof, notices } = report;
   const about = { proof, change: commit, submitted: commit };
   const verdicts = (style: Style) => {
@@ -64,6 +64,27 @@ export function reviewResults(
   };
 }
 
-export function failedCheckText(commit: string, reason: string | null): string {
-  return `**Not checked:** WHOOSH could not run the tests of commit ${shortCommit(commit)}. ${CELL.text(reason ?? '')}`.trimEnd();
+export function failedCheckResults(commit: string, reason: string | null): Results {
+  const text = `WHOOSH could not run the tests of commit ${shortCommit(commit)}`;
+  return {
+    report: `**Not checked:** ${text}. ${CELL.text(reason ?? '')}`.trimEnd(),
+    statuses: pendingStatuses(`Not checked: ${text}`),
+  };
+}
+
+const CHANGES: Readonly<Record<ChangedInput, string>> = {
+  head: 'the pull request has another commit',
+  base: 'the base has changed',
+  environment: 'the rules or secrets of the checks have changed',
+};
+
+export function withdrawnResults(commit: string, changed: ChangedInput): Results {
+  return {
+    report: `**Outdated:** ${CHANGES[changed]}, so the results of commit ${shortCommit(commit)} no longer count.`,
+    statuses: pendingStatuses(`Outdated: ${CHANGES[changed]}`),
+  };
+}
+
+function pendingStatuses(description: string): RunFacts['statuses'] {
+  return ['whoosh/checks', 'whoosh/proof'].map((name) => ({ name, state: 'pending', description }));
 }

@@ -1,7 +1,8 @@
 /** The issue of a failed update, and what its agent is told. */
+import { type PullCommit } from '@whoosh/forge';
 import { truncateUtf8 } from '@whoosh/stdx';
 import { sanitizeLine } from '../../../base/domain/sanitize.ts';
-import { CELL, names } from '../../../pull-requests/domain/inline-text.ts';
+import { CELL, names, shortCommit } from '../../../pull-requests/domain/inline-text.ts';
 import { failedJobsText, type IssueText } from '../../domain/issue-text.ts';
 import { type Run } from '../../domain/run.ts';
 
@@ -36,7 +37,23 @@ export function releaseNotes(body: string): string {
   return truncated ? `${text}\n[The rest is not shown]` : text;
 }
 
-export function greenUpdateText(update: number, pullRequest: number | undefined): string {
+export const CONFLICT_REASON =
+  'It has a conflict with its base, so WHOOSH waits until the bot has rebased it.';
+export const FORK_REASON =
+  'Its branch is in a fork, and a repair can begin only at a branch of this repository.';
+
+export function personReason({ id, author, authorNames = [] }: PullCommit): string {
+  const name = sanitizeLine(authorNames.at(-1) ?? author, TITLE_CHARACTERS_MAX);
+  return `Commit ${shortCommit(id)} is by ${name}, so a person seems to work on it. If that is a bot, add it to \`failed_updates\`.`;
+}
+
+/** @param removed the tests that have failed, and no longer exist */
+export function greenUpdateText(
+  update: number,
+  removed: readonly string[],
+  pullRequest: number | undefined,
+): string {
   const own = pullRequest === undefined ? '' : ` and its pull request #${pullRequest}`;
-  return `**Repaired:** #${update} passes now. WHOOSH closes the issue${own}.`;
+  const without = removed.length === 0 ? '' : `, but no longer runs ${names(removed, CELL)}`;
+  return `**Repaired:** #${update} passes now${without}. WHOOSH closes the issue${own}.`;
 }

@@ -1,18 +1,31 @@
 /** When the failed update of a bot gets a repair. */
-import { type PullRequest } from '@whoosh/forge';
-import { type Instant, sha256Hex } from '@whoosh/stdx';
+import { causeOf, CHECK_CAUSES, isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
+import { type PullCommit, type PullRequest } from '@whoosh/forge';
+import { sha256Hex } from '@whoosh/stdx';
 import { checkDetails } from '../../../pull-requests/domain/checks-text.ts';
+import { isUsualBot } from '../../../repositories/access/domain/account.ts';
 import { type Run as Check } from '../../../tasks/environments/domain/run.ts';
 import { ended, type Run, type RunChange, type Update } from '../../domain/run.ts';
 
-/** Without a webhook, nothing tells that CI has ended. So a head is read again, less and less often. */
-const CI_LOOKS = { firstMs: 15_000, shareOfAge: 0.25, untilMs: 24 * 3_600_000 };
+/**
+ * Returns a commit that shows that a person works on the update. A bot can commit under any name, so the first commit tells its address.
+ *
+ * @param commits newest first
+ * @param bots the logins in `failed_updates`
+ */
+export function findCommitOfPerson(
+  commits: readonly PullCommit[],
+  bots: readonly string[],
+): PullCommit | undefined {
+  const own = commits.filter(({ parents }) => parents.length < 2);
+  const isBot = (name: string) => isNamedBot(bots, name) || isUsualBot(name.replaceAll(' ', '-'));
+  return own.find(
+    ({ author, authorNames = [] }) => author !== own.at(-1)?.author && !authorNames.some(isBot),
+  );
+}
 
-export function nextLook(since: Instant, now: Instant): { readonly at: Instant } | 'idle' {
-  const ageMs = Math.abs(now - since);
-  return ageMs > CI_LOOKS.untilMs
-    ? 'idle'
-    : { at: now + Math.max(CI_LOOKS.firstMs, ageMs * CI_LOOKS.shareOfAge) };
+export function isNamedBot(bots: readonly string[], login: string): boolean {
+  return bots.some((bot) => bot.toLowerCase() === login.toLowerCase());
 }
 
 /** @param diff undefined when it is too large to read */
@@ -40,16 +53,28 @@ export function isKnownUpdate(runs: readonly Run[], number: number, { title, dig
 
 /** A model is paid only for a check that fails with the update, and not so on the base. */
 export function afterUpdateCheck(
-  { facts }: Run,
-  { report, reason }: Pick<Check, 'report' | 'reason'>,
+  { facts }: Pick<Run, 'facts'>,
+  { report, reason, endedAt }: Pick<Check, 'report' | 'reason' | 'endedAt'>,
 ): RunChange {
   if (report === null) return ended('failed', { reason: reason ?? undefined });
   const { checks, failing } = report;
   const broken = checks.filter(({ status }) => status === 'failed');
-  if (broken.length > 0) return { step: 'announcing', facts: { report: checkDetails(broken), failing } };
-  const unrun = checks.find(({ status }) => status === 'could_not_run');
-  if (unrun !== undefined)
-    return ended('failed', { reason: `${unrun.name} could not run. ${unrun.note ?? ''}`.trim() });
+  if (broken.length > 0)
+    return { step: 'announcing', facts: { report: checkDetails(broken), failing, checkedAt: endedAt } };
+  if (checks.length === 0)
+    return ended('stopped', {
+      reason: 'It is not checked, because WHOOSH knows no checks. `checks` in `.whoosh.yaml` can name them.',
+    });
+  const open = checks.find(isUndecided) ?? checks.find((check) => !isPassed(check));
+  if (open !== undefined) {
+    const cause = causeOf(open);
+    const why = cause
+      ? `, because ${CHECK_CAUSES[cause].reason}. ${CHECK_CAUSES[cause].nextStep}`
+      : `. ${open.note ?? ''}`;
+    return ended(isUndecided(open) ? 'failed' : 'stopped', {
+      reason: `${open.name} is not checked${why}`.trim(),
+    });
+  }
   if (checks.some(({ status }) => status === 'failed_before')) return ended('known');
   return ended(facts.jobs?.length ? 'only_in_ci' : 'passed');
 }
