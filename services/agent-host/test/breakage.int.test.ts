@@ -82,6 +82,65 @@ test('a failure that every commit has blames none, and a missing program is no f
   expect(await find(origin, origin.commit(FILES))).toEqual({ verdict: 'passed', repaired: [] });
 });
 
+test.each([true, false])(
+  'a commit that breaks the install is named with its error, and the fix is proven (guessed: %s)',
+  async (isGuessed) => {
+    const install = { run: 'cat lock', key: ['lock'], isGuessed };
+    await using origin = new TestRepository(
+      { checks: checksOf(['sh ci.sh']), install },
+      { ...FILES, lock: '1' },
+    );
+    const bad = origin.commit({ lock: null });
+    const commits = { base: origin.commit({ more: 'text' }), head: origin.commit({ lock: '2' }) };
+    await using runner = await openRunner(origin);
+    const found = await findBreakage(runner, commits.base, ORDER);
+    expect(found).toMatchObject({
+      failure: expect.stringContaining('cat: lock'),
+      bisection: { first_bad: { commit: bad } },
+    });
+    const order = { known: found.failing!.tests, is_red_in_ci: false };
+    expect(await findBreakage(runner, commits.base, order)).toEqual({ verdict: 'known', repaired: [] });
+    expect(await findBreakage(runner, commits.head, order)).toEqual({
+      verdict: 'passed',
+      repaired: ['install'],
+    });
+    const change = await readChange(runner.repository, commits, { lines: ['sh ci.sh'], areNew: false });
+    expect((await proveRepair({ ...runner, commits, change }, found.failing!))?.tests).toEqual(['cat lock']);
+  },
+);
+
+test('an install that only the cache lets pass on older commits blames none', async () => {
+  await using registry = open();
+  const install = { run: `cat '${join(registry.folder, 'origin/a')}'`, key: ['lock'], isGuessed: false };
+  await using origin = new TestRepository(
+    { checks: checksOf(['sh ci.sh']), install },
+    { ...FILES, lock: '1' },
+  );
+  expect((await find(origin, origin.main, { is_red_in_ci: false })).verdict).toBe('passed');
+  registry.commit({ a: null });
+  expect(await find(origin, origin.commit({ lock: '2' }))).toMatchObject({
+    verdict: 'unknown',
+    failure: expect.stringContaining('cat: '),
+  });
+});
+
+test('a commit that uses a missing program gets the blame when its parent passes', async () => {
+  await using origin = open();
+  const commit = origin.commit({ 'ci.sh': 'no-such-runner' });
+  expect(await find(origin, commit)).toMatchObject({ bisection: { first_bad: { commit } } });
+});
+
+test.each([
+  ['no test runs', 'echo 1..0', 'unknown', undefined],
+  ['the run is killed', 'echo ok 1 - adds; kill -9 $$', 'unknown', undefined],
+  ['the test is skipped', 'echo "ok 1 - adds # SKIP"; echo ok 2 - other; echo 1..2', 'passed', undefined],
+  ['the test is removed', 'echo ok 1 - other; echo 1..1', 'passed', ['adds']],
+])('a known failure is not repaired when %s', async (_, script, verdict, removed) => {
+  await using origin = open({ 'ci.sh': `echo TAP version 13; ${script}` });
+  const found = await find(origin, origin.main, { known: ['adds'], is_red_in_ci: false });
+  expect([found.verdict, found.repaired, found.removed]).toEqual([verdict, [], removed]);
+});
+
 test.each([
   ['repairs the code', { a: '1' }, ['tests/a.sh']],
   ['changes the test', { 'tests/a.sh': 'grep -q 2 a' }, undefined],

@@ -112,3 +112,16 @@ test.each([
   expect(result.files()).toContain('test/minus.test.js');
   expect(result.proof?.weakened.slice(0, 1)).toEqual(weakened);
 });
+
+test('a test that is killed, and then one in a suite where nothing passes, reproduce nothing', async () => {
+  await using gateway = await TestGateway.start(
+    { ...BUG, ...asking('reproduction') },
+    { ...FILES, 'lib.js': `exports.abs = () => { throw new Error('no licence'); };\n` },
+  );
+  const { reproduction, prompts } = await playRound(gateway, [
+    { files: testOf(`process.kill(process.ppid, 'SIGKILL')`), says },
+    { files: MINUS, says },
+  ]);
+  expect(prompts[1]).toContain('SIGKILL');
+  expect(reproduction).toMatchObject({ verdict: 'unknown', note: expect.stringContaining('No test passes') });
+});

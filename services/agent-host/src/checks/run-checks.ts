@@ -35,7 +35,7 @@ export async function runChecksAlone(options: RunPlace, request: RunRequest): Pr
 type RunPlace = Pick<ChecksOptions, 'environment' | 'source' | 'folder' | 'report' | 'signal'>;
 
 async function runOnce(options: RunPlace, request: RunRequest, processesBeside: number) {
-  const { commit, checks, order, only, label } = request;
+  const { commit, checks, order, only, label, skipsInstallCache } = request;
   const { environment, source, folder, report, signal } = options;
   await mkdir(folder, { recursive: true });
   // Programs print real paths.
@@ -47,7 +47,9 @@ async function runOnce(options: RunPlace, request: RunRequest, processesBeside: 
   await mkdir(root);
   resources.use(await enclose({ writable: [root] }));
   const absent = await source.checkOut(place.checkout, commit);
-  const workspace = resources.use(await environment.open({ ...place, signal, ...(label && { label }) }));
+  const workspace = resources.use(
+    await environment.open({ ...place, signal, skipsInstallCache, ...(label && { label }) }),
+  );
   const preparedMs = performance.now();
   const { steps } = workspace;
   const failedSteps = steps.filter(({ status }) => status === 'failed');

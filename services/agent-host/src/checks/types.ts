@@ -95,6 +95,8 @@ export interface RunRequest {
   readonly times?: number;
   /** An earlier run has shown the failure. So it also counts here when other runs could disturb this one. */
   readonly repeatsFailure?: boolean;
+  /** Runs the install also when the cache has its result. It gets no secrets then. */
+  readonly skipsInstallCache?: boolean;
   /** For the titles in the transcript. */
   readonly label?: string;
 }

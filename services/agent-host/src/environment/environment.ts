@@ -11,13 +11,20 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
   const resources = new AsyncDisposableStack();
   const tools = resources.use(new Tools(common));
   const defaultInstall = resources.use(new DefaultInstall(common, tools));
-  const open: Environment['open'] = async ({ checkout, home, label, isResumed = false, signal }) => {
+  const open: Environment['open'] = async ({
+    checkout,
+    home,
+    label,
+    isResumed = false,
+    skipsInstallCache,
+    signal,
+  }) => {
     const options = signal ? { ...common, signal: AbortSignal.any([common.signal, signal]) } : common;
     await using unfinished = new AsyncDisposableStack();
     const services = unfinished.use(await Services.reserve(options, home));
     const request = { checkout, home, label, services: services.values, defaults: services.clientVariables };
     const place = await preparePlace(options, tools, request);
-    const installer = new Installer(options, defaultInstall, place);
+    const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, place);
     const workspace = unfinished.use(new PreparedWorkspace(options, { place, installer, services }));
     await workspace.prepare(isResumed);
     resources.use(unfinished.move());

@@ -116,6 +116,7 @@ export interface Environment extends AsyncDisposable {
     readonly home: string;
     readonly label?: string;
     readonly isResumed?: boolean;
+    readonly skipsInstallCache?: boolean | undefined;
     /** Ends the commands of this workspace alone. */
     readonly signal?: AbortSignal;
   }): Promise<Workspace>;

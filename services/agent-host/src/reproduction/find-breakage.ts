@@ -1,21 +1,30 @@
 /** Finds out whether the tip of the default branch is broken, and by which commit. No model is involved. */
 import { type upkeep } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
-import { type Run } from '../checks/domain/outcome.ts';
+import { countTests, isPass, type Run } from '../checks/domain/outcome.ts';
+import { describeStep } from '../checks/domain/preparation.ts';
 import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { pathList } from '../domain/path-list.ts';
-import { type WorkRepository } from '../git/work-repository.ts';
 import { errorsByTest } from '../proof/domain/runs/missing-names.ts';
-import { bisect } from './bisect.ts';
-import { newFailures, type Outcomes, repairedOf, testsWith, withoutResult } from './domain/failures.ts';
+import { examineStep } from './broken-step.ts';
+import {
+  describeUndecided,
+  isCutShort,
+  newFailures,
+  type Outcomes,
+  repairedOf,
+  testsWith,
+  titleInSource,
+} from './domain/failures.ts';
+import { findFirstBad, olderCommits } from './find-first-bad.ts';
 import { repeat, RUNS, RUNS_PER_OLDER_COMMIT, type TestRunner } from './reproduce.ts';
 
 /** When CI has failed and the checks pass, a flaky test gets this many chances to show itself. */
 const RUNS_AGAINST_CI = 3;
 const EXAMINED_CHECKS_MAX = 3;
-/** Without a commit that is known to pass, the search tries those that lie so far back. A long step can miss a repair. */
-const DISTANCES = [1, 2, 4, 8, 16, 32, 64];
+/** A guessed step can fail on every commit. While CI and all checks pass, the search for its cause tries only this many. */
+const OLDER_COMMITS_WHILE_GREEN = 3;
 
 type Finding = Omit<upkeep.Breakage, 'repaired'>;
 
@@ -23,38 +32,118 @@ interface Suspect {
   readonly check: Check;
   readonly failing: upkeep.FailingTests;
   readonly run: CommitRun;
+  readonly isCutShort: boolean;
 }
 
+interface History {
+  readonly head: string;
+  /** The search for a commit that passes tries these in their order. */
+  readonly older: readonly string[];
+}
+
+/** @param runner with `needsSecrets`, only the tip can be installed, so no commit gets the blame for an install */
 export async function findBreakage(
-  runner: TestRunner,
+  runner: TestRunner & { readonly needsSecrets?: boolean },
   head: string,
   order: upkeep.BreakageOrder,
 ): Promise<upkeep.Breakage> {
+  const { repository, checks, all, beside } = runner;
+  if (all.length === 0)
+    return {
+      ...unknown('WHOOSH knows no checks. "checks" in .whoosh.yaml can name them.'),
+      repaired: [],
+      has_no_checks: true,
+    };
+  const skipsInstallCache = order.known.includes('install') && !runner.needsSecrets;
+  const run = await checks.runOn({ commit: head, checks: all, skipsInstallCache }, beside);
+  const [step] = run.failedSteps;
+  const passing = repairedOf(outcomesOf(run), order.known);
+  const repaired = order.known.filter((known) => {
+    const status = run.steps.find(({ name }) => name === known)?.status;
+    return status === undefined ? passing.includes(known) : status !== 'failed';
+  });
+  if (step !== undefined && order.known.includes(step.name)) return { verdict: 'known', repaired };
+  const older = await olderCommits(repository, head, order.good);
+  if (step?.exitCode != null && !(step.name === 'install' && runner.needsSecrets)) {
+    const isGreen = !order.is_red_in_ci && run.outcomes.size > 0 && run.outcomes.values().every(isPass);
+    const broken = await examineStep(
+      runner,
+      step,
+      head,
+      isGreen ? older.slice(0, OLDER_COMMITS_WHILE_GREEN) : older,
+    );
+    if (broken !== undefined) return { ...broken, repaired };
+  }
+  // An older commit must not pass only because its install is cached.
+  const finding = await examineChecks(
+    { ...runner, skipsInstallCache: step?.name === 'install' },
+    run,
+    { head, older },
+    order,
+  );
+  if (finding.verdict === 'unknown' && step !== undefined)
+    return { ...unknown(`${describeStep(step)} It runs \`${step.run}\`.`), failure: step.output, repaired };
+  const missing = finding.verdict === 'passed' ? order.known.filter((name) => !repaired.includes(name)) : [];
+  return { ...finding, repaired, ...(await explainMissing(runner, run, head, missing)) };
+}
+
+function unknown(note: string): Finding {
+  return { verdict: 'unknown', note };
+}
+
+async function examineChecks(
+  runner: TestRunner,
+  run: CommitRun,
+  history: History,
+  order: upkeep.BreakageOrder,
+): Promise<Finding> {
   const { checks, all, beside } = runner;
-  const unknown = (note: string): upkeep.Breakage => ({ verdict: 'unknown', repaired: [], note });
-  if (all.length === 0) return unknown('WHOOSH knows no checks. "checks" in .whoosh.yaml can name them.');
-  const runAll = () => checks.runOn({ commit: head, checks: all }, beside);
-  const run = await runAll();
   if (run.outcomes.size === 0) return unknown(['The checks could not run.', ...run.missing].join(' '));
   const outcomes = outcomesOf(run);
-  const repaired = repairedOf(outcomes, order.known);
   const findings: Finding[] = [];
   for (const suspect of suspectsOf(run, order.known).slice(0, EXAMINED_CHECKS_MAX)) {
-    const finding = await examine(runner, suspect, head, order.good);
-    if (finding.bisection !== undefined) return { ...finding, repaired };
-    findings.push(finding);
+    // The failed step explains it.
+    if (suspect.isCutShort && run.failedSteps.length > 0) continue;
+    const finding = await examine(runner, suspect, history);
+    if (finding.bisection !== undefined) return finding;
+    if (!suspect.isCutShort) findings.push(finding);
   }
   const finding = findings.find(({ verdict }) => verdict === 'broken') ?? findings[0];
-  if (finding !== undefined) return { ...finding, repaired };
-  const open = withoutResult(outcomes);
-  if (open.length > 0)
-    return { ...unknown(`A program is missing, or the time is over, in ${pathList(open)}.`), repaired };
-  if (outcomes.some(([, { exitCode }]) => exitCode !== 0)) return { verdict: 'known', repaired };
+  if (finding !== undefined) return finding;
+  const open = describeUndecided(
+    outcomes.filter(([check, { exitCode }]) => !exitCode || !order.known.includes(check)),
+  );
+  if (open.length > 0) return unknown(open.join(' '));
+  if (outcomes.some(([, { exitCode }]) => exitCode !== 0)) return { verdict: 'known' };
   for (let count = 1; order.is_red_in_ci && count < RUNS_AGAINST_CI; count += 1) {
-    const [flaky] = suspectsOf(await runAll(), []);
-    if (flaky !== undefined) return { ...describe('flaky', flaky, flaky.failing.tests), repaired };
+    const again = await checks.runOn({ commit: history.head, checks: all }, beside);
+    const [flaky] = suspectsOf(again, []);
+    if (flaky?.isCutShort) return unknown(describeUndecided(outcomesOf(again)).join(' '));
+    if (flaky !== undefined) return describe('flaky', flaky, flaky.failing.tests);
   }
-  return { verdict: 'passed', repaired };
+  return { verdict: 'passed' };
+}
+
+/** All checks pass without these known failures. A revert can have removed them. One that a file still names has only not run. */
+async function explainMissing(
+  { repository }: TestRunner,
+  { outcomes }: CommitRun,
+  head: string,
+  missing: readonly string[],
+): Promise<Pick<Finding, 'removed' | 'note'>> {
+  const hasTests = outcomes.values().some((outcome) => (countTests(outcome)?.passed ?? 0) > 0);
+  const removed: string[] = [];
+  for (const name of hasTests ? missing : []) {
+    const search = ['grep', '-qIFw', '-e', titleInSource(name), head];
+    if ((await repository.answer(search, { accept: [0, 1] })).code === 1) removed.push(name);
+  }
+  const left = missing.filter((name) => !removed.includes(name));
+  return {
+    ...(removed.length > 0 && { removed }),
+    ...(left.length > 0 && {
+      note: `The issue stays open, because what has failed has not run: ${pathList(left)}.`,
+    }),
+  };
 }
 
 function outcomesOf({ outcomes }: CommitRun): Outcomes {
@@ -66,7 +155,12 @@ function suspectsOf(run: CommitRun, known: readonly string[]): Suspect[] {
   return [...run.outcomes]
     .toSorted(([a], [b]) => Number(isStaticCheck(a)) - Number(isStaticCheck(b)))
     .flatMap(([check, outcome]) =>
-      newFailures([[check.name, outcome]], known).map((failing) => ({ check, failing, run })),
+      newFailures([[check.name, outcome]], known).map((failing) => ({
+        check,
+        failing,
+        run,
+        isCutShort: isCutShort(outcome),
+      })),
     );
 }
 
@@ -75,13 +169,7 @@ function describe(verdict: Finding['verdict'], { check, failing, run }: Suspect,
   return { verdict, failing: { ...failing, tests }, failure: error || run.outcomes.get(check)?.output || '' };
 }
 
-async function examine(
-  runner: TestRunner,
-  suspect: Suspect,
-  head: string,
-  good: string | undefined,
-): Promise<Finding> {
-  const { repository } = runner;
+async function examine(runner: TestRunner, suspect: Suspect, { head, older }: History): Promise<Finding> {
   const { check, failing } = suspect;
   let chosen = { tests: failing.tests, source: failing.source };
   let runs = await repeat(runner, check, head, chosen, RUNS - 1);
@@ -91,51 +179,15 @@ async function examine(
     runs = await repeat(runner, check, head, chosen, RUNS - 1);
   }
   const stable = testsWith('failed', runs, failing);
-  if (stable.length === 0) return describe('flaky', suspect, failing.tests);
+  if (stable.length === 0)
+    return runs.some((run) => testsWith('passed', [run], failing).length > 0)
+      ? describe('flaky', suspect, failing.tests)
+      : unknown(`\`${check.name}\` has failed, and its repetitions have no result.`);
   const tried = new Map<string, Promise<readonly Run[]>>();
   const on = async (commit: string, result: 'passed' | 'failed', tests: string[]) => {
     const run = () => repeat(runner, check, commit, chosen, RUNS_PER_OLDER_COMMIT);
     return testsWith(result, await tried.getOrInsertComputed(commit, run), { ...failing, tests });
   };
-  for (const since of await olderCommits(repository, head, good)) {
-    const tests = await on(since, 'passed', stable);
-    if (tests.length === 0) continue;
-    const test = async (commit: string) => {
-      if ((await on(commit, 'failed', tests)).length > 0) return 'bad';
-      return (await on(commit, 'passed', tests)).length === tests.length ? 'good' : 'unknown';
-    };
-    const bisection = await bisect({ repository, since, bad: head, test });
-    const bad = bisection.first_bad?.commit;
-    // A later commit can have broken the other tests.
-    const blamed = bad === undefined || bad === head ? tests : await on(bad, 'failed', tests);
-    const mergedBy = bad && (await findMerge(repository, bad, head));
-    return { ...describe('broken', suspect, blamed), bisection, ...(mergedBy && { merged_by: mergedBy }) };
-  }
-  return describe('broken', suspect, stable);
-}
-
-async function olderCommits(
-  repository: WorkRepository,
-  head: string,
-  good: string | undefined,
-): Promise<Set<string>> {
-  const count = `--max-count=${Math.max(...DISTANCES) + 1}`;
-  const [, ...older] = (await repository.line(['rev-list', '--first-parent', count, head])).split('\n');
-  const isUsable =
-    good !== undefined &&
-    good !== head &&
-    (await repository.has(good)) &&
-    (await repository.isAncestor(good, head));
-  return new Set([
-    ...(isUsable ? [good] : []),
-    ...DISTANCES.flatMap((distance) => older[distance - 1] ?? older.at(-1) ?? []),
-  ]);
-}
-
-/** The oldest commit of the branch itself that contains `commit`. */
-async function findMerge(repository: WorkRepository, commit: string, head: string): Promise<string> {
-  const list = async (...options: string[]) => (await repository.line(['rev-list', ...options])).split('\n');
-  const containing = new Set([commit, ...(await list('--ancestry-path', `${commit}..${head}`))]);
-  const own = await list('--first-parent', head, '--not', `${commit}^@`);
-  return own.findLast((each) => containing.has(each)) ?? commit;
+  const { names, ...blame } = await findFirstBad(runner.repository, { head, names: stable, on }, older);
+  return { ...describe('broken', suspect, names), ...blame };
 }

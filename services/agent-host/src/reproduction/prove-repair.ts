@@ -4,6 +4,7 @@ import { type Change } from '../proof/domain/change/change.ts';
 import { type Verdict } from '../proof/domain/runs/verdict.ts';
 import { commitEdits, type Commits } from '../proof/read-change.ts';
 import { RUNS_OF_A_PROOF } from '../proof/runs.ts';
+import { runStep } from './broken-step.ts';
 import { testsWith } from './domain/failures.ts';
 import { stableTests } from './domain/judge.ts';
 import { repeat, type TestRunner, WEAKER } from './reproduce.ts';
@@ -22,6 +23,7 @@ export async function proveRepair(
 ): Promise<Verdict | undefined> {
   const { repository, all, commits, change } = runner;
   const { source } = failing;
+  if (failing.is_step) return await proveStep(runner, commits, failing);
   const check = all.find(({ name }) => name === failing.check);
   if (check === undefined || change.changedCommands.length > 0) return undefined;
   const run = (commit: string, tests: readonly string[]) =>
@@ -37,4 +39,16 @@ export async function proveRepair(
     tests,
     notes: [...(update === undefined ? [] : [WITH_UPDATE]), ...(source === undefined ? [WEAKER] : [])],
   };
+}
+
+async function proveStep(
+  runner: TestRunner,
+  { base, head }: Commits,
+  { check, tests: [name = ''] }: upkeep.FailingTests,
+): Promise<Verdict | undefined> {
+  const isRepaired =
+    (await runStep(runner, name, base)) === 'failed' && (await runStep(runner, name, head)) === 'passed';
+  return isRepaired
+    ? { verdict: 'proven', tests: [check], notes: ['It is a step of the preparation, and no test.'] }
+    : undefined;
 }

@@ -29,6 +29,7 @@ export interface TestRunner {
   /** The checks of the plan, in their order. */
   readonly all: readonly Check[];
   readonly beside: Beside;
+  readonly skipsInstallCache?: boolean;
 }
 
 type Finding = Pick<
@@ -144,7 +145,7 @@ async function confirmFailure(
 
 /** Runs only these tests. When the runner then misses one, it runs all. */
 export async function repeat(
-  { checks, all, beside }: TestRunner,
+  { checks, all, beside, skipsInstallCache = false }: TestRunner,
   check: Check,
   commit: string,
   tests: Tests,
@@ -153,6 +154,7 @@ export async function repeat(
   const request = {
     commit,
     checks: neededFor(all, [check]),
+    skipsInstallCache,
     label: `the chosen tests, on ${commit.slice(0, 10)}`,
   };
   const run = async (only?: readonly string[]) =>

@@ -65,7 +65,7 @@ export async function checkHead(
   });
   const runner = { repository, checks, all: plan.checks, beside: NO_WORKSPACE };
   if (wanted) {
-    const breakage = await findBreakage(runner, head, wanted);
+    const breakage = await findBreakage({ ...runner, needsSecrets: plan.secrets.length > 0 }, head, wanted);
     await cache.trim(signal);
     const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
     return { outcome, reason: null, report: { ...emptyReport(run), breakage } };

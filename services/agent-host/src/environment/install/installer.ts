@@ -17,14 +17,15 @@ const WITHOUT_SECRETS =
 /** Installs the dependencies of one workspace. It never writes the cache, and never sees a secret. */
 export class Installer {
   readonly #options: EnvironmentOptions;
-  readonly #defaultInstall: DefaultInstall;
+  /** Without it, nothing comes from the cache. */
+  readonly #defaultInstall: DefaultInstall | undefined;
   readonly #place: Place;
   /** Holds the key of the installed files, for a restarted host. */
   readonly #keyFile: string;
   /** An install can change its own key files, so the key before it and the key after it both count. */
   #last: { readonly keys: readonly string[]; readonly step: Step } | undefined;
 
-  constructor(options: EnvironmentOptions, defaultInstall: DefaultInstall, place: Place) {
+  constructor(options: EnvironmentOptions, defaultInstall: DefaultInstall | undefined, place: Place) {
     this.#options = options;
     this.#defaultInstall = defaultInstall;
     this.#place = place;
@@ -51,11 +52,11 @@ export class Installer {
   async #install(described: Pick<Step, 'name' | 'run' | 'isGuessed'>, key: string): Promise<Step> {
     const { report, timeoutMs } = this.#options;
     const { display, commands, toolchain } = this.#place;
-    const { needsSecrets } = this.#defaultInstall;
+    const needsSecrets = this.#defaultInstall?.needsSecrets === true;
     const show = async (execute: () => Promise<CommandResult> | CommandResult) =>
       stepOf(described, await showCommand(display, described, async () => await execute()));
-    const cached = await this.#defaultInstall.findCached(key);
-    const found = cached ?? (await this.#defaultInstall.find(this.#place));
+    const cached = await this.#defaultInstall?.findCached(key);
+    const found = cached ?? (await this.#defaultInstall?.find(this.#place));
     report({ state: 'planning', notes: 'installs the dependencies' });
     const notes = this.#options.plan.secrets.length > 0 ? [WITHOUT_SECRETS] : [];
     if (found !== undefined && 'state' in found) {

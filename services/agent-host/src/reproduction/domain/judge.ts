@@ -1,6 +1,7 @@
 /** Decides what the run of a new test on unchanged code shows. */
 import { reproduction } from '@whoosh/contracts';
-import { type Outcome, type Run } from '../../checks/domain/outcome.ts';
+import { findObstacle } from '../../checks/domain/obstacle.ts';
+import { countTests, type Outcome, type Run } from '../../checks/domain/outcome.ts';
 import { type Change } from '../../proof/domain/change/change.ts';
 import {
   cannotLoad,
@@ -18,6 +19,7 @@ import {
   sourceOf,
   SOURCES,
 } from '../../proof/domain/runs/reported-tests.ts';
+import { isCutShort } from './failures.ts';
 
 /** With `source`, that report names the tests. Otherwise they are files, and the exit code decides. */
 export interface Tests {
@@ -48,6 +50,11 @@ export function judgeTest(
   if (base === undefined) return unknown('The checks could not run without the test.');
   if (tested.exitCode === null || isOnlyTimeout(tested.text, base.output))
     return unknown('The test reaches a time limit, which can also happen by chance.');
+  if (tested.obstacle?.cause === 'killed') return unknown(`The check has no result. ${tested.obstacle.text}`);
+  const failing = (tests: Tests, failure: string): Judgement => {
+    const doubt = findDoubt(base, tested, failure);
+    return doubt === undefined ? { is: 'failing', ...tests, failure } : unknown(doubt);
+  };
   const files = change.testFiles.filter(({ hasNews }) => hasNews).map(({ path }) => path);
   const newFailures = (source: Source) =>
     (tested[source]?.failures ?? []).filter(
@@ -68,8 +75,7 @@ export function judgeTest(
       .filter((name) => !own.some((other) => other.startsWith(`${name}/`)))
       .filter((name) => !lacksCode(errorOf(name)) && !lacksName(errorOf(name), change, absent));
     const [first] = tests;
-    if (first !== undefined)
-      return { is: 'failing', tests, source, failure: errorOf(first) || tested.output };
+    if (first !== undefined) return failing({ tests, source }, errorOf(first) || tested.output);
     const isBroken = own.length > 0 || failures.some(({ cause }) => cause !== undefined);
     return unknown(
       isBroken ? CANNOT_LOAD : `Only a test that the agent has not written fails: ${failures[0]?.name}`,
@@ -84,12 +90,10 @@ export function judgeTest(
       !hasStaticFinding(tested.text) &&
       change.changedCommands.length === 0
     )
-      return {
-        is: 'failing',
-        tests: files,
-        source: undefined,
-        failure: tested.output.slice(-reproduction.FAILURE_CHARACTERS_MAX),
-      };
+      return failing(
+        { tests: files, source: undefined },
+        tested.output.slice(-reproduction.FAILURE_CHARACTERS_MAX),
+      );
     return unknown('The check fails, but not in the new test.');
   }
   if (tested.exitCode !== 0 && (named === undefined || tested.gap !== undefined))
@@ -106,6 +110,18 @@ export function judgeTest(
   };
 }
 
+/** Returns why the environment, and not the bug, can be the cause of the new test's failure. */
+function findDoubt(base: Outcome, tested: Outcome, failure: string): string | undefined {
+  const obstacle = findObstacle(1, failure.split('\n'), 1);
+  const isOnBase = obstacle?.signs.some((sign) => base.obstacle?.signs.includes(sign));
+  if (obstacle && (isOnBase || obstacle.cause === 'service'))
+    return `The test needs something that this environment does not have. ${obstacle.text}`;
+  // A runner can stop at the first failure, or count whole packages. So a test that passes without the new one counts too.
+  if (countTests(tested)?.passed === 0 && !countTests(base)?.passed)
+    return 'No test passes here, so the failure shows nothing. It counts only beside a test that passes.';
+  return undefined;
+}
+
 /** The tests that have this result in each of these runs. Without a run, none has. */
 export function stableTests(
   runs: readonly Outcome[],
@@ -115,7 +131,10 @@ export function stableTests(
 ): string[] {
   const isStable = (test: string) =>
     resultsOf(runs, test, source, passingCode).every((each) => each === result);
-  return runs.length === 0 || runs.some(({ exitCode }) => exitCode === null) ? [] : tests.filter(isStable);
+  const isEmpty = ({ exitCode, gap }: Outcome) => exitCode === 0 && gap !== undefined;
+  return runs.length === 0 || runs.some((run) => isCutShort(run) || isEmpty(run))
+    ? []
+    : tests.filter(isStable);
 }
 
 /**
