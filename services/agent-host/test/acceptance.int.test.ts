@@ -75,10 +75,7 @@ test('required criteria go back to the agent until they pass, and others are onl
 test('after its last turn, a required criterion that still fails is submitted as failed', async () => {
   await using gateway = await startStep(orderOf({ C1: `sh ${OWN_TEST}` }, ['C1']));
   const round = await playRound(gateway, [
-    'echo hi > greeting.txt',
-    ':',
-    ':',
-    ':',
+    ...['hi', 'hey', 'ho', 'ha'].map((word) => `echo ${word} > greeting.txt`),
     'echo hello > greeting.txt',
   ]);
   expect([round.prompts.length, statuses(round.acceptance)]).toEqual([4, { C1: 'failed' }]);

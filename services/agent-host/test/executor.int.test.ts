@@ -44,7 +44,7 @@ test('failing checks go back to the agent, and failures of the base do not count
   expect(result.notices).toContain('Left out: `setup.txt`, because the setup wrote them, not the agent.');
   expect(result.checks).toMatchObject([
     { name: 'greeting', status: 'passed', exit_code: 0 },
-    { name: 'old', status: 'failed_before', exit_code: 1 },
+    { name: 'old', status: 'could_not_run', exit_code: 1 },
   ]);
   const { branch } = gateway.task;
   expect(gateway.git('diff', '--name-only', 'main', branch)).toBe('new.txt');
