@@ -155,6 +155,14 @@ test('a stored pass of the base blames no change after the base has begun to fai
   expect((await check({ 'README.md': 'a' })).results).toMatchObject([{ status: 'could_not_run' }]);
 });
 
+test('code that ends the process before the tests of node:test fails the check', async () => {
+  const { check } = await open(
+    { test: `${NODE} --test` },
+    { 'a.mjs': '', 'a.test.mjs': `import test from 'node:test'; import './a.mjs'; test('works');` },
+  );
+  expect((await check({ 'a.mjs': 'process.exit(0);' })).results).toMatchObject([{ status: 'failed' }]);
+});
+
 test('reads only the reports that the check has written', async () => {
   const report = (name: string) =>
     `<testsuite><testcase name="${name}"><failure/></testcase><testcase name="good"/></testsuite>`;

@@ -7,7 +7,8 @@ import { comparableDigest, findErrors } from './comparable.ts';
 import { findObstacle, Obstacle } from './obstacle.ts';
 import { withoutPassedGoTests } from './reports/compiled.ts';
 import { readOutput, readReportFiles } from './reports/read-reports.ts';
-import { findAll, numbering, SCRIPT_FILE, splitLines, type TestReport } from './reports/report.ts';
+import { findAll, hasLine, numbering, SCRIPT_FILE, splitLines, type TestReport } from './reports/report.ts';
+import { EARLY_EXIT_MARK } from './runners.ts';
 
 /** Raise it when the same run would give another outcome, so that stored outcomes are no longer used. */
 export const OUTCOME_VERSION = 4;
@@ -41,6 +42,8 @@ export const Outcome = z.object({
   /** Whether the runner has found tests, and skipped all of them. */
   isSkipped: z.boolean().optional(),
   obstacle: Obstacle.optional(),
+  /** The beginning of the error of the first failed test. */
+  firstError: z.string().optional(),
 });
 export type Outcome = z.infer<typeof Outcome>;
 
@@ -61,6 +64,9 @@ const FAIL_FAST =
   /(?:^|\s)(?:--?fail-?fast|--bail)\b(?![= ](?:0|false))|\b(?:mocha\b.* -b|unittest\b.* -f)\b/;
 const MISSING =
   /(?:command not found|: not found|Error 12[67])$|Cannot find (?:module|package) '[^./]|No module named|Missing script:/m;
+/** pytest or unittest, without a redirection or an option that keeps the summary from WHOOSH. */
+const ALWAYS_REPORTS =
+  /^(?!.*(?:[>|]| -qq| --(?:co\b|collect-only|version|help)))(?:.*(?: -m| run|&&) |\S*\/)?(?:pytest|unittest)(?: |$)/;
 const SKIPPED =
   /\b[1-9]\d* (?:tests? )?(?:skip|pending|ignored)|\bskipped[ :=]+[1-9]|--- SKIP: |# SKIP\b(?! +0)/i;
 /** node:test counts each file without tests as one passed test, also a helper in the folder `test`. */
@@ -103,7 +109,13 @@ export function outcomeOf(check: FinishedCheck): Outcome {
     inOutput: inOutput && testsOf(inOutput),
     gap,
     ...(gap === 'tests' && !hasFailed && SKIPPED.test(text) && { isSkipped: true }),
-    ...(hasFailed && { obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length) }),
+    ...(hasFailed && {
+      obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length),
+      firstError: (messages.find(Boolean) ?? findAll(splitLines(shown), /^ +\w+_test\.go:\d+: .*/)[0])?.slice(
+        0,
+        ERROR_CHARACTERS_MAX,
+      ),
+    }),
   };
 }
 
@@ -163,6 +175,7 @@ function findGap(
   );
   if (exitCode === null) return 'time';
   if (exitCode === 0) {
+    if (hasExitedEarly(check, lines, reports)) return 'rest';
     // What WHOOSH has not read completely counts as the output of an unknown script.
     if (reports.length === 0 || check.isCut || check.reports.includes(undefined)) return undefined;
     if (reports.every((report) => report.isStopped || !report.isComplete)) return 'rest';
@@ -181,6 +194,21 @@ function findGap(
   if (scripts.some((script) => script.includes(' && ') && !isLastTest(script))) return 'chain';
   const isStopped = reports.some((report) => report.isStopped || (!report.isComplete && !check.isCut));
   return isStopped || (hasRunTests && commands.some((each) => FAIL_FAST.test(each))) ? 'rest' : undefined;
+}
+
+/** Code under test can end its process with the exit code 0, and some runners do not notice it. */
+function hasExitedEarly(
+  { line }: FinishedCheck,
+  lines: readonly string[],
+  reports: readonly TestReport[],
+): boolean {
+  if (reports.length === 0)
+    return ALWAYS_REPORTS.test(line) || hasLine(lines, /^ +● +process\.exit called with/);
+  // node:test names a file as passed when none of its tests has reported.
+  const exits = lines.filter((each) => each.includes(EARLY_EXIT_MARK));
+  return reports.some(({ names }) =>
+    names?.some((name) => SCRIPT_FILE.test(name) && exits.some((exit) => exit.endsWith(name))),
+  );
 }
 
 export interface Run extends Outcome {

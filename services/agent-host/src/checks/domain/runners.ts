@@ -83,6 +83,9 @@ function wordsOf(names: readonly string[], pattern: RegExp): string[] | undefine
   return words.length > 0 && words.length === names.length ? [...new Set(words)] : undefined;
 }
 
+/** A file of node:test prints this and its path when it ends its own process. */
+export const EARLY_EXIT_MARK = '[process.exit has ended]';
+
 /**
  * Each Node process of a check loads it, in whatever version the repository uses. In the first process of a runner, it adds options.
  * Mocha takes only one reporter, so a listener writes its report, in the format of Jest.
@@ -131,6 +134,13 @@ if (env.WHOOSH_RUNNER) {
     const option = '--test-name-pattern=^(' + anyOf(parts) + ')$';
     if (process.allowedNodeEnvironmentFlags.has('--test-name-pattern')) env.NODE_OPTIONS += ' ' + JSON.stringify(option);
     else process.execArgv.push(option);
+  }
+  if (env.NODE_TEST_CONTEXT && !titles.length && !process.execArgv.includes('--test-force-exit')) {
+    let hasEnded = false;
+    process.once('beforeExit', () => (hasEnded = true));
+    process.once('exit', (code) => {
+      if (!code && !hasEnded && process.moduleLoadList.includes('NativeModule test')) fs.writeSync(2, '${EARLY_EXIT_MARK} ' + main + '\n');
+    });
   }
   // A test can start a runner itself. Mocha may first start the process that runs the tests.
   if (runner && runner !== 'mocha') delete env.WHOOSH_RUNNER;

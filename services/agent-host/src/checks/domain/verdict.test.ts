@@ -236,6 +236,14 @@ test.each([
 });
 
 test.each([
+  ['python3 -m pytest -q', '.'],
+  ['npm test', '  ●  process.exit called with "0"\n'],
+  ['go test ./...', '=== RUN   TestA\n--- PASS: TestA (0.00s)\n=== RUN   TestB\nok  \tm\t0.1s\n'],
+])('%s has not passed when a test ends its process with the exit code 0', (line, output) => {
+  expect(compare({ line, output, exitCode: 0 }, { exitCode: 0, output: '' }).status).toBe('failed');
+});
+
+test.each([
   ['npm test', 'npm test'],
   ['cd web && npm test', 'cd web && npm test'],
   ['lint "a && b" && test', `lint "a && b" && echo '${LAST_COMMAND_MARK}' && test`],

@@ -154,8 +154,11 @@ function isObstructed(check: Check, head: Outcome, base: Outcome): boolean {
   if (obstacle?.cause === 'killed' || obstacle?.cause === 'time') return true;
   const [now, before] = [countTests(head), countTests(base)];
   const hasNewError = findNewErrors(head, base).some((line) => !now?.failed || !NAMES_A_TEST.test(line));
-  if (obstacle === undefined)
-    return before?.passed === 0 && now?.passed === 0 && head.gap === base.gap && !hasNewError;
+  if (obstacle === undefined) {
+    // An unknown cause can give each test another message. It is still there while all errors of the base are.
+    const persists = Object.keys(base.errors).length > 0 && findNewErrors(base, head).length === 0;
+    return before?.passed === 0 && now?.passed === 0 && head.gap === base.gap && (!hasNewError || persists);
+  }
   if (!before?.passed) return !hasNewError || !isStaticCheck(check);
   // Beside passing tests, each further failure must show the obstacle too.
   const isExplained =
@@ -165,13 +168,18 @@ function isObstructed(check: Check, head: Outcome, base: Outcome): boolean {
 }
 
 /** Names the most specific cause of a failure that the base has too. */
-function notChecked({ obstacle, gap, errors, output }: Outcome, missing: readonly string[]): Verdict {
+function notChecked(
+  { obstacle, gap, firstError, errors, output }: Outcome,
+  missing: readonly string[],
+): Verdict {
   const status = 'could_not_run';
   if (missing.length > 0) return { status, cause: 'preparation', note: missing.join(' ') };
   if (obstacle !== undefined) return { status, cause: obstacle.cause, note: obstacle.text };
   const [cause, note] = gap === undefined ? (['nothing_passes', ''] as const) : GAPS[gap];
   const error =
-    Object.values(errors).find((line) => !line.endsWith('|-')) ?? output.trim().split('\n').at(-1);
+    firstError ??
+    Object.values(errors).find((line) => !line.endsWith('|-') && !NAMES_A_TEST.test(line)) ??
+    output.trim().split('\n').at(-1);
   return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
 }
 

@@ -19,6 +19,7 @@ export const readGo: Reader = (lines) => {
       continue;
     }
     const isVerbose = hasLine(printed, /^=== RUN /);
+    isStopped ||= state.startsWith('ok') && isVerbose && !hasLine(printed, /PASS$/);
     if (state.startsWith('ok') && !isVerbose && !rest.includes('[no tests to run]')) passed += 1;
     for (const test of findAll(printed, /^\s*--- PASS: (\S+)/)) names.push(`${name} › ${test}`);
     const tests = findAll(printed, /^\s*--- FAIL: (\S+)/);
