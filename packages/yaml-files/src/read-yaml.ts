@@ -1,5 +1,6 @@
 import { type Document } from 'yaml';
 import type * as z from 'zod';
+import { removeEmptyKeys } from './empty-keys.ts';
 import { explainIssue } from './explain-issue.ts';
 import { fitScalars, keepSpelling } from './fit-scalars.ts';
 import { type ParsedYaml, parseYaml } from './parse-yaml.ts';
@@ -13,6 +14,8 @@ export interface YamlOptions {
   readonly charactersMax?: number;
   /** Changes the document before the schema checks it. */
   readonly prepare?: (document: Document) => void;
+  /** An empty key counts as missing where a list or a mapping belongs. With this, it does so everywhere. */
+  readonly allowsEmptyScalars?: boolean;
   /** Near misses are accepted at these paths, because a sentence keeps its sense with them. */
   readonly isProse?: (path: Path) => boolean;
   /** Replaces the usual explanation of what the schema has rejected. */
@@ -63,7 +66,7 @@ export function readYaml<Value>(
 function check<Value>(
   { document }: ParsedYaml,
   schema: z.ZodType<Value>,
-  { prepare, explain }: YamlOptions,
+  { prepare, explain, allowsEmptyScalars = false }: YamlOptions,
 ): { value?: Value; problems: readonly Problem[] } {
   keepSpelling(document);
   prepare?.(document);
@@ -78,7 +81,10 @@ function check<Value>(
     }
     const read = schema.safeParse(content, { reportInput: true });
     if (read.success) return { value: read.data, problems: [] };
-    if (!isLast && fitScalars(document, read.error.issues)) continue;
+    if (!isLast) {
+      const isFitted = fitScalars(document, read.error.issues);
+      if (removeEmptyKeys(document, read.error.issues, allowsEmptyScalars) || isFitted) continue;
+    }
     return {
       problems:
         explain?.(read.error, content) ?? read.error.issues.flatMap((issue) => explainIssue(issue, schema)),

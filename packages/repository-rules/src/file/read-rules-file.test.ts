@@ -140,6 +140,8 @@ test.each([
   ['setup: a\nreview:never', /^line 2: .*with a space after the sign/],
   ['paths:\nprotected: [a]', /^`protected` in line 2: .*indent it below `paths`/],
   ['limits:\n  files: 3\n  checks: [a]', /^`limits.checks` in line 3: .*indent it less/],
+  ['upkeep:\n  shedules:', /did you mean `schedules`/],
+  ['services:\n  db:\n    run:', /^`services.db.run`/],
   ['Checks: [a]', /did you mean `checks`/],
   ['review: no', /^`review` in line 1: expected .*never/],
   ['merge: aproved', /did you mean `approved`/],
@@ -152,6 +154,17 @@ test.each([
 
 test.each([
   ['install: no\nsetup: Off', { install: false, setup: false }],
+  [
+    'upkeep:\n  check_heads: yes\n  schedules:\n  # - name: a',
+    { upkeep: { check_heads: true, schedules: [] } },
+  ],
+  ['upkeep:\n  failed_updates:\n  red_branch: # fix', { upkeep: { failed_updates: [], red_branch: 'off' } }],
+  ['paths:\n  protected:\n  allowed: [a]\nlimits:\n  files:', { paths: { protected: [], allowed: ['a'] } }],
+  [
+    'install:\n  run: a\n  key:\nchecks:\n- name: 1\n  run: b\n  report:',
+    { install: { run: 'a' }, checks: [{ name: '1' }] },
+  ],
+  ['setup:\ninstall:\nreview:\nenv:\n  EMPTY:', { env: { EMPTY: '' } }],
   ['setup: "false"', { setup: 'false' }],
   ['checks: [{name: 1.10, run: true}]', { checks: [{ name: '1.10', run: 'true' }] }],
   ['env: {on: no, True: 1.10, B: null}', { env: { on: 'no', True: '1.10', B: 'null' } }],

@@ -26,7 +26,7 @@ export function rulesFileNotices(source: string | undefined = ''): string[] {
 }
 
 function read(source: string): YamlReading<RulesFile> {
-  return readYaml(source, RulesFile, { prepare });
+  return readYaml(source, RulesFile, { prepare, allowsEmptyScalars: true });
 }
 
 function shorten(problems: readonly YamlProblem[]): string[] {
@@ -36,13 +36,7 @@ function shorten(problems: readonly YamlProblem[]): string[] {
 }
 
 function prepare(document: Document): void {
-  const { contents } = document;
-  if (!isMap(contents)) return;
-  // A key whose entries are all commented out has the value null.
-  contents.items = contents.items.filter(
-    ({ key, value }) =>
-      !(isScalar(value) && value.value === null && Object.hasOwn(RulesFile.shape, String(key))),
-  );
+  if (!isMap(document.contents)) return;
   // `setup: no` names no command.
   for (const node of [document.get('install', true), document.get('setup', true)]) {
     if (!isScalar(node) || node.type !== 'PLAIN') continue;
