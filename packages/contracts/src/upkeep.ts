@@ -132,6 +132,7 @@ export const SourceView = z.object({
   name: z.string(),
   state: z.enum(['on', 'waiting', 'paused']),
   reason: z.string().nullable().describe('Why it waits or is paused, and what helps'),
+  notices: z.array(z.string()).optional().describe('What is probably a mistake in the times of a schedule'),
   next_run_at: Timestamp.nullable().describe('Of a schedule'),
   last_run: RunView.nullable(),
 });

@@ -7,5 +7,6 @@ export * from './plan.ts';
 export { isImageListEntry, isListedImage } from './image-list.ts';
 export { planEnvironment } from './plan-environment.ts';
 export { filesToRead } from './recognise/find-projects.ts';
+export { scheduleDoubts } from './upkeep/schedule-doubts.ts';
 export { localTime, nextRun } from './upkeep/schedule.ts';
 export { type Schedule, UpkeepRules, watchingSources } from './upkeep/upkeep-rules.ts';

@@ -145,6 +145,12 @@ describe('a schedule', () => {
   const daily = (name: string) =>
     `{name: ${name}, cron: "0 ${(new Date().getUTCHours() + 12) % 24} * * *", task: Tidy the ${name}.}`;
 
+  test('with a likely mistake says so in its issue and in the list', async () => {
+    await using running = await RunningUpkeep.open('schedules: [{name: docs, cron: "* 6 29 2 *", task: a}]');
+    await running.until('docs', ({ notices }) => notices?.[0]?.includes('every minute'));
+    expect((await until(async () => (await issuesOf(running))[0])).body).toContain('every minute');
+  });
+
   test('runs once with two replicas, says nothing without a change, and waits for its pull request', async () => {
     await using running = await RunningUpkeep.open(`schedules: [${daily('docs')}]`);
     const { dev, calls } = running.on;

@@ -15,7 +15,9 @@ export function upkeepText(overview: upkeep.Overview, options: TableOptions): st
   const heads = ['REPOSITORY', 'SOURCE', 'STATE', 'NEXT RUN', 'LAST RUN', 'COST', 'RESULT'];
   const notes = [
     ...(leftOut > 0 ? [`${leftOut} more are left out. Name a repository to see them.`] : []),
-    ...items.flatMap(({ repository, name, reason }) => (reason ? `${repository} ${name}: ${reason}` : [])),
+    ...items.flatMap(({ repository, name, reason, notices = [] }) =>
+      [...(reason ? [reason] : []), ...notices].map((text) => `${repository} ${name}: ${text}`),
+    ),
     ...problems.map(({ repository, text }) => `${repository}: ${text}`),
     ...(budget
       ? [

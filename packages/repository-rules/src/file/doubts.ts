@@ -1,6 +1,7 @@
 /** Parts of a valid file that are probably mistakes. Each of them can also be meant, so the file is still used. */
 import { misspeltPlaceholders } from '@whoosh/stdx';
 import { type Path, type Problem } from '@whoosh/yaml-files';
+import { scheduleDoubts } from '../upkeep/schedule-doubts.ts';
 import { RulesFile } from './rules-file.ts';
 
 type Written = (path: Path) => string;
@@ -33,6 +34,12 @@ export function findDoubts(file: RulesFile, written: Written): Problem[] {
             'this sets a variable. If you mean the key of the file, remove its indent',
         ],
       ),
+    ),
+    ...(file.upkeep?.schedules ?? []).flatMap((schedule, index) =>
+      scheduleDoubts(schedule).map(({ key, message }) => ({
+        path: ['upkeep', 'schedules', index, key],
+        message,
+      })),
     ),
     ...(['protected', 'allowed'] as const).flatMap((key) =>
       file.paths[key].flatMap((pattern, index) =>

@@ -34,7 +34,30 @@ export function isTimeZone(name: string): boolean {
   }
 }
 
-export function isCron(cron: string): boolean {
+const FIELDS = [
+  ['minute', '0 to 59'],
+  ['hour', '0 to 23'],
+  ['day', '1 to 31'],
+  ['month', '1 to 12, or JAN to DEC'],
+  ['weekday', '0 to 7, or SUN to SAT'],
+] as const;
+
+/** Says which field is wrong. Returns undefined for a valid expression. */
+export function cronProblem(cron: string): string | undefined {
+  if (isCron(cron)) return undefined;
+  const fields = cron.trim().split(/\s+/);
+  if (fields.length !== FIELDS.length)
+    return `write minute, hour, day, month and weekday in quotes, such as \`"0 6 * * MON"\`. It needs exactly these 5 fields`;
+  const wrong = FIELDS.findIndex(
+    (_, index) => !isCron(fields.map((field, at) => (at === index ? field : '*')).join(' ')),
+  );
+  const [name, values] = FIELDS[wrong] ?? [];
+  return name === undefined
+    ? 'it never runs, because this month has no such day'
+    : `the ${name} (field ${wrong + 1}) is invalid. Write ${values}, \`*\`, a list such as \`1,3\`, a rising range such as \`1-5\`, or a step such as \`*/2\``;
+}
+
+function isCron(cron: string): boolean {
   try {
     // The library would take a text with a colon for a single date.
     return !cron.includes(':') && nextRun({ cron, time_zone: 'UTC' }, 0) !== undefined;

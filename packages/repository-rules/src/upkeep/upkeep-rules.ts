@@ -1,7 +1,7 @@
 /** The key `upkeep` of `.whoosh.yaml`. */
 import * as z from 'zod';
 import { text, upkeep } from '@whoosh/contracts';
-import { isCron, isTimeZone } from './schedule.ts';
+import { cronProblem, isTimeZone } from './schedule.ts';
 
 const SCHEDULES_MAX = 20;
 const BOTS_MAX = 20;
@@ -19,7 +19,10 @@ const Schedule = z.strictObject({
   cron: z
     .string()
     .max(200)
-    .refine(isCron, 'write minute, hour, day, month and weekday in quotes, such as `"0 6 * * MON"`'),
+    .superRefine((cron, context) => {
+      const message = cronProblem(cron);
+      if (message !== undefined) context.addIssue({ code: 'custom', message });
+    }),
   time_zone: z.string().max(100).refine(isTimeZone, 'write a name such as `Europe/Berlin`').default('UTC'),
   task: text(10_000).min(1).describe('What the agent does in each run'),
 });

@@ -112,6 +112,7 @@ async function readViews(db: Connection, filter: Filter): Promise<upkeep.SourceV
       repository_url: row.url,
       name: row.name,
       ...stateOf(source),
+      notices: [...(source.memory?.notices ?? [])],
       next_run_at: nextAt === undefined ? null : isoTime(nextAt),
       last_run: last
         ? runView(runOf(last), last.cost === null ? null : Number(last.cost) / MILLIONTHS)

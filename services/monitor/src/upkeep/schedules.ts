@@ -2,7 +2,7 @@
 import { localTime, nextRun, type Schedule } from '@whoosh/repository-rules';
 import { assert, type Instant } from '@whoosh/stdx';
 import * as workStore from '../tasks/work-store.ts';
-import { scheduleOrder, scheduleText } from './domain/issue-text.ts';
+import { scheduleNotices, scheduleOrder, scheduleText } from './domain/issue-text.ts';
 import { ended, isBusy, type Run } from './domain/run.ts';
 import * as sourceStore from './source-store.ts';
 import { type SourceWork } from './source-work.ts';
@@ -17,7 +17,7 @@ export async function followSchedule(work: SourceWork, schedule: Schedule): Prom
   // People do not want the runs that a pause, or a pull request which they have closed, has held back.
   const skippedUntil = Math.max(source.resumedAt ?? 0, last?.result === 'closed' ? (last.endedAt ?? 0) : 0);
   const isMissed = planned <= now && planned > skippedUntil && source.pause === null;
-  await work.remember({ timing, nextAt: isMissed ? planned : next });
+  await work.remember({ timing, notices: scheduleNotices(schedule), nextAt: isMissed ? planned : next });
   if (source.pause !== null || !(await work.mayRunCode())) return undefined;
   const number = await ensureOwnIssue(work, schedule);
   if (last?.step === 'working' && (isMissed || source.isRequested)) work.wait = 'last_run';

@@ -1,6 +1,6 @@
 /** The issues of upkeep, and what its agents are told. */
 import { upkeep } from '@whoosh/contracts';
-import { type Schedule } from '@whoosh/repository-rules';
+import { type Schedule, scheduleDoubts } from '@whoosh/repository-rules';
 import { code } from '../../base/domain/markdown.ts';
 import { codeBlock, codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
 import { CELL, names, shortCommit, someOf } from '../../pull-requests/domain/inline-text.ts';
@@ -104,10 +104,20 @@ export function repairedText(
   return `${result}. WHOOSH closes the issue${own}.`;
 }
 
-export function scheduleText({ name }: Schedule): IssueText {
+export function scheduleNotices(schedule: Schedule): string[] {
+  return scheduleDoubts(schedule).map(
+    ({ key, message }) => `Check its ${key} ${code(schedule[key])}: ${message}.`,
+  );
+}
+
+export function scheduleText(schedule: Schedule): IssueText {
+  const { name } = schedule;
+  const notices = scheduleNotices(schedule)
+    .map((notice) => `\n\n${notice}`)
+    .join('');
   return {
     title: `Schedule: ${name}`,
-    body: `WHOOSH runs the schedule ${code(name)} of \`.whoosh.yaml\` here. That file has its times and its task. A run with nothing to do writes nothing.\n\nThis issue stays open after a merge. Close it to pause the schedule.`,
+    body: `WHOOSH runs the schedule ${code(name)} of \`.whoosh.yaml\` here. That file has its times and its task. A run with nothing to do writes nothing.${notices}\n\nThis issue stays open after a merge. Close it to pause the schedule.`,
   };
 }
 

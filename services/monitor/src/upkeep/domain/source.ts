@@ -10,6 +10,8 @@ export interface Memory {
   readonly issue?: number | undefined;
   /** The expression and the time zone from which `nextAt` follows. */
   readonly timing?: string;
+  /** What is probably a mistake in that timing. */
+  readonly notices?: readonly string[];
   readonly nextAt?: Instant | undefined;
   /** The tip of the default branch when the source was turned on. It starts no work. */
   readonly oldCommit?: string;

@@ -88,6 +88,9 @@ function SourceRow(props: { live: LiveData; source: upkeep.SourceView; onChange:
       <div>
         <b>{name}</b> <Chip state={state} />
         {reason && <p>{reason}</p>}
+        {source.notices?.map((notice) => (
+          <p key={notice}>{notice}</p>
+        ))}
         <p>{last ? <LastRun run={last} url={source.repository_url} /> : 'It has not run yet.'}</p>
         {next && (
           <p class="hint">
