@@ -7,8 +7,11 @@ import { writePrivateFile } from '../files/private-file.ts';
 import { readIfExists } from '../files/read-if-exists.ts';
 import { findHome, isAtWork } from '../home/home.ts';
 import { printOnStdout as print } from '../progress.ts';
-import { shellSettings, systemdUnit, UNIT_MARK } from '../up/domain/systemd-unit.ts';
+import { shellSettings, systemdUnit, UNIT_MARK, unitVariables } from '../up/domain/systemd-unit.ts';
 import { answersFile } from '../up/draft.ts';
+
+const WITHOUT_SYSTEMD =
+  'Run `whoosh up --detach` after each start of the machine, or let its own service manager run `whoosh up --no-input`.';
 
 function unitFolder(): string {
   return join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'systemd', 'user');
@@ -24,6 +27,8 @@ async function ownUnit(): Promise<{ readonly file: string; readonly text: string
 }
 
 export async function install(): Promise<void> {
+  if (process.platform !== 'linux')
+    throw new Error(`This command needs Linux with systemd. ${WITHOUT_SYSTEMD}`);
   const home = await findHome({});
   if (!existsSync(answersFile(home)))
     throw new Error('A service cannot ask questions. Run `whoosh up` once first.');
@@ -35,6 +40,14 @@ export async function install(): Promise<void> {
   if (isReplaced) await writePrivateFile(`${file}.old`, before);
   await writePrivateFile(file, text);
   print(`Wrote ${file}${isReplaced ? '. The former one is beside it, with the ending .old' : ''}.`);
+  const names = Object.entries(unitVariables(process.env)).map(([name, value]) =>
+    value === process.env[name] ? name : `${name} (without its password)`,
+  );
+  print(
+    `It has these variables of your shell: ${names.join(', ')}. When they change, run this command again.`,
+  );
+  if (!existsSync('/run/systemd/system'))
+    print(`  ! systemd does not run on this machine now. ${WITHOUT_SYSTEMD}`);
   const missing = shellSettings(process.env).join(', ');
   if (missing !== '')
     print(

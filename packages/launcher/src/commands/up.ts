@@ -68,7 +68,10 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const isAdded = await finishStart(home, file, draft, print);
   if (home.isSample && (await ownAgents(settings.env)).length === 0)
     print('Each start of the demo makes new work. `whoosh logs --sample --follow whoosh` shows it.');
-  const hint = home.isSample ? '' : ' `whoosh service install` starts it with the machine.';
+  const hint =
+    home.isSample || process.platform !== 'linux'
+      ? ''
+      : ' `whoosh service install` starts it with the machine.';
   print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.${hint}`);
   requireAdded(isAdded);
 }

@@ -11,3 +11,18 @@ test('paths stay text in the unit, and no key gets into it', () => {
   ]);
   expect(shellSettings(shell)).toEqual(['WHOOSH_OPENAI_API_KEY']);
 });
+
+test('the unit has the toolchains, mirrors and certificates of agents, and outlives a lack of memory', () => {
+  const kept = {
+    JAVA_HOME: '/jdk',
+    npm_config_registry: 'https://npm',
+    PIP_CERT: '/ca',
+    https_proxy: 'http://a:b@proxy',
+  };
+  const shell = { ...kept, GOPROXY: 'https://ada:secret@go', LOG_LEVEL: 'debug' };
+  const lines = systemdUnit(['whoosh'], '/data', shell).split('\n');
+  for (const [name, value] of Object.entries({ ...kept, GOPROXY: 'https://go' }))
+    expect(lines).toContain(`Environment="${name}=${value}"`);
+  expect(lines).toContain('OOMPolicy=continue');
+  expect(shellSettings(shell)).toEqual(['LOG_LEVEL']);
+});
