@@ -1,10 +1,11 @@
 /** Finds bubblewrap, which makes the sandboxes of agents, and tries it. */
-import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { existsSync, readFileSync } from 'node:fs';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withFileLock } from '../files/file-lock.ts';
 import { cacheDirectory } from '../paths.ts';
 import { runProgram } from '../processes/run-program.ts';
+import { bubblewrapAdvice } from './bubblewrap-advice.ts';
 import { installFromCondaForge } from './conda-forge.ts';
 import { findExecutables, pathFolders } from './executables.ts';
 import { type SourceContext, SourceUnavailable } from './program-source.ts';
@@ -23,7 +24,6 @@ const TRIAL = [
   'true',
 ];
 const TRIAL_TIMEOUT_MS = 30_000;
-const APPARMOR_SWITCH = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';
 
 /** Its message says why, and how to repair it. */
 export class NoSandbox extends Error {
@@ -40,10 +40,10 @@ export async function workingBubblewrap(context: SourceContext): Promise<string>
     await runProgram(program, TRIAL, { env, timeoutMs: TRIAL_TIMEOUT_MS });
     return program;
   } catch (cause) {
-    const isAppArmor = (await readFile(APPARMOR_SWITCH, 'utf8').catch(() => '')).trim() === '1';
-    const repair = isAppArmor
-      ? `AppArmor must allow it. As root, write \`profile whoosh-bwrap ${program} flags=(unconfined) { userns, }\` after the line \`abi <abi/4.0>,\` into /etc/apparmor.d/whoosh-bwrap, and run \`systemctl reload apparmor\`.`
-      : 'It needs user namespaces: `sysctl user.max_user_namespaces` must be above 0. A Docker container does not allow them.';
+    const repair =
+      program.includes('/') && !existsSync(program)
+        ? 'This program does not exist. Correct WHOOSH_SANDBOX_PROGRAM, or remove that setting.'
+        : bubblewrapAdvice(program, readSystemFile);
     throw new NoSandbox(`This machine cannot start a sandbox: ${(cause as Error).message}\n${repair}`, {
       cause,
     });
@@ -67,4 +67,12 @@ async function install(context: SourceContext): Promise<string> {
     });
   });
   return program;
+}
+
+function readSystemFile(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8').trim();
+  } catch {
+    return undefined;
+  }
 }
