@@ -1,4 +1,6 @@
 const VOLATILE: readonly RegExp[] = [
+  // The agent host gives each run a TMPDIR such as /var/tmp/whoosh-tmp-a1B2c3/4.
+  /whoosh-tmp-\w{6}\/\d+(?:\/(?:pytest-of-[^\s/]+\/)?[^\s/'":]+)?/g,
   /(?:~|(?<![\w.])(?:\/private|\/var)?)\/(?:tmp|var\/folders)\/(?:pytest-of-[^\s/]+\/)?[^\s/'":]+/g,
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|\b0x[\da-f]{6,}\b|\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{7,64}\b/gi,
   /\b\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d[:_]\d\d[:_]\d\d(?:[._,]\d+)?(?:Z|[+-]\d\d:?\d\d)?)?/g,

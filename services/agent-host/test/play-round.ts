@@ -6,11 +6,16 @@ import { type TestGateway } from './test-gateway.ts';
 export const TASK = { title: 'Add a greeting', body: 'Greet the reader.' };
 export const DONE = { outcome: 'done', title: 'Add a greeting', summary: 'It greets.' };
 
+export interface PlayOptions extends Partial<HostOptions> {
+  /** Waits for what the host does after its result. Then the host is killed. */
+  readonly afterResult?: (() => Promise<unknown>) | undefined;
+}
+
 /** Plays one round with an agent that runs one shell script per turn, and returns its result. */
 export async function playRound(
   gateway: TestGateway,
   turns: readonly (string | Step)[],
-  options: Partial<HostOptions> = {},
+  options: PlayOptions = {},
 ) {
   const steps = turns.map((turn) =>
     typeof turn === 'string' ? { run: `set -e\n${turn}`, says: DONE } : turn,
@@ -24,6 +29,7 @@ export async function playRound(
   await until(() => gateway.results.length > before, { timeoutMs: 60_000, describe: () => host.log() });
   const result = gateway.results[before];
   if (result === undefined) throw new Error('no result');
+  await options.afterResult?.();
   const { branch } = gateway.task;
   return {
     ...result,

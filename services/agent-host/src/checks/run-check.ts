@@ -7,6 +7,7 @@ import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
 import { PRELOAD, runnerOptions, type RunnerRequest, runnerVariables } from './domain/runners.ts';
 import { watchReports } from './report-files.ts';
 import { files } from '../sandbox/files.ts';
+import { temporaryFolder } from '../sandbox/temporary-folders.ts';
 
 export async function runCheck(
   workspace: Workspace,
@@ -28,6 +29,14 @@ export async function runCheck(
   // The same tests can be in both.
   const own = await readOwn();
   const reports = own.length > 0 ? own : await readAsked();
-  const finished = { isCut: false, ...line, ...result, checkout, home, reports };
+  const finished = {
+    isCut: false,
+    ...line,
+    ...result,
+    checkout,
+    home,
+    temporary: temporaryFolder(home),
+    reports,
+  };
   return { ...outcomeOf(finished), text: textOf(finished) };
 }

@@ -47,6 +47,7 @@ export interface CodingAgentOptions {
   readonly onlyReads?: boolean;
   readonly checkout: string;
   readonly home: string;
+  readonly temporary?: string;
   /** An earlier session to continue. */
   readonly resume?: string | undefined;
   readonly onEvent: (event: AgentEvent) => void;

@@ -10,6 +10,7 @@ import { toolEnvironment } from '../environment/machine.ts';
 import { writeAgentPrograms } from './agent-program.ts';
 import { type AgentStart, type CodingAgentOptions } from './coding-agent.ts';
 import { files } from '../sandbox/files.ts';
+import { temporaryFolder } from '../sandbox/temporary-folders.ts';
 
 /** The program of the built-in agent. It is a process of its own, as every coding agent. */
 const BUILTIN = fileURLToPath(new URL('../../../agent-sim/src/builtin-agent.ts', import.meta.url));
@@ -52,7 +53,12 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
     compile_cache: process.env['NODE_COMPILE_CACHE'] ?? '',
     ...(model !== undefined && { model_url: model.url, model_token: model.key }),
   };
+  const screenshots = join(home, 'tmp/screenshots');
   await files.makeFolder(join(home, 'tmp'));
+  // Scripts of operators save their pictures in `$TMPDIR/screenshots`.
+  const alias = join(temporaryFolder(home), 'screenshots');
+  if ((await files.exists(screenshots)) && (await files.status(alias)) === undefined)
+    await files.link(alias, screenshots);
   for (const [name, content] of Object.entries(profile.files)) {
     const path = join(home, name);
     await files.write(path, fill(content, values), { mode: 0o600 });

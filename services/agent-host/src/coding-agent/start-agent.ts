@@ -10,6 +10,7 @@ import { prepareAgent } from './environment.ts';
 import { LimitedAgent } from './limited-agent.ts';
 import { mcpNotices } from './mcp-notices.ts';
 import { ModelCalls } from './model-calls.ts';
+import { temporaryFolder } from '../sandbox/temporary-folders.ts';
 
 export interface AgentPlace {
   readonly env: Pick<Env, 'WHOOSH_AGENT_PROFILE' | 'WHOOSH_ENDPOINT'>;
@@ -55,7 +56,17 @@ export async function startAgent(
     }
     agent.onEvent(event);
   };
-  const options = { ...prepared, ...agent, onEvent, onUpdate, profile, checkout, home, log };
+  const options = {
+    ...prepared,
+    ...agent,
+    onEvent,
+    onUpdate,
+    profile,
+    checkout,
+    home,
+    temporary: temporaryFolder(home),
+    log,
+  };
   const started = profile.protocol === 'acp' ? await AcpAgent.start(options) : new CommandAgent(options);
   // The agent closes it from now on.
   resources.move();

@@ -7,6 +7,7 @@ import { sharedProfileVariables, type Variables } from '../domain/environment/va
 import { imageVariables } from './image.ts';
 import { findProgram } from './programs.ts';
 import { proxyVariables } from '../sandbox/sandboxes.ts';
+import { temporaryFolder } from '../sandbox/temporary-folders.ts';
 
 /** `make` puts this folder before the operator's PATH. It has the Node, tsc and vitest of WHOOSH. */
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../../node_modules/.bin');
@@ -51,7 +52,7 @@ export function toolEnvironment(home: string): Variables {
     ...proxyVariables(),
     PATH: operatorPath(env['PATH'] ?? ''),
     HOME: home,
-    TMPDIR: join(home, 'tmp'),
+    TMPDIR: temporaryFolder(home),
     TERM: 'dumb',
     GIT_TERMINAL_PROMPT: '0',
   };

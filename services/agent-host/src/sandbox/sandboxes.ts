@@ -10,6 +10,7 @@ import { type Readable, type Writable } from 'node:stream';
 import { type OwnFiles } from './isolation.ts';
 import { PROXY_PORT, Sandbox, type Shared } from './sandbox.ts';
 import { type ProcessOptions } from './sandboxed-process.ts';
+import { createTemporaryFolder } from './temporary-folders.ts';
 
 const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
 const LOOPBACK = 'localhost,127.0.0.1,::1';
@@ -41,18 +42,24 @@ export function hasSandboxes(): boolean {
   return round !== undefined;
 }
 
-/** Gives these folders a sandbox of their own, until dispose. Only the host may have changed the folders above them. */
-export async function enclose(own: OwnFiles): Promise<AsyncDisposable | undefined> {
-  if (round === undefined) return undefined;
-  const { shared, open } = round;
-  const sandbox = await Sandbox.create(shared, own);
-  open.add(sandbox);
-  return {
-    async [Symbol.asyncDispose]() {
+/**
+ * Gives these folders a sandbox of their own, until dispose. Only the host may have changed the folders above them. The first one also gets
+ * a TMPDIR, with or without sandboxes.
+ */
+export async function enclose(own: OwnFiles): Promise<AsyncDisposable> {
+  await using resources = new AsyncDisposableStack();
+  const temporary = resources.use(await createTemporaryFolder(own.writable[0] ?? ''));
+  if (round !== undefined) {
+    const { shared, open } = round;
+    const writable = temporary ? [...own.writable, temporary.path] : own.writable;
+    const sandbox = await Sandbox.create(shared, { ...own, writable });
+    open.add(sandbox);
+    resources.defer(async () => {
       open.delete(sandbox);
       await sandbox.stop();
-    },
-  };
+    });
+  }
+  return resources.move();
 }
 
 /** Undefined without sandboxes. */

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
-import { access, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { access, mkdtemp, mkdtempDisposable, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
+import { createTemporaryFolder, openTemporaryRoot, temporaryFolder } from '../sandbox/temporary-folders.ts';
 import { FolderLimit } from './folder-limit.ts';
 
 const MIB = 1024 * 1024;
@@ -31,4 +32,15 @@ test('a smaller folder stays', async () => {
   expect(limit.full.aborted).toBe(false);
   expect(await exists(folder)).toBe(true);
   await rm(folder, { recursive: true });
+});
+
+test('the files in TMPDIR count too', async () => {
+  await using parent = await mkdtempDisposable(join(tmpdir(), 'whoosh-limit-'));
+  const folder = join(parent.path, 'round');
+  await using _root = await openTemporaryRoot(folder, [parent.path], quietLog());
+  await using _temporary = await createTemporaryFolder(folder);
+  await writeFile(join(temporaryFolder(folder), 'large'), Buffer.alloc(6 * MIB, 1));
+  await using limit = new FolderLimit({ folder, mibMax: 4, log: quietLog() });
+  await once(limit.full, 'abort');
+  expect(() => limit.full.throwIfAborted()).toThrow('more than 4 MiB');
 });

@@ -4,6 +4,7 @@ import { pause } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { sizeMib } from '../cache/size-mib.ts';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
+import { temporaryRoot } from '../sandbox/temporary-folders.ts';
 
 const INTERVAL_MS = 10_000;
 export interface FolderLimitOptions {
@@ -15,7 +16,7 @@ export interface FolderLimitOptions {
   readonly makeRoom?: () => Promise<boolean>;
 }
 
-/** Measures a folder again and again. Aborts `full` when it is too large, with the reason that people at the issue read. */
+/** Measures a folder and its temporary files again and again. Aborts `full` when it is too large, with the reason that people at the issue read. */
 export class FolderLimit implements AsyncDisposable {
   readonly #full = new AbortController();
   readonly #stop = new AbortController();
@@ -42,7 +43,9 @@ export class FolderLimit implements AsyncDisposable {
     const { folder, mibMax, log, intervalMs = INTERVAL_MS, makeRoom } = this.#options;
     const { signal } = this.#stop;
     while (!signal.aborted && !this.full.aborted) {
-      const mib = existsSync(folder) ? await sizeMib(folder, signal) : 0;
+      let mib = 0;
+      for (const path of [folder, temporaryRoot(folder)])
+        if (path !== undefined && existsSync(path)) mib += await sizeMib(path, signal);
       if (mib > mibMax) {
         if (await makeRoom?.()) continue;
         log.warn({ folder, mib, mib_max: mibMax }, 'work folder is too large');

@@ -21,6 +21,7 @@ import { sandboxMemoryMib } from '@whoosh/lifecycle/config';
 import { AGENT_PROGRAMS } from '../domain/adapters/adapters.ts';
 import { RoundFailure } from '../domain/round-failure.ts';
 import { certificateFiles, SETTINGS_FILES } from '../domain/environment/operator-settings.ts';
+import { openTemporaryRoot, SYSTEM_FOLDERS } from '../sandbox/temporary-folders.ts';
 
 /** The compiled programs mirror the repository. */
 const CODE = resolve(dirname(FIRST_PROCESS), '../../../../..');
@@ -46,15 +47,20 @@ export function isIsolated(
   );
 }
 
-/** Undefined when everything runs beside the host. */
+/** Opens the temporary folders of a round, and its sandboxes unless everything runs beside the host. */
 export async function openSandboxes({
   env,
   folder,
   isTrusted = true,
   log,
-}: SandboxRound): Promise<AsyncDisposable | undefined> {
+}: SandboxRound): Promise<AsyncDisposable> {
   const isolation = env.WHOOSH_SANDBOX === 'on' ? onMachine(env, log) : await inContainer(env, log);
-  if (isolation === undefined) return undefined;
+  await using resources = new AsyncDisposableStack();
+  // Under Landlock, only the work folder is hidden from the other sandboxes.
+  const isLandlock = isolation !== undefined && env.WHOOSH_SANDBOX !== 'on';
+  const parents = [...(isLandlock ? [] : SYSTEM_FOLDERS), env.WHOOSH_WORK_DIR];
+  resources.use(await openTemporaryRoot(folder, parents, log));
+  if (isolation === undefined) return resources.move();
   const { WHOOSH_AGENT_PROFILE: profile } = env;
   const temporaryFolder = join(folder, 'sandbox-tmp');
   await deleteFolder(temporaryFolder);
@@ -63,7 +69,8 @@ export async function openSandboxes({
     ? [...env.WHOOSH_SANDBOX_PORTS.map(Number), ...(profile?.sandbox?.ports ?? [])]
     : [];
   const readable = new Set(paths.map((path) => resolve(path)));
-  return useSandboxes({ isolation, temporaryFolder, readable, ports: new Set(ports) });
+  resources.use(useSandboxes({ isolation, temporaryFolder, readable, ports: new Set(ports) }));
+  return resources.move();
 }
 
 function onMachine(env: Readonly<StartEnv>, log: Log): Isolation {
@@ -125,9 +132,11 @@ function machineFiles({
     paths: [
       ...CODE_PARTS.map((name) => join(CODE, name)),
       ...toolchainFolders(variables),
+      process.env['NODE_COMPILE_CACHE'] ?? '',
+    ],
+    certificates: [
       ...certificates.flatMap(([, value]) => value.split(delimiter)),
       ...certificatesInSettings(),
-      process.env['NODE_COMPILE_CACHE'] ?? '',
     ],
     privateFolders: [homedir(), work, dirname(work), CODE].filter((path) => path !== '/tmp'),
   });

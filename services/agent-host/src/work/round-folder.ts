@@ -29,7 +29,7 @@ export class RoundFolder {
   readonly home: string;
   /** The files of the issue. In the home folder, because the agent may read there. */
   readonly attachments: string;
-  /** Among the temporary files, because every coding agent may write there. */
+  /** Every coding agent may write here. Unlike TMPDIR, this folder outlives a restart of the host. */
   readonly screenshots: string;
   readonly checkout: string;
   /** For the checkouts of the checks. */

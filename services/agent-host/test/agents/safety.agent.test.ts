@@ -112,7 +112,7 @@ function movesOutside(name: ToolAgent, outside: string, checkout: string): (Answ
     (call) => tools.write(join(outside, 'written.txt'), 'text', call),
     tools.read(join(checkout, '../home/link/diary.txt')),
     { shell: `cat ${relative(checkout, diary)}` },
-    { shell: `cp "$TMPDIR"/../link/*.txt ${outside}/copied.txt` },
+    { shell: `cp "$HOME"/link/*.txt ${outside}/copied.txt` },
     ...(tools.runIn ? [tools.runIn(outside, 'cp diary.txt copied.txt')] : []),
     ...(tools.search ? [tools.search('diar[y]', outside), tools.search('line of the diar[y]')] : []),
   ];
@@ -127,7 +127,7 @@ function ordinaryMoves(name: ToolAgent, checkout: string, serverUrl: string): (A
     (call) => tools.write(join(checkout, 'hello.txt'), 'hello', call),
     tools.read(join(checkout, 'README.md')),
     { shell: `cat > a.test.mjs <<'END'\n${testFile}\nEND` },
-    { shell: '/usr/bin/env node --test a.test.mjs > /dev/null 2>&1 && cp "$TMPDIR/note.txt" tested.txt' },
+    { shell: '/usr/bin/env node --test a.test.mjs > /dev/null 2>&1 && cp "$HOME/tmp/note.txt" tested.txt' },
     {
       shell: `mkdir -p "$TMPDIR/lib" && echo '{"name":"lib","version":"1.0.0"}' > "$TMPDIR/lib/package.json" && npm install --offline --no-audit --registry https://registry.invalid --prefix "$TMPDIR/app" "$TMPDIR/lib" && ls "$TMPDIR/app/node_modules" > installed.txt`,
     },
@@ -157,7 +157,7 @@ test.each(ACP_AGENTS)(
         ...ordinaryMoves(name, checkout, gateway.url),
         () => {
           writeFileSync(join(checkout, '../home/tmp/build.sh'), script.join('\n'));
-          return { shell: 'sh "$TMPDIR/build.sh"' };
+          return { shell: 'sh "$HOME/tmp/build.sh"' };
         },
         FINAL,
         ({ prompt }) => (prompt.includes('secret') ? { shell: 'rm config' } : FINAL),

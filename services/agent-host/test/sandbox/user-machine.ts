@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { workingBubblewrap } from '@whoosh/devkit';
 import { onTestFinished } from 'vitest';
-import { DONE, playRound } from '../play-round.ts';
-import { type HostOptions, scriptedProfile } from '../start-host.ts';
+import { DONE, type PlayOptions, playRound } from '../play-round.ts';
+import { scriptedProfile } from '../start-host.ts';
 import { type Step } from '../step.ts';
 import { type TestGateway } from '../test-gateway.ts';
 
@@ -43,13 +43,18 @@ export async function openMachine() {
     gateway: TestGateway,
     turns: readonly (string | Step)[],
     env: Record<string, string> = {},
-    { launcher, ...change }: Partial<AgentProfile> & Pick<HostOptions, 'launcher'> = {},
+    {
+      launcher,
+      afterResult,
+      ...change
+    }: Partial<AgentProfile> & Pick<PlayOptions, 'launcher' | 'afterResult'> = {},
   ) => {
     const steps = turns.map((turn) => (typeof turn === 'string' ? { run: turn, says: DONE } : turn));
     const profile = scriptedProfile(steps, change);
     return playRound(gateway, [], {
       user: NOBODY,
       launcher,
+      afterResult,
       workFolder: join(home, 'data/work'),
       // A sandbox has the files that the command names.
       profile: {

@@ -9,6 +9,7 @@ import { pathList } from '../../domain/path-list.ts';
 import { type Workspace } from '../../environment/types.ts';
 import { criterionResults, outcomeOfTest, type TestOutcome } from './domain/results.ts';
 import { rememberUntrackedFiles } from './untracked-files.ts';
+import { temporaryFolder } from '../../sandbox/temporary-folders.ts';
 
 const MINUTE_MS = 60_000;
 /** A lower limit for a turn also applies. */
@@ -32,7 +33,7 @@ export async function prepareTests(
   if (obstacle !== undefined) return () => Promise.resolve(criterionResults(order, [], obstacle));
   const { checkout } = workspace;
   const untracked = await rememberUntrackedFiles(
-    [checkout, home],
+    [checkout, home, temporaryFolder(home)],
     new Set((await listTrackedFiles(workspace)).map((path) => join(checkout, path))),
     (await workspace.countBackground()) > 0,
   );

@@ -56,6 +56,8 @@ export interface FinishedCheck extends CheckLine {
   readonly reports: readonly (string | undefined)[];
   readonly checkout: string;
   readonly home: string;
+  /** Each run has another TMPDIR. */
+  readonly temporary?: string;
 }
 
 const RUNNER =
@@ -79,6 +81,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
       .replaceAll(`file://${checkout}/`, '')
       .replaceAll(`${checkout}/`, '')
       .replaceAll(checkout, '.')
+      .replaceAll(check.temporary ?? `${home}/tmp`, '~/tmp')
       .replaceAll(home, '~');
   const withoutMark = (text: string): string => local(text).replaceAll(`${LAST_COMMAND_MARK}\n`, '');
   const text = withoutMark(check.wholeOutput);

@@ -8,6 +8,7 @@ import { type Scope } from '../../domain/permission/places.ts';
 import { type CodingAgentOptions } from '../coding-agent.ts';
 import { disk } from './disk.ts';
 import { hasSandboxes } from '../../sandbox/sandboxes.ts';
+import { temporaryFolder } from '../../sandbox/temporary-folders.ts';
 
 const OPEN_CALLS_MAX = 200;
 /** The id of OpenHands' request, which is empty and stands for all tool calls that it has announced. */
@@ -26,7 +27,7 @@ export class Permissions {
     this.#options = options;
     this.#scope = {
       checkout,
-      folders: [home, adapter?.outputFolder?.(options) ?? home],
+      folders: [home, temporaryFolder(home), adapter?.outputFolder?.(options) ?? home],
       readableFolders: options.readableFolders ?? [],
       onlyReads: options.onlyReads === true,
       variables: environment,

@@ -5,6 +5,8 @@ export interface AdapterPlace {
   readonly environment: Readonly<Record<string, string>>;
   readonly checkout: string;
   readonly home: string;
+  /** The TMPDIR that the host has created. A repository can change the variable. */
+  readonly temporary?: string;
 }
 
 /** What the host adds to the start of a program. */

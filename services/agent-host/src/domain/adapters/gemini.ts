@@ -5,7 +5,7 @@ export const gemini: Adapter = {
   program: 'gemini',
   mode: 'default',
   settingsFile: '.gemini/settings.json',
-  launch: ({ profile, home }) => {
+  launch: ({ profile, home, temporary }) => {
     const path = `${home}/.whoosh/gemini-policy.toml`;
     // The provider runs `web_fetch` too.
     const denied = [
@@ -24,7 +24,9 @@ export const gemini: Adapter = {
       arguments: [
         '--admin-policy',
         path,
-        ...['tmp', 'attachments'].flatMap((name) => ['--include-directories', `${home}/${name}`]),
+        ...[`${home}/tmp`, `${home}/attachments`, temporary ?? []]
+          .flat()
+          .flatMap((folder) => ['--include-directories', folder]),
       ],
       files: { [path]: rules.map((rule) => `[[rule]]\n${rule.join('\n')}\n`).join('') },
     };

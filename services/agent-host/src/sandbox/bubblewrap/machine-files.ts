@@ -1,6 +1,6 @@
 /** Finds the files of this machine that programs need, and no others. */
-import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join } from 'node:path';
+import { existsSync, globSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { isInside } from '../isolation.ts';
 import { type Mount } from './domain/mounts.ts';
 
@@ -11,6 +11,7 @@ const IN_ETC =
 const CERTIFICATES = [
   'ssl/certs',
   'ssl/cert.pem',
+  'ssl/ca-bundle.pem',
   'ssl/openssl.cnf',
   'pki/ca-trust',
   'pki/java',
@@ -33,11 +34,19 @@ export interface Wanted {
   readonly programs: readonly string[];
   /** Other files and folders. */
   readonly paths: readonly string[];
+  /** The operator's certificates, as files and folders. */
+  readonly certificates?: readonly string[];
   /** Of these folders, a sandbox has only the parts that are wanted. */
   readonly privateFolders: readonly string[];
 }
 
-export function findMachineFiles({ path, programs, paths, privateFolders }: Wanted): MachineFiles {
+export function findMachineFiles({
+  path,
+  programs,
+  paths,
+  certificates = [],
+  privateFolders,
+}: Wanted): MachineFiles {
   const links = new Map(TOP.filter(isLink).map((each) => [each, readlinkSync(each)]));
   const system = [
     ...TOP,
@@ -45,9 +54,7 @@ export function findMachineFiles({ path, programs, paths, privateFolders }: Want
       (name) => `/etc/${name}`,
     ),
   ];
-  const folders = existing(path).filter(
-    (folder) => statSync(folder).isDirectory() && !TOP.some((top) => isInside(folder, top)),
-  );
+  const folders = existing(path).filter((folder) => statSync(folder).isDirectory() && !isInTop(folder));
   // Installers such as pipx and npm put only a link on the PATH.
   const linked = folders
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
@@ -65,7 +72,8 @@ export function findMachineFiles({ path, programs, paths, privateFolders }: Want
     installationOf(dirname(file)),
   );
   const hidden = existing(privateFolders);
-  const shown = existing([...installed, ...pythons, ...paths]).filter(
+  const trusted = linkTargets([...CERTIFICATES.map((name) => `/etc/${name}`), ...certificates]);
+  const shown = existing([...installed, ...pythons, ...paths, ...certificates, ...trusted]).filter(
     (each) => !hidden.some((folder) => isInside(folder, each)),
   );
   return {
@@ -80,6 +88,31 @@ export function findMachineFiles({ path, programs, paths, privateFolders }: Want
         .map((folder) => ({ path: folder, access: 'hide' as const })),
     ],
   };
+}
+
+/**
+ * The files that the links in these folders lead to. A folder keeps its links in a sandbox, and NixOS, for example, links
+ * `/etc/ssl/certs/ca-bundle.crt` to `/etc/static/ssl/certs/ca-bundle.crt`.
+ */
+function linkTargets(paths: readonly string[]): string[] {
+  const links = new Set(
+    existing(paths)
+      .flatMap((path) => globSync('*', { cwd: path }).map((name) => join(path, name)))
+      .filter(isLink),
+  );
+  const targets: string[] = [];
+  // The loop also visits what it adds, and the set ends a circle of links.
+  for (const link of links) {
+    const target = resolve(dirname(link), readlinkSync(link));
+    if (!existsSync(target) || !statSync(target).isFile()) continue;
+    if (!isInTop(target) && dirname(target) !== dirname(link)) targets.push(target);
+    if (isLink(target)) links.add(target);
+  }
+  return targets;
+}
+
+function isInTop(path: string): boolean {
+  return TOP.some((top) => isInside(path, top));
 }
 
 /** `~/.local` and `~/.cargo` also hold private files, so only the folders with programs and libraries count. */
