@@ -19,9 +19,12 @@ beforeAll(async () => {
     'agents.yaml',
   );
   const command = [join(import.meta.dirname, '../main-workflow/reviewing-agent.sh'), '{prompt_file}'];
+  // The built-in script is on offer too, and must get no seat.
   await writeFile(
     file,
-    JSON.stringify({ agents: ['one', 'two'].map((id) => ({ id, command, agents_max: 1 })) }),
+    JSON.stringify({
+      agents: [{ id: 'builtin' }, ...['one', 'two'].map((id) => ({ id, command, agents_max: 1 }))],
+    }),
   );
   const env = {
     DEV_AGENTS: '0',

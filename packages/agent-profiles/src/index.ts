@@ -3,5 +3,5 @@ export { machineVariables, withoutLogins } from './machine-variables.ts';
 export { missingProgram } from './missing-program.ts';
 export { matchesAny } from './path-patterns.ts';
 export { PROTECTED_FILES } from './protected-files.ts';
-export { AgentProfile, profileAgentId, RULES_FILE, TURN_MINUTES_DEFAULT } from './profile.ts';
+export { AgentProfile, isBuiltin, profileAgentId, RULES_FILE, TURN_MINUTES_DEFAULT } from './profile.ts';
 export { OPERATOR_PATH_FILE } from './operator-path.ts';

@@ -86,3 +86,8 @@ export const TURN_MINUTES_DEFAULT = 30;
 
 /** The file on the base branch with the rules of a repository for its agents. */
 export const RULES_FILE = '.whoosh.yaml';
+
+/** Whether the profile starts the built-in script, which has no model and can judge only what it has written itself. */
+export function isBuiltin({ command }: Pick<AgentProfile, 'command'>): boolean {
+  return command.includes('{builtin}');
+}

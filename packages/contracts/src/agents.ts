@@ -58,6 +58,7 @@ export const AgentView = z.object({
   endpoint: z.string().nullable(),
   accepts_assignments: z.boolean().optional().describe('Whether it can get tasks while it runs'),
   is_default: z.literal(true).optional().describe('Only in lists: the profile that the operator has chosen'),
+  is_builtin: z.literal(true).optional().describe('Only in lists: a profile of the built-in script'),
   source: z
     .enum(AGENT_SOURCES)
     .describe(

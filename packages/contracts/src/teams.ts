@@ -245,6 +245,7 @@ export const CompositionDecision = z.object({
           .describe('Seats that the agent got lately, by role. A seat counts half after each day'),
         model: z.string().nullable(),
         is_default: z.literal(true).optional(),
+        is_builtin: z.literal(true).optional(),
       }),
     ),
     claims: z

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type tasks, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { DONE, playRound, TASK } from './play-round.ts';
-import { type HostOptions, scriptedProfile, startHost } from './start-host.ts';
+import { builtinProfile, type HostOptions, scriptedProfile, startHost } from './start-host.ts';
 import { type Step } from './step.ts';
 import { TestGateway } from './test-gateway.ts';
 
@@ -271,4 +271,10 @@ test('in a container, the code of a fork runs by the rules and instructions of t
   expect(String(apply(gateway, round.suggestion, 'seen.txt'))).toBe('Ours.\n');
   expect(ran()).toEqual(['code']);
   expect(gateway.requests.filter((one) => /install|receive-pack|\/sign/.test(one))).toEqual([]);
+});
+
+test("the built-in script gives no verdict on a person's pull request, and says why", async () => {
+  const { gateway } = await openPull('review', { theirs: { price: '2\n' } });
+  const { outcome, summary } = await playReview(gateway, { says: APPROVED }, { profile: builtinProfile() });
+  expect([outcome, summary]).toEqual(['failed', expect.stringContaining('a script without a model')]);
 });

@@ -72,6 +72,7 @@ export function candidatesFrom(
     ...(records.get(agent.agent_id) ?? EMPTY_TRACK_RECORD),
     model: agent.model,
     ...(agent.is_default && { is_default: true }),
+    ...(agent.is_builtin && { is_builtin: true }),
   }));
 }
 

@@ -140,7 +140,9 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const onChanged = presence.track.bind(presence);
   startAgents({ ...writing, deployments, profiles, tokens, onChanged });
   const withLastClaim = presence.withLastClaim.bind(presence);
-  resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim, defaultAgentId }));
+  resources.use(
+    startDiscovery({ ...base, agents, docker, discovery, withLastClaim, defaultAgentId, profiles }),
+  );
   const { usage, isIsolated } = options;
   resources.use(startUsage({ ...base, db, retention, usage, limits, profiles: profiles(), isIsolated }));
   bus.serve(

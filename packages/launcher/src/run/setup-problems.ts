@@ -1,4 +1,5 @@
 /** The user's coding agents, and what would stop them: a missing program. */
+import { isBuiltin } from '@whoosh/agent-profiles';
 import { programProblem } from '@whoosh/agent-profiles/program';
 import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
 import { readTextFile } from '@whoosh/lifecycle/config';
@@ -16,7 +17,7 @@ export function profilesOf(env: Env): Promise<ProfilesRead> {
 /** The ids of the profiles whose work can cost money: all but those of the built-in agent. */
 export async function ownAgents(env: Env): Promise<string[]> {
   const { profiles } = await profilesOf(env);
-  return profiles.filter(({ command }) => !command.includes('{builtin}')).map(({ id }) => id);
+  return profiles.filter((profile) => !isBuiltin(profile)).map(({ id }) => id);
 }
 
 /** One sentence per problem. */

@@ -19,6 +19,7 @@ import { AgentUnusable, type CodingAgent, type CodingAgentOptions, type TurnEnd 
 import { type Program, startProgram } from './program.ts';
 import { files } from '../sandbox/files.ts';
 import { sandboxOf } from '../sandbox/sandboxes.ts';
+import { isBuiltin } from '@whoosh/agent-profiles';
 
 /** Some agents load a large program first, on a busy machine. */
 const START_MINUTES_MAX = 5;
@@ -215,7 +216,7 @@ export class AcpAgent implements CodingAgent {
 /** Says in the transcript when the agent may not ask, or cannot do what its profile says. */
 function reportLimits(options: CodingAgentOptions, adapter: Adapter | undefined, isWrapped: boolean): void {
   // The built-in agent writes one file into its checkout, and has no tools.
-  if (options.profile.command.includes('{builtin}')) return;
+  if (isBuiltin(options.profile)) return;
   const added = isWrapped ? adapter?.launch?.(options).arguments : undefined;
   const text =
     added === undefined

@@ -1,3 +1,4 @@
+import { isBuiltin } from '@whoosh/agent-profiles';
 import { type work } from '@whoosh/contracts';
 import {
   firstReviewerMistake,
@@ -17,10 +18,14 @@ import { findTheirCommit } from './pull-request.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 
+const NO_MODEL =
+  'The built-in agent is a script without a model, so it cannot review this change. An operator can choose a coding agent with `whoosh up --agent NAME`.';
+
 /** Reviews the branch with a fresh session. What the agent changes in its checkout is lost. */
 export async function reviewRound(round: Round): Promise<ReviewResult> {
   const { task } = round;
   const { repository } = round.git;
+  if (isBuiltin(round.profile) && task.request?.goal === 'review') throw new RoundFailure(NO_MODEL);
   await using prepared = await prepare(round, { willPush: false });
   const { branch, files, missing, steps, onlyReads } = prepared;
   const earlier = task.rounds.findLast(isReview);

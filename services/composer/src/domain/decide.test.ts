@@ -377,3 +377,23 @@ test('scores only the most suitable of very many agents', () => {
   expect(made.input.agents).toHaveLength(CANDIDATES_MAX);
   expect(made.input.agents[0]?.agent_id).toBe('a777');
 });
+
+describe('the built-in script', () => {
+  const script = agent('profile:a-script', ['*'], { is_builtin: true });
+  const chosen = { ...script, is_default: true } as const;
+  const real = agent('profile:real', ['*']);
+  const running = agent('ada', ['*'], { completed: 99 });
+
+  test.each<[string, CandidateAgent[], TeamPreferences, CandidateAgent[]]>([
+    ['reviews its own change when it is alone', [script], {}, [script, script]],
+    ['gets no seat beside a real profile', [script, real], {}, [real, real]],
+    ['writes the change when it is the default', [chosen, real], {}, [script, real]],
+    ["reviews no person's change", [chosen, real], { goal: 'review' }, [real]],
+    ['tries no product', [chosen, real], { goal: 'answer' }, [real]],
+    ['reviews no running agent', [{ ...script, load: 9 }, running], {}, [running, running]],
+  ])('%s', (_name, agents, wishes, seated) => {
+    const made = decision(EASY, agents, {}, wishes);
+    expect(made.team.members.map((one) => one.agent_id)).toEqual(seated.map((one) => one.agent_id));
+    expect(recomputeDecision(made)).toEqual(made);
+  });
+});

@@ -7,6 +7,7 @@ import {
   COORDINATOR,
   type Decision,
   isCandidateFor,
+  isProfile,
   requirementsFor,
   scoreCandidate,
   type SeatClaim,
@@ -51,7 +52,7 @@ export function decide(request: DecisionRequest, settings: DecisionSettings): De
   const { text, claims = [], wishes = {} } = request;
   const analysis = analyse(text, settings, { requested: request.strategy, judgement: request.judgement });
   const roles = wantedRoles(analysis, wishes, settings.size);
-  const agents = shortList(request.agents, analysis, claims);
+  const agents = shortList(withoutSpareScripts(request.agents, wishes), analysis, claims);
   const input: Decision['input'] = {
     title: text.title,
     body_excerpt: analysedBody(text.body),
@@ -81,6 +82,15 @@ export function decide(request: DecisionRequest, settings: DecisionSettings): De
     ...modelOf(analysis),
     decided_at: request.decidedAt,
   };
+}
+
+/** Beside a real profile, the built-in script works only as the operator's default, and only on changes. A trial has the goal `answer`. */
+function withoutSpareScripts(
+  agents: readonly CandidateAgent[],
+  { goal = 'change' }: TeamPreferences,
+): readonly CandidateAgent[] {
+  if (!agents.some((agent) => isProfile(agent) && !agent.is_builtin)) return agents;
+  return agents.filter((agent) => !agent.is_builtin || (agent.is_default && goal === 'change'));
 }
 
 function modelOf({

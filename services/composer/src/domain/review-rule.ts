@@ -34,9 +34,11 @@ export function reviewersFor(
   candidates: readonly Scored[],
   { input, analysis, weights }: Pick<Decision, 'input' | 'analysis' | 'weights'>,
 ): Scored[] {
+  // The built-in script would approve what it cannot judge.
+  const scripts = new Set(input.agents.filter((agent) => agent.is_builtin).map((agent) => agent.agent_id));
   // The others take turns among themselves, also when the author has a better score than all of them.
   const others = byPreference(
-    candidates.filter(({ agent_id: id }) => id !== author),
+    candidates.filter(({ agent_id: id }) => id !== author && !scripts.has(id)),
     weights,
   );
   const own = candidates

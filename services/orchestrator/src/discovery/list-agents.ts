@@ -1,3 +1,4 @@
+import { type AgentProfile, isBuiltin, profileAgentId } from '@whoosh/agent-profiles';
 import { type agents, checkedCursor, type ReplyOf, type RequestOf } from '@whoosh/contracts';
 import { type Agent } from '../agents/domain/agent.ts';
 import { mergePage } from './domain/merge-page.ts';
@@ -12,10 +13,17 @@ export interface ListAgentsOptions {
   /** Adds the newest StatusClaim, which may not be in the agent's row yet. */
   readonly withLastClaim: (agent: Agent) => Agent;
   readonly defaultAgentId?: (() => string | undefined) | undefined;
+  readonly profiles?: (() => readonly AgentProfile[]) | undefined;
 }
 
 /** Lists registered agents together with those that were only found on the network. */
-export function listAgents({ agents: store, known, withLastClaim, defaultAgentId }: ListAgentsOptions) {
+export function listAgents({
+  agents: store,
+  known,
+  withLastClaim,
+  defaultAgentId,
+  profiles,
+}: ListAgentsOptions) {
   return async (request: RequestOf<typeof agents.listAgents>): Promise<ReplyOf<typeof agents.listAgents>> => {
     const { source, limit, sort, status = 'online', role, accepts_assignments: acceptsAssignments } = request;
     const cursor = checkedCursor(request.cursor);
@@ -39,9 +47,12 @@ export function listAgents({ agents: store, known, withLastClaim, defaultAgentId
       isListed ? unregistered.map(foundAgentView) : [],
       { cursor, limit, sort },
     );
-    const marked = items.map((one) =>
-      one.agent_id === defaultAgentId?.() ? { ...one, is_default: true as const } : one,
-    );
+    const builtin = new Set(profiles?.().filter(isBuiltin).map(profileAgentId));
+    const marked = items.map((one) => ({
+      ...one,
+      ...(one.agent_id === defaultAgentId?.() && { is_default: true as const }),
+      ...(builtin.has(one.agent_id) && { is_builtin: true as const }),
+    }));
     return { items: marked, next_cursor: nextCursor, discovered_count: count + unregistered.length };
   };
 }

@@ -1,3 +1,4 @@
+import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
 import { agents as calls } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
@@ -23,6 +24,7 @@ export interface StartDiscoveryOptions {
   readonly log: Log;
   readonly withLastClaim: (agent: Agent) => Agent;
   readonly defaultAgentId?: () => string | undefined;
+  readonly profiles?: () => readonly AgentProfile[];
 }
 
 /** Serves the calls that read agents, and searches the network for those that have not registered. */
@@ -32,7 +34,13 @@ export function startDiscovery(options: StartDiscoveryOptions): AsyncDisposable 
   const known = new KnownAgents(agents, discovery);
   bus.serve(
     calls.listAgents,
-    listAgents({ agents, known, withLastClaim, defaultAgentId: options.defaultAgentId }),
+    listAgents({
+      agents,
+      known,
+      withLastClaim,
+      defaultAgentId: options.defaultAgentId,
+      profiles: options.profiles,
+    }),
   );
   bus.serve(calls.getAgent, getAgent({ agents, discovery, withLastClaim }));
   bus.serve(calls.listPeers, listPeers({ agents, known }));

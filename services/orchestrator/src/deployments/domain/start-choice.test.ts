@@ -25,3 +25,12 @@ test('the agent of a team starts with the profile that the team has chosen', () 
   const seat = { ownerKind: 'team', role: 'executor', profileAgentId: 'profile:careful' } as const;
   expect(chooseStart(seat, { profiles, councilProfile: claude })).toEqual({ profile: careful });
 });
+
+test('the built-in script sits in a council only when no other profile exists', () => {
+  const demo = newProfile({ id: 'demo', command: ['{node}', '{builtin}'] });
+  const alone = { profiles: new Map([['profile:demo', demo]]), councilProfile: demo };
+  const mixed = { ...alone, profiles: new Map([...alone.profiles, ...profiles]) };
+  expect(chooseStart(member, alone).profile).toBe(demo);
+  expect(chooseStart(member, mixed).profile).toBe(claude);
+  expect(chooseStart(member, mixed, { profile: 'demo' }).profile).toBe(claude);
+});

@@ -1,5 +1,5 @@
 /** Decides with which coding agent and image a deployment starts. */
-import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
+import { type AgentProfile, isBuiltin, profileAgentId } from '@whoosh/agent-profiles';
 import { type councils } from '@whoosh/contracts';
 import { type Deployment } from './deployment.ts';
 
@@ -27,7 +27,10 @@ export function chooseStart(
   const { profile: named, image } = ofRole;
   const isFirst = ownerKind === 'council' && named === undefined;
   const id = named === undefined ? chosen : profileAgentId({ id: named });
-  const profile = isFirst ? councilProfile : profiles.get(id ?? '');
+  const wanted = isFirst ? councilProfile : profiles.get(id ?? '');
+  // Each member votes on the documents of the others, which the built-in script cannot judge.
+  const isReplaced = ownerKind === 'council' && wanted !== undefined && isBuiltin(wanted);
+  const profile = (isReplaced && profiles.values().find((one) => !isBuiltin(one))) || wanted;
   const isMissing = named !== undefined && profile === undefined;
   return {
     profile,
