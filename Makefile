@@ -10,7 +10,7 @@ WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
 MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents check dev ci build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents check dev ci ci-all build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -19,7 +19,7 @@ help: ## Print this list
 run-dev: ## Start everything on this machine, send a Design Brief through it, stay until Ctrl-C
 	$(WHOOSH) up
 
-demo: ## The same without a terminal; ends when the brief is a verified program (DEMO_DEADLINE_SECONDS=240)
+demo: ## The same without a terminal; ends when the brief is a verified program, or nothing moves any more (DEMO_DEADLINE_SECONDS=600 sets a fixed limit)
 	$(WHOOSH) up --sample --once
 
 down: ## Stop the dev run of another terminal
@@ -86,8 +86,11 @@ dev: ## Format, check, test, build
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory build
 
-ci: ## What the continuous integration runs
+ci: ## What the continuous integration runs: the tests, the page, and each further part that fits into 89 minutes
 	@.ci/run
+
+ci-all: ## All parts of the continuous integration, without a time limit
+	@.ci/run --all
 
 production: build ## The same as build
 

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { CRASH_TESTS, MAIN_TESTS } from '@whoosh/devkit/suites';
 import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
+import { simulateCi } from './simulate-ci.ts';
 
 const run = promisify(execFile);
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
@@ -51,9 +52,7 @@ async function filesRunBy(command: string): Promise<string[]> {
 }
 
 test('CI runs each test file once, except for the rolling updates, which make test-swarm runs', async () => {
-  const commands = [...read('.ci/run').matchAll(/^\s*part 'make ([^']+)'/gm)].map(
-    ([, command = '']) => command,
-  );
+  const commands = (await simulateCi({ args: ['--all'] })).started;
   const inCi = (await Promise.all(commands.map(filesRunBy))).flat();
   expect(inCi.toSorted()).toEqual(TEST_FILES.filter((file) => file !== ROLLING_UPDATES).toSorted());
   expect(await filesRunBy('test-swarm')).toContain(ROLLING_UPDATES);

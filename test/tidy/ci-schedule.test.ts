@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { simulateCi } from './simulate-ci.ts';
+
+const ALWAYS = ['test', 'test-slow', 'test-page'];
+const PARTS = 8;
+const LIMIT_SECONDS = 89 * 60;
+const COMMITS = ['1', '2', '3', '4', '5', '6', '7', '8'];
+
+test('a fast host runs all parts, in an order that depends only on the commit', async () => {
+  const orders = () =>
+    Promise.all(COMMITS.map(async (commit) => (await simulateCi({ commit, slowness: () => 0.7 })).started));
+  const first = await orders();
+  expect(await orders()).toEqual(first);
+  for (const started of first) expect(started).toHaveLength(PARTS);
+  expect(new Set(first.map((started) => started[ALWAYS.length])).size).toBe(3);
+});
+
+test.each([1.15, 1.3, 1.45, 1.55])(
+  'a host that needs %s times as long, and then slows down, ends in time and names what it has left out',
+  async (factor) => {
+    const slowness = (part: string) => factor * (ALWAYS.includes(part) ? 1 : 1.4);
+    for (const commit of COMMITS) {
+      const { code, started, seconds, summary } = await simulateCi({ commit, slowness });
+      expect([code, started.slice(0, ALWAYS.length)]).toEqual([0, ALWAYS]);
+      expect(seconds).toBeLessThan(LIMIT_SECONDS);
+      expect(summary.match(/make test-.*: NOT RUN/g)).toHaveLength(PARTS - started.length);
+    }
+  },
+);
+
+test('a short part runs although a long one before it does not fit', async () => {
+  for (const commit of COMMITS)
+    expect((await simulateCi({ commit, slowness: () => 1.4 })).started).toEqual([...ALWAYS, 'test-k8s']);
+});
+
+test.each([
+  ['test', 1],
+  ['test-bench', 1],
+  ['test-k8s', 69],
+])('when %s ends with code %i, the other parts run and the run fails', async (part, exitCode) => {
+  const { code, started, summary } = await simulateCi({ exitCodes: { [part]: exitCode } });
+  expect([code, started.length]).toEqual([1, PARTS]);
+  expect(summary).toContain(`make ${part}: FAILED`);
+});
+
+test('a part that hangs fails the run at the limit', async () => {
+  expect(await simulateCi({ slowness: (part) => (part === 'test-install' ? 100 : 1) })).toMatchObject({
+    code: 1,
+    seconds: LIMIT_SECONDS,
+    summary: expect.stringContaining('make test-install: FAILED (out of time)'),
+  });
+});
+
+test('--all runs every part on any host, and an unknown option runs none', async () => {
+  const { code, started } = await simulateCi({ args: ['--all'], slowness: () => 3 });
+  expect([code, started.length]).toEqual([0, PARTS]);
+  expect(await simulateCi({ args: ['--al'] })).toMatchObject({ code: 2, started: [] });
+});
