@@ -107,7 +107,9 @@ function runner(program: Command, terminal: Terminal): Run {
     command.action(async () => {
       const { url, tokenFile, json } = program.opts<GlobalOptions>();
       const context: Context = {
-        rest: new RestClient(await findConnection({ url, tokenFile }, terminal)),
+        rest: new RestClient(await findConnection({ url, tokenFile }, terminal), {
+          say: (line) => terminal.writeError(line),
+        }),
         terminal,
         isJson: json === true,
         nowMs: () => Date.now(),

@@ -5,6 +5,7 @@ import { type Command, Option } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { briefText, type Until } from '../domain/brief-text.ts';
+import { PATIENCE_MS_MAX } from '../domain/repetition.ts';
 import { table } from '../domain/table.ts';
 import { nameOf, waitText } from '../domain/task-state.ts';
 import { pullRequestOf, stateOf, taskText } from '../domain/task-text.ts';
@@ -41,7 +42,6 @@ const STATES = [
   'done',
 ] satisfies tasks.TaskState[];
 const APPEARS_EVERY_MS = 2_000;
-const APPEARS_MS_MAX = 60_000;
 /** For an issue that a person names: it can also be one that never gets a task. */
 const NAMED_TRIES_MAX = 5;
 
@@ -243,7 +243,7 @@ async function waitForTask(
   { rest, wait, nowMs }: Context,
   issue: { repository: string; number: number },
 ): Promise<string> {
-  for (const startedMs = nowMs(); nowMs() - startedMs < APPEARS_MS_MAX; await wait(APPEARS_EVERY_MS)) {
+  for (const startedMs = nowMs(); nowMs() - startedMs < PATIENCE_MS_MAX; await wait(APPEARS_EVERY_MS)) {
     const task = await taskOfIssue(rest, issue);
     if (task !== undefined) return task.id;
   }

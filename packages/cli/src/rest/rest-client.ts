@@ -2,21 +2,22 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Connection } from '../connection/connection.ts';
+import { PATIENCE_MS_MAX, pauseMs, type Setback, setbackOf } from '../domain/repetition.ts';
 
 const TIMEOUT_MS = 15_000;
 const STREAM_TIMEOUT_MS = 60_000;
-/** A request that changes nothing is repeated when the gateway is busy or a service restarts. */
-const ATTEMPTS_MAX = 4;
-const RETRY_MS = 1_000;
-const RETRY_AFTER_MS_MAX = 60_000;
-const RETRYABLE = new Set([429, 503, 504]);
 const PAGE_ITEMS_MAX = 200;
+/** With these errors, a connection has existed, so the request may have arrived. */
+const CONNECTION_LOST = new Set(['TimeoutError', 'ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
+const UNCONFIRMED =
+  'WHOOSH has not confirmed the request, and may still carry it out. Look for its result before you repeat the command. `whoosh doctor` shows what is slow.';
 
 interface Body {
   readonly data?: unknown;
   readonly error?: string;
   readonly details?: {
     readonly code?: string;
+    readonly is_in_progress?: boolean;
     readonly fields?: readonly { field: string; problem: string }[];
   };
 }
@@ -33,14 +34,31 @@ interface RequestParts {
   readonly onEvent?: (event: EventSourceMessage) => void;
 }
 
+interface Failure {
+  readonly error: CliError;
+  readonly setback: Setback;
+  readonly retryAfterMs?: number | undefined;
+}
+
+interface Waiting {
+  readonly nowMs: () => number;
+  readonly wait: (ms: number) => Promise<void>;
+  /** Tells the user why the command waits. */
+  readonly say: (line: string) => void;
+}
+
 type Query = Readonly<Record<string, string | number | undefined>>;
 
 /** The REST API of the gateway. Every failure becomes a CliError that says what to do. */
 export class RestClient {
   readonly connection: Connection;
+  readonly #waiting: Waiting;
+  /** Whether this command has sent a change with a key. */
+  #isPatient = false;
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, waiting: Partial<Waiting> = {}) {
     this.connection = connection;
+    this.#waiting = { nowMs: () => performance.now(), wait, say: () => {}, ...waiting };
   }
 
   async get<Data>(path: string, query: Query = {}): Promise<Data> {
@@ -87,14 +105,47 @@ export class RestClient {
   }
 
   async #request(method: string, path: string, parts: RequestParts = {}): Promise<Body> {
-    const { key } = parts;
-    for (let attempt = 1; ; attempt += 1) {
-      const answer = await this.#send(method, path, parts);
-      if (answer.status < 300) return answer.body;
-      const isRepeatable = method === 'GET' || key !== undefined || answer.status === 429;
-      if (attempt === ATTEMPTS_MAX || !isRepeatable || !RETRYABLE.has(answer.status))
-        throw this.#failure(answer);
-      await wait(Math.min(answer.retryAfterMs ?? RETRY_MS * attempt, RETRY_AFTER_MS_MAX));
+    const waiting = this.#waiting;
+    const isRead = method === 'GET';
+    const isRepeatable = isRead || parts.key !== undefined;
+    this.#isPatient ||= parts.key !== undefined;
+    // The reader of a stream continues by itself, after the last event that it has got.
+    const isPatient = this.#isPatient && parts.onEvent === undefined;
+    const startedMs = waiting.nowMs();
+    const setbacks: Setback[] = [];
+    for (;;) {
+      const outcome = await this.#attempt(method, path, parts, isPatient || !isRead);
+      if ('body' in outcome) return outcome.body;
+      const { error, setback, retryAfterMs } = outcome;
+      const wasLate = setbacks.includes('late');
+      setbacks.push(setback);
+      const elapsedMs = waiting.nowMs() - startedMs;
+      const pause = pauseMs({ setbacks, elapsedMs, retryAfterMs, isRepeatable, isPatient });
+      if (pause === undefined) {
+        const isOpen = !isRead && setbacks.includes('late') && setback !== 'refused';
+        throw isOpen ? new CliError(EXIT.unavailable, UNCONFIRMED, { cause: error }) : error;
+      }
+      if (isPatient && setback === 'late' && !wasLate)
+        waiting.say(`  … WHOOSH has no result yet. Waiting for up to ${PATIENCE_MS_MAX / 60_000} minutes.`);
+      await waiting.wait(pause);
+    }
+  }
+
+  /** @param belongsToChange without it, a gateway that does not answer ends the command at once */
+  async #attempt(
+    method: string,
+    path: string,
+    parts: RequestParts,
+    belongsToChange: boolean,
+  ): Promise<{ readonly body: Body } | Failure> {
+    try {
+      const { status, body, retryAfterMs } = await this.#send(method, path, parts);
+      if (status < 300) return { body };
+      const setback = setbackOf(status, body.details?.is_in_progress === true);
+      return { error: this.#failure({ status, body }), setback, retryAfterMs };
+    } catch (error) {
+      if (!(error instanceof CliError) || !belongsToChange) throw error;
+      return { error, setback: CONNECTION_LOST.has(reasonOf(error.cause)) ? 'late' : 'unreachable' };
     }
   }
 
@@ -148,7 +199,7 @@ function exitCodeOf(status: number): number {
   if (status === 401 || status === 403) return EXIT.denied;
   if (status === 404) return EXIT.notFound;
   if (status === 400 || status === 422) return EXIT.usage;
-  return RETRYABLE.has(status) ? EXIT.unavailable : EXIT.failed;
+  return setbackOf(status, false) === 'refused' ? EXIT.failed : EXIT.unavailable;
 }
 
 function queryText(query: Query): string {
@@ -168,5 +219,6 @@ function parse(text: string): Body {
 
 function reasonOf(cause: unknown): string {
   const inner = cause instanceof Error && cause.cause instanceof Error ? cause.cause : cause;
+  if (inner instanceof DOMException) return inner.name;
   return inner instanceof Error ? ((inner as NodeJS.ErrnoException).code ?? inner.message) : String(inner);
 }
