@@ -18,7 +18,7 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 
 const NODE_MAJOR_MIN = 20;
-const STEP_TIMEOUT_MS = 600_000;
+const STEP_TIMEOUT_MS = 60 * 60_000;
 const platform = `${process.platform}-${process.arch}`;
 
 /** The message says what the user can do. */

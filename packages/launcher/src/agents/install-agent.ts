@@ -6,6 +6,7 @@ import { withFileLock } from '../files/file-lock.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { cacheDirectory } from '../paths.ts';
 import { runProgram } from '../processes/run-program.ts';
+import { INSTALL_MS_MAX } from '../limits.ts';
 
 export const AGENT_PACKAGES = {
   claude: ['@agentclientprotocol/claude-agent-acp@0.101.0'],
@@ -20,7 +21,6 @@ export const AGENT_PACKAGES = {
 
 const UV = 'uv==0.13.8';
 const PYTHON_VERSION = '3.12';
-const INSTALL_TIMEOUT_MS = 10 * 60_000;
 
 /** Has links to the programs of the installed agents only, so that it hides nothing else on the PATH. */
 export const agentPrograms: string = join(cacheDirectory, 'coding-agents', 'bin');
@@ -89,5 +89,5 @@ async function run(program: string, args: readonly string[], cwd: string): Promi
   const path = folders.filter((folder) => !folder.endsWith(join('node_modules', '.bin'))).join(delimiter);
   // pyenv starts only the versions that are named here.
   const env = { PYENV_VERSION: PYTHON_VERSION, ...process.env, PATH: path };
-  await runProgram(program, args, { cwd, env, timeoutMs: INSTALL_TIMEOUT_MS });
+  await runProgram(program, args, { cwd, env, timeoutMs: INSTALL_MS_MAX });
 }

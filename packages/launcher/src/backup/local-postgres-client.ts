@@ -10,8 +10,8 @@ import { cacheDirectory } from '../paths.ts';
 import { INSTALLATIONS } from '../servers/postgres/postgres-binaries.ts';
 import { parsePostgresVersion } from '../servers/postgres/postgres-choice.ts';
 import { PostgresClient, type PostgresProgram } from './postgres-client.ts';
+import { ANSWER_MS_MAX } from '../limits.ts';
 
-const VERSION_TIMEOUT_MS = 10_000;
 const PROGRAMS: readonly PostgresProgram[] = ['psql', 'pg_dump', 'pg_restore'];
 
 export interface ClientSearch {
@@ -85,7 +85,7 @@ async function inspect(bin: string): Promise<FoundClient | undefined> {
   const files = await Promise.all(PROGRAMS.map((name) => findExecutables(name, [bin])));
   if (files.some(({ length }) => length === 0)) return undefined;
   const version = await promisify(execFile)(join(bin, 'pg_dump'), ['--version'], {
-    timeout: VERSION_TIMEOUT_MS,
+    timeout: ANSWER_MS_MAX,
   }).catch(() => undefined);
   const major = version && parsePostgresVersion(version.stdout)?.major;
   return major === undefined ? undefined : { bin, major };

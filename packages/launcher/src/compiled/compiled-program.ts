@@ -4,8 +4,7 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { cacheDirectory, inCheckout, isSourceCheckout, repositoryRoot } from '../paths.ts';
 import { useBuild } from './build-cache.ts';
-
-const COMPILE_TIMEOUT_MS = 300_000;
+import { INSTALL_MS_MAX } from '../limits.ts';
 
 let build: string | undefined;
 
@@ -34,7 +33,7 @@ function compile(folder: string): void {
   const compiler = inCheckout('packages/devkit/compile-checkout.mjs');
   const { status, stderr, error } = spawnSync(process.execPath, [compiler, folder], {
     encoding: 'utf8',
-    timeout: COMPILE_TIMEOUT_MS,
+    timeout: INSTALL_MS_MAX,
   });
   if (status !== 0) throw new Error(`Compiling the sources failed:\n${error?.message ?? stderr.trim()}`);
 }

@@ -31,10 +31,15 @@ export async function runProgram(
       ...(env !== undefined && { env }),
     });
   } catch (cause) {
-    const { stdout = '', stderr = '' } = cause as { stdout?: string; stderr?: string };
+    const {
+      stdout = '',
+      stderr = '',
+      killed,
+    } = cause as { stdout?: string; stderr?: string; killed?: boolean };
     const output = `${stdout}${stderr}`.trim().slice(-ERROR_CHARS_MAX);
     const reason = output === '' ? (cause as Error).message : output;
-    throw new Error(`${file} ${args.slice(0, 3).join(' ')} failed: ${reason}`, { cause });
+    const end = killed === true ? `was stopped after ${timeoutMs / 1_000} s` : 'failed';
+    throw new Error(`${file} ${args.slice(0, 3).join(' ')} ${end}: ${reason}`, { cause });
   }
 }
 

@@ -5,10 +5,9 @@ import { type ProcessIdentity } from '../system/process-identity.ts';
 import { withProgress, type PrintLine } from '../progress.ts';
 import { type BoundedLog } from './bounded-log.ts';
 import { nextRestart, restartPolicy, type RestartPolicy } from './restart-policy.ts';
+import { STEP_MS_MAX } from '../limits.ts';
 
 const readyPollMs = 100;
-/** On a busy machine, the start of a service takes minutes. A service that ends is noticed at once. */
-const readyTimeoutMsDefault = 300_000;
 const logLinesShown = 12;
 
 export interface ProcessSpec {
@@ -81,7 +80,7 @@ export class SupervisedProcess {
 
   /** Resolves when the process is ready. Rejects with its last output when it does not become ready. */
   async start(): Promise<void> {
-    const { name, readyTimeoutMs = readyTimeoutMsDefault } = this.spec;
+    const { name, readyTimeoutMs = STEP_MS_MAX } = this.spec;
     this.#process = await this.#spawn();
     this.#kept = this.#keep(this.#process).catch((cause: unknown) => {
       this.state = 'failed';
@@ -167,7 +166,7 @@ export class SupervisedProcess {
       // `stop` was called during the start and does not know this process yet.
       if (this.#stopping.signal.aborted) await current.stop();
       startedMs = performance.now();
-      void this.#untilReady(startedMs + readyTimeoutMsDefault).then(this.#recovered, () => {});
+      void this.#untilReady(startedMs + STEP_MS_MAX).then(this.#recovered, () => {});
     }
   }
 

@@ -1,8 +1,7 @@
 import pg from 'pg';
 import { commandLine } from '../command-line.ts';
 import { type Backing } from './backing-processes.ts';
-
-const TIMEOUT_MS = 10_000;
+import { ANSWER_MS_MAX } from '../limits.ts';
 
 /**
  * Throws when the newest issue in the database is missing in the sample Gitea server: then this is another server. Its new issues would get
@@ -14,7 +13,7 @@ export async function requireSameSample({ databaseUrl, gitea }: Backing, token: 
   if (newest === undefined) return;
   const { status, ok } = await fetch(`${gitea}/api/v1/repos/${newest.repository}/issues/${newest.number}`, {
     headers: { authorization: `token ${token}` },
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+    signal: AbortSignal.timeout(ANSWER_MS_MAX),
   });
   if (ok) return;
   if (status !== 404)

@@ -1,6 +1,7 @@
 /** The REST API of the gateway, as a script uses it. */
 
-const timeoutMs = 10_000;
+/** The gateway itself waits twice for 5 s before it calls a service late. */
+const timeoutMs = 15_000;
 
 export class RestFailure extends Error {
   override readonly name = 'RestFailure';
@@ -27,8 +28,9 @@ export class Rest {
     return await this.#request<T>('GET', path);
   }
 
-  async post<T>(path: string, body: object): Promise<T> {
-    return await this.#request<T>('POST', path, body);
+  /** @param key the `Idempotency-Key`: a repeated request with the same one has no second effect */
+  async post<T>(path: string, body: object, key?: string): Promise<T> {
+    return await this.#request<T>('POST', path, body, key);
   }
 
   /** Returns the response without reading its body, for event streams. */
@@ -45,12 +47,13 @@ export class Rest {
     return reply;
   }
 
-  async #request<T>(method: string, path: string, body?: object): Promise<T> {
+  async #request<T>(method: string, path: string, body?: object, key?: string): Promise<T> {
     const reply = await fetch(`${this.#base}${path}`, {
       method,
       headers: {
         authorization: `Bearer ${this.#token}`,
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+        ...(key === undefined ? {} : { 'idempotency-key': key }),
       },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(timeoutMs),

@@ -22,22 +22,29 @@ interface WindowDetails {
   readonly details: readonly { readonly agent_id: string }[] | null;
 }
 
-/** Undefined while there is none; of several the earliest. */
+export interface FoundReport {
+  readonly report: BarReport;
+  /** How many of the given agents have reported in its window. */
+  readonly reporters: number;
+}
+
+/** Returns the earliest of the reports with the most of these agents, and undefined while none has any. */
 export async function reportWithAgents(
   reverb: string,
   agents: readonly string[],
-): Promise<BarReport | undefined> {
+): Promise<FoundReport | undefined> {
   if (agents.length === 0) return undefined;
   const { items } = await read<{ items: readonly WindowSummary[] }>(
     `${reverb}/api/v1/windows?limit=${windowsRead}`,
   );
+  let best: FoundReport | undefined;
   for (const { window_id, state } of items.toSorted((a, b) => a.from_beat - b.from_beat)) {
     if (state !== 'reported') continue;
     const { report, details } = await read<WindowDetails>(`${reverb}/api/v1/windows/${window_id}`);
-    const reporters = new Set(details?.map(({ agent_id }) => agent_id));
-    if (report !== null && agents.every((agent) => reporters.has(agent))) return report;
+    const reporters = agents.filter((agent) => details?.some(({ agent_id }) => agent_id === agent)).length;
+    if (report !== null && reporters > (best?.reporters ?? 0)) best = { report, reporters };
   }
-  return undefined;
+  return best;
 }
 
 async function read<T>(url: string): Promise<T> {

@@ -11,8 +11,7 @@ import { sampleRepository } from './sample-issues.ts';
 import { waitForPlan } from './sample-plan.ts';
 import { runSampleTask } from './sample-task.ts';
 import { addRepository, runMainWorkflow } from './watch-main-workflow.ts';
-
-const PLAN_TIMEOUT_MS = 60_000;
+import { STEP_MS_MAX } from '../limits.ts';
 
 /** Opens a brief and a task in the sample, and prints their progress. With upkeep, it breaks a default branch instead. */
 export async function followSample(
@@ -26,7 +25,7 @@ export async function followSample(
     const agents = await ownAgents(env);
     if (agents.length > 0) {
       const { gateway, tokens } = devRun.file();
-      await addRepository(new Rest(gateway, tokens.admin), sampleRepository);
+      await addRepository(new Rest(gateway, tokens.admin), sampleRepository, stopping);
       print(
         `No sample issues are opened, because the work of your agent (${agents.join(', ')}) can cost money. Order work on the page, in ${sampleRepository}.`,
       );
@@ -44,10 +43,12 @@ export async function followSample(
     const task = await waitForPlan(
       devRun.file(),
       brief,
-      AbortSignal.any([stopping, AbortSignal.timeout(PLAN_TIMEOUT_MS)]),
+      AbortSignal.any([stopping, AbortSignal.timeout(STEP_MS_MAX)]),
     );
     const plan = task?.pull_request;
     if (plan) print(`  • the council's plan: ${plan.url}. Merge it, and agents work on its steps`);
+    else if (!stopping.aborted)
+      print(`  ! ${sampleRepository}#${issue.number} has no plan yet. The page shows where it stands`);
   } catch (cause) {
     // The system itself runs. Keep it running, so that the user can find the cause.
     if (!stopping.aborted) printError(cause, join(directory, 'logs'), print);

@@ -3,13 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type upkeep } from '@whoosh/contracts';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
+import { STEP_MS_MAX } from '../limits.ts';
+import { isAway, repeatWhile } from '../run/repeat-request.ts';
 import { Rest } from '../run/rest.ts';
 import { createEmptyRepository, createNamedRepository, request } from './sample-issues.ts';
 import { readTask } from './sample-task.ts';
 import { addRepository } from './watch-main-workflow.ts';
 
 const POLL_MS = 1_000;
-const STEP_MS_MAX = 180_000;
 
 const total = (sum: string): string =>
   `export const total = (lines) => lines.reduce((sum, line) => sum + ${sum}, 0);\n`;
@@ -44,6 +45,7 @@ export async function runSampleBreakage(
   signal: AbortSignal,
 ): Promise<void> {
   const rest = new Rest(file.gateway, file.tokens.admin);
+  const ask = <Reply>(send: () => Promise<Reply>) => repeatWhile(isAway, send, signal);
   const repository =
     (await createNamedRepository(file.gitea, operatorToken, 'cart')) ??
     (await createEmptyRepository(file.gitea, operatorToken, 'cart'));
@@ -65,7 +67,7 @@ export async function runSampleBreakage(
       performance.now() < end;
       await delay(POLL_MS, 0, { signal })
     ) {
-      const { items } = await rest.get<upkeep.Overview>('/api/v1/upkeep');
+      const { items } = await ask(() => rest.get<upkeep.Overview>('/api/v1/upkeep'));
       const source = items.find((each) => each.repository === repository);
       if (source !== undefined && (await isReached(source))) return source;
     }
@@ -73,10 +75,10 @@ export async function runSampleBreakage(
   };
 
   await commit('Add the cart', FILES);
-  await addRepository(rest, repository);
+  await addRepository(rest, repository, signal);
   const { repository_id: id, repository_url: url } = await follow(() => true);
   // The first run shows that the source watches, so that the next commits are not old ones.
-  await rest.post(`/api/v1/repositories/${id}/upkeep`, { source: 'red-branch', action: 'run' });
+  await ask(() => rest.post(`/api/v1/repositories/${id}/upkeep`, { source: 'red-branch', action: 'run' }));
   const { reason } = await follow(({ state, last_run: last }) => state !== 'on' || last?.result != null);
   if (reason !== null) return print(`upkeep waits in ${repository}: ${reason}`);
   let tip = '';
@@ -85,7 +87,8 @@ export async function runSampleBreakage(
   print(`pushed ${LATER_COMMITS.length} commits to ${repository}, and reported its CI as red`);
   const number = (await follow(({ last_run: last }) => last?.issue != null)).last_run?.issue ?? 0;
   print(`  • WHOOSH has found the first bad commit: ${url}/issues/${number}`);
-  const isReady = async () => (await readTask(rest, { repository, number }))?.pull_request?.state === 'open';
+  const isReady = async () =>
+    (await ask(() => readTask(rest, { repository, number })))?.pull_request?.state === 'open';
   const { last_run: run } = await follow(
     async ({ last_run: last }) => last?.pull_request != null && (await isReady()),
   );

@@ -3,10 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { sampleBrief } from '@whoosh/sample-gitea/brief';
 import { RestFailure } from '../run/rest.ts';
+import { STEP_MS_MAX } from '../limits.ts';
 
-/** A merge runs several git commands and hooks before Gitea answers. */
-const timeoutMs = 60_000;
-const mergeTimeoutMs = 60_000;
 const mergeRetryMs = 250;
 const briefLabel = 'chorus-entrypoint';
 const workLabel = 'bzzz-task';
@@ -125,7 +123,7 @@ export async function mergePullRequest(
   signal: AbortSignal,
 ): Promise<void> {
   const path = `/repos/${repository}/pulls/${number}`;
-  const deadlineMs = performance.now() + mergeTimeoutMs;
+  const deadlineMs = performance.now() + STEP_MS_MAX;
   for (;;) {
     const { head } = await request<{ head: { sha: string } }>(gitea, token, 'GET', path);
     try {
@@ -149,7 +147,7 @@ export async function request<T>(
     method,
     headers: { authorization: `token ${token}`, 'content-type': 'application/json' },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(timeoutMs),
+    signal: AbortSignal.timeout(STEP_MS_MAX),
   });
   const text = await reply.text();
   if (!reply.ok)

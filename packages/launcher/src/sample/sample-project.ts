@@ -5,11 +5,12 @@ import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
 import { Rest } from '../run/rest.ts';
 import { addComment, mergePullRequest } from './sample-issues.ts';
+import { STEP_MS_MAX } from '../limits.ts';
 
 /** Stays below the gateway's rate limit. */
 const POLL_MS = 1_000;
-/** WHOOSH needs a moment to see what the developer has done. */
-const POLLS_WHILE_NEEDED_MAX = 15;
+/** WHOOSH needs time to see what the developer has done. */
+const POLLS_WHILE_NEEDED_MAX = STEP_MS_MAX / POLL_MS;
 
 export interface FinishedProject {
   /** Its last known state. */
@@ -57,6 +58,9 @@ function progressLines({ stage, text, steps }: briefs.BriefView): string[] {
     ...steps
       .filter(({ status }) => status === 'in_work')
       .map(({ step, title }) => `step ${step} in work: ${title}`),
+    ...steps.flatMap(({ step, pull_request: pull }) =>
+      pull ? `step ${step} has a pull request: ${pull.url}` : [],
+    ),
     `${stage.replaceAll('_', ' ')}: ${text}`,
   ];
 }

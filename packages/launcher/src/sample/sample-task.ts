@@ -31,7 +31,7 @@ export async function runSampleTask(
   signal: AbortSignal,
 ): Promise<FinishedTask> {
   const rest = new Rest(file.gateway, file.tokens.admin);
-  await addRepository(rest, sampleRepository);
+  await addRepository(rest, sampleRepository, signal);
   const issue = await openSampleTask(file.gitea, file.tokens.gitea);
   print(`opened ${sampleRepository}#${issue.number} "${issue.title}"`);
   const printed = new Set<string>();

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
 import { openSampleBrief, type Issue } from './sample-issues.ts';
-import { reportWithAgents, type BarReport } from './first-report.ts';
+import { reportWithAgents, type BarReport, type FoundReport } from './first-report.ts';
 import {
   deployedCouncilAgents,
   followBrief,
@@ -15,13 +15,14 @@ import {
   type ReceivedEvent,
   type BriefProgress,
 } from './brief-progress.ts';
-import { messageOf } from '../run/print-error.ts';
+import { isAway, repeatWhile } from '../run/repeat-request.ts';
 import { Rest, RestFailure } from '../run/rest.ts';
 import { serverSentEvents } from '../run/server-sent-events.ts';
+import { STEP_MS_MAX } from '../limits.ts';
 
-const reportPollMs = 250;
-const listRetryMs = 2_000;
-const activeTimeoutMs = 60_000;
+const reportPollMs = 500;
+/** The last window of a council is reported some beats after its end. */
+const lastReportMsMax = 30_000;
 /** Stays well below the gateway's rate limit. */
 const activePollMs = 750;
 
@@ -36,21 +37,27 @@ interface TaskSummary {
   readonly issue_state: string;
 }
 
+async function list<Item>(rest: Rest, path: string, signal: AbortSignal): Promise<Item[]> {
+  return (await repeatWhile(isAway, () => rest.get<{ items: Item[] }>(path), signal)).items;
+}
+
 /** Adds the repository, if it is missing. Resolves when the monitor has read its issues. */
-export async function addRepository(rest: Rest, repository: string): Promise<void> {
+export async function addRepository(rest: Rest, repository: string, signal: AbortSignal): Promise<void> {
   try {
-    await rest.post('/api/v1/repositories', { full_name: repository });
+    await repeatWhile(isAway, () => rest.post('/api/v1/repositories', { full_name: repository }), signal);
   } catch (cause) {
     if (!(cause instanceof RestFailure) || cause.status !== 409) throw cause;
   }
-  const deadlineMs = performance.now() + activeTimeoutMs;
+  const deadlineMs = performance.now() + STEP_MS_MAX;
   for (;;) {
-    const { items } = await rest.get<{
-      items: { full_name: string; sync_status: string; sync_error: string | null }[];
-    }>('/api/v1/repositories?limit=200');
+    const items = await list<{ full_name: string; sync_status: string; sync_error: string | null }>(
+      rest,
+      '/api/v1/repositories?limit=200',
+      signal,
+    );
     const found = items.find(({ full_name }) => full_name === repository);
     if (found?.sync_status === 'active') return;
-    if (performance.now() > deadlineMs) {
+    if (signal.aborted || performance.now() > deadlineMs) {
       throw new Error(
         `${repository} did not become active: ${found?.sync_status ?? 'absent'} ${found?.sync_error ?? ''}`,
       );
@@ -60,8 +67,12 @@ export async function addRepository(rest: Rest, repository: string): Promise<voi
 }
 
 /** A brief of an earlier run whose work is not finished, or undefined. */
-async function unfinishedBrief(rest: Rest, repository: string): Promise<Issue | undefined> {
-  const { items } = await rest.get<{ items: TaskSummary[] }>('/api/v1/tasks?limit=200');
+async function unfinishedBrief(
+  rest: Rest,
+  repository: string,
+  signal: AbortSignal,
+): Promise<Issue | undefined> {
+  const items = await list<TaskSummary>(rest, '/api/v1/tasks?limit=200', signal);
   const open = items
     .filter((task) => task.repository === repository)
     .find(
@@ -88,8 +99,8 @@ export async function runMainWorkflow(
   signal: AbortSignal,
 ): Promise<Finished> {
   const rest = new Rest(file.gateway, file.tokens.admin);
-  await addRepository(rest, repository);
-  const known = await unfinishedBrief(rest, repository);
+  await addRepository(rest, repository, signal);
+  const known = await unfinishedBrief(rest, repository, signal);
   const watcher = new MainWorkflowWatcher(file, repository, rest, print);
   const listening = watcher.listen(signal);
   const openBrief = async (): Promise<Issue> => {
@@ -161,27 +172,10 @@ class MainWorkflowWatcher {
       ['deployment', undefined, '/api/v1/deployments?limit=200'],
     ] as const;
     for (const [noun, what, path] of lists) {
-      for (const data of await this.#list(path, signal)) {
+      for (const data of await list<ReceivedEvent['data']>(this.#rest, path, signal)) {
         this.#take({ type: `whoosh.${noun}.${what ?? data.status}.v1`, data });
       }
     }
-  }
-
-  async #list(path: string, signal: AbortSignal): Promise<(ReceivedEvent['data'] & { status: string })[]> {
-    while (!signal.aborted) {
-      try {
-        const { items } = await this.#rest.get<{ items: (ReceivedEvent['data'] & { status: string })[] }>(
-          path,
-        );
-        return items;
-      } catch (cause) {
-        const isAway = cause instanceof RestFailure ? cause.status >= 500 : true;
-        if (!isAway) throw cause;
-        this.#print(`  … ${messageOf(cause)}`);
-        await delay(listRetryMs, undefined, { signal }).catch(() => {});
-      }
-    }
-    return [];
   }
 
   /** True when the council ended before its agents could send a report. */
@@ -190,13 +184,26 @@ class MainWorkflowWatcher {
     return status === 'failed' || status === 'cancelled';
   }
 
-  /** Polls reverb. Returns undefined when the signal aborts or the council fails first. */
+  /**
+   * Polls reverb. Returns undefined when the signal aborts or the council fails first. On a busy machine, each window can miss the claim
+   * of some agent. After the end of the council, the report with the most of them counts then.
+   */
   async firstReport(signal: AbortSignal): Promise<BarReport | undefined> {
+    let best: FoundReport | undefined;
+    let completedAtMs = Infinity;
     while (!signal.aborted) {
-      const isSettled = unfinishedSteps(this.job).length === 0;
-      const agents = isSettled ? deployedCouncilAgents(this.job) : [];
-      const report = await reportWithAgents(this.#file.reverb, agents).catch(() => undefined);
-      if (report !== undefined) return report;
+      const agents = deployedCouncilAgents(this.job);
+      const found = await reportWithAgents(this.#file.reverb, agents).catch(() => undefined);
+      if (found?.reporters === agents.length && unfinishedSteps(this.job).length === 0) return found.report;
+      if ((found?.reporters ?? 0) > (best?.reporters ?? 0)) best = found;
+      if (this.job.council?.status === 'completed')
+        completedAtMs = Math.min(completedAtMs, performance.now());
+      if (best !== undefined && performance.now() - completedAtMs > lastReportMsMax) {
+        this.#print(
+          `  ! the fullest BarReport has ${best.reporters} of the council's ${agents.length} agents`,
+        );
+        return best.report;
+      }
       if (this.#isLost) return undefined;
       await delay(reportPollMs, undefined, { signal }).catch(() => {});
     }

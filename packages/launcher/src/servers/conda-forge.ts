@@ -3,10 +3,10 @@ import { findExecutables, pathFolders } from './executables.ts';
 import { type SourceContext, SourceUnavailable } from './program-source.ts';
 import { withProgress } from '../progress.ts';
 import { runProgram } from '../processes/run-program.ts';
+import { INSTALL_MS_MAX } from '../limits.ts';
 
 /** They take the same arguments. The first is the fastest. */
 const INSTALLERS = ['micromamba', 'mamba', 'conda'];
-const INSTALL_TIMEOUT_MS = 600_000;
 
 /** The installed programs contain the path `prefix`, so that folder cannot be renamed afterwards. */
 export async function installFromCondaForge(
@@ -24,7 +24,7 @@ export async function installFromCondaForge(
   try {
     await withProgress(
       `installing ${title} ${version} from conda-forge`,
-      () => runProgram(installer, args, { env, timeoutMs: INSTALL_TIMEOUT_MS }),
+      () => runProgram(installer, args, { env, timeoutMs: INSTALL_MS_MAX }),
       { print },
     );
   } catch (cause) {

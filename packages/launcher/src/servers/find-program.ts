@@ -13,9 +13,9 @@ import { type ProgramSource, SourceUnavailable, thisPlatform } from './program-s
 import { printOnStderr, type PrintLine } from '../progress.ts';
 import { downloadFolder } from '../files/reachable-folders.ts';
 import { type UnprivilegedUser } from '../system/unprivileged-user.ts';
+import { ANSWER_MS_MAX } from '../limits.ts';
 
 const run = promisify(execFile);
-const VERSION_TIMEOUT_MS = 30_000;
 
 export interface Program {
   readonly name: string;
@@ -102,7 +102,7 @@ async function isUsable(
   rejected: string[],
 ): Promise<boolean> {
   try {
-    const { stdout } = await run(file, ['--version'], { timeout: VERSION_TIMEOUT_MS, cwd: '/', ...user });
+    const { stdout } = await run(file, ['--version'], { timeout: ANSWER_MS_MAX, cwd: '/', ...user });
     const [, major, minor] = /(?:v|version )(\d+)\.(\d+)\.\d+/.exec(stdout) ?? [];
     if (major === undefined || minor === undefined) throw new Error('it prints no version');
     const [wantedMajor, wantedMinor] = versionMinimum;

@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process';
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { ANSWER_MS_MAX } from '../limits.ts';
 
 const run = promisify(execFile);
-const ANSWER_TIMEOUT_MS = 10_000;
 /** Since this version, BuildKit needs the plugin buildx. */
 const PLUGIN_SINCE = 23;
 
@@ -38,7 +38,7 @@ async function isExecutable(file: string): Promise<boolean> {
 
 async function hasBuildKit(file: string): Promise<boolean> {
   const answer = async (...args: string[]) =>
-    (await run(file, args, { timeout: ANSWER_TIMEOUT_MS }).catch(() => undefined))?.stdout;
+    (await run(file, args, { timeout: ANSWER_MS_MAX }).catch(() => undefined))?.stdout;
   if ((await answer('buildx', 'version')) !== undefined) return true;
   const [, major] = /version (\d+)\./.exec((await answer('--version')) ?? '') ?? [];
   return major !== undefined && Number(major) < PLUGIN_SINCE;

@@ -1,10 +1,11 @@
 /** What a start prints when WHOOSH is ready. */
+import { randomUUID } from 'node:crypto';
 import { introductionText } from '@whoosh/cli/introduction';
 import { type organisations, type settings } from '@whoosh/contracts';
 import { join } from 'node:path';
 import { readSwitch } from '@whoosh/lifecycle/config';
 import { type Home } from '../home/home.ts';
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine, withProgress } from '../progress.ts';
 import { adminLink, type DevFile, giteaSignIn } from '../run/dev-file.ts';
 import { type Env } from '../run/dev-settings.ts';
 import { giteaProblems } from '../run/gitea-problems.ts';
@@ -13,6 +14,7 @@ import { messageOf } from '../run/print-error.ts';
 import { Rest, RestFailure } from '../run/rest.ts';
 import { setupProblems } from '../run/setup-problems.ts';
 import { type Draft } from './draft.ts';
+import { isBusy, repeatWhile } from '../run/repeat-request.ts';
 
 const PROBE_MS_MAX = 5_000;
 
@@ -127,7 +129,9 @@ async function addRepositories(rest: Rest, draft: Draft, print: PrintLine): Prom
   let isAdded = true;
   for (const name of wanted) {
     try {
-      const { id } = await rest.post<{ id: string }>('/api/v1/repositories', { full_name: name });
+      const key = randomUUID();
+      const add = () => rest.post<{ id: string }>('/api/v1/repositories', { full_name: name }, key);
+      const { id } = await withProgress(`adding ${name}`, () => repeatWhile(isBusy, add), { print });
       print(`WHOOSH watches ${name}.`);
       const found = await rest
         .post<organisations.Introduction>(`/api/v1/repositories/${id}/introduction`, {})

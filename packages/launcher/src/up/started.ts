@@ -12,11 +12,11 @@ import { type PrintLine, withProgress } from '../progress.ts';
 import { type DevFile, readRunningDevFile } from '../run/dev-file.ts';
 import { type Started } from './domain/decisions.ts';
 import { type Variables } from './domain/layers.ts';
+import { INSTALL_MS_MAX } from '../limits.ts';
 
 const SETTING =
   /^(?:WHOOSH_(?!URL$|TOKEN(?:_FILE)?$|HOME$|START_WARNINGS$|CHANGEABLE$)|BACKBEAT_|NATS_(?!SERVER_)|DEV_(?!DIRECTORY)|LOG_LEVEL$)/;
 const NAMES_FILES = /_FILES?$|^WHOOSH_MODEL_PRICES$/;
-const START_MS_MAX = 10 * 60_000;
 const POLL_MS = 250;
 
 export function startedFile(directory: string): string {
@@ -53,7 +53,7 @@ export interface Running {
 
 /** Waits for a start that another command has begun. Undefined when nothing runs. */
 export async function findRunning(home: Home, print: PrintLine): Promise<Running | undefined> {
-  const deadlineMs = performance.now() + START_MS_MAX;
+  const deadlineMs = performance.now() + INSTALL_MS_MAX;
   const wait = async (): Promise<Running | undefined> => {
     for (let hasWaited = false; await isAtWork(home); hasWaited = true) {
       const file = await readRunningDevFile(home.directory);

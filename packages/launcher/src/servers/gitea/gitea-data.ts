@@ -17,11 +17,11 @@ import { runProgram } from '../../processes/run-program.ts';
 import { unprivilegedUser } from '../../system/unprivileged-user.ts';
 import { appIni, type GiteaFiles, type GiteaSettings } from './app-ini.ts';
 import { giteaBinary } from './gitea-binary.ts';
+import { STEP_MS_MAX } from '../../limits.ts';
 
 export const ADMIN_LOGIN = 'operator';
 /** One round of PBKDF2, which is enough for a generated password. Gitea's default takes 50,000. */
 export const CHEAP_PASSWORD_HASH = 'pbkdf2$1$50';
-const COMMAND_TIMEOUT_MS = 180_000;
 const DATABASE_BUSY_TIMEOUT_MS = 20_000;
 
 /** Creates the folder. It is another one than `wished` when the server's user cannot reach that. */
@@ -114,7 +114,7 @@ async function createTemplate(template: string): Promise<void> {
   try {
     const files = await openGiteaData(scratch);
     const { file, args, cwd, env } = await configureGitea(files, 0);
-    const options = { cwd, env, user: await unprivilegedUser(), timeoutMs: COMMAND_TIMEOUT_MS };
+    const options = { cwd, env, user: await unprivilegedUser(), timeoutMs: STEP_MS_MAX };
     await runProgram(file, [...args, 'migrate'], options);
     const account = ['--username', ADMIN_LOGIN, '--email', `${ADMIN_LOGIN}@example.com`, '--admin'];
     const password = ['--random-password', '--must-change-password=false'];

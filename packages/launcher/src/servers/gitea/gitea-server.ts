@@ -19,8 +19,8 @@ import {
   removeGiteaData,
   setAdminPassword,
 } from './gitea-data.ts';
+import { STEP_MS_MAX } from '../../limits.ts';
 
-const READY_TIMEOUT_MS = 120_000;
 const ANSWER_TIMEOUT_MS = 5_000;
 const POLL_EVERY_MS = 50;
 const PORT_ATTEMPTS_MAX = 5;
@@ -115,7 +115,7 @@ export async function startGitea(options: GiteaOptions = {}): Promise<GiteaServe
 }
 
 async function becomesReady(server: OwnedProcess, access: GiteaAccess): Promise<boolean> {
-  const deadlineMs = performance.now() + READY_TIMEOUT_MS;
+  const deadlineMs = performance.now() + STEP_MS_MAX;
   while (!server.isOver && performance.now() < deadlineMs) {
     if ((await acceptsAdmin(access)) === true) return true;
     await delay(POLL_EVERY_MS);

@@ -10,7 +10,6 @@ const VERSION = '1.25.5';
 /** Names the folder that holds the releases, for a mirror. */
 const RELEASES_VARIABLE = 'GITEA_RELEASES';
 const RELEASES_DEFAULT = 'https://github.com/go-gitea/gitea/releases/download';
-const DOWNLOAD_TIMEOUT_MS = 300_000;
 const RELEASE_PLATFORMS: Readonly<Record<string, string>> = {
   'linux-x64': 'linux-amd64',
   'linux-arm64': 'linux-arm64',
@@ -28,10 +27,10 @@ export const giteaRelease: ProgramSource = {
     const platform = RELEASE_PLATFORMS[thisPlatform];
     if (platform === undefined) throw new SourceUnavailable(`no file is known for ${thisPlatform}`);
     const url = `${env[RELEASES_VARIABLE] || RELEASES_DEFAULT}/v${VERSION}/gitea-${VERSION}-${platform}`;
-    await download(`${url}.sha256`, target, DOWNLOAD_TIMEOUT_MS);
+    await download(`${url}.sha256`, target);
     const sha256 = /^[0-9a-f]{64}\b/.exec(await readFile(target, 'utf8'))?.[0];
     if (sha256 === undefined) throw new SourceUnavailable(`${url}.sha256 holds no checksum`);
-    await withProgress(`downloading ${url}`, () => download(url, target, DOWNLOAD_TIMEOUT_MS), { print });
+    await withProgress(`downloading ${url}`, () => download(url, target), { print });
     await checkSha256(target, sha256);
     await chmod(target, 0o755);
   },

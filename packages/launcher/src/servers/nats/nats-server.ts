@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { NATS_SERVER_LIMITS } from '@whoosh/contracts';
 import { natsServerBinary } from './nats-server-binary.ts';
 import { OwnedProcess } from '../../processes/owned-process.ts';
+import { STEP_MS_MAX } from '../../limits.ts';
 
-const readyTimeoutMs = 20_000;
 const pollEveryMs = 5;
 const outputKeptBytes = 8_000;
 /** Each stream has its own limit. The default depends on the free space, so a start on a fuller disk would leave streams out. */
@@ -91,7 +91,7 @@ async function readPorts(
   server: OwnedProcess,
   output: () => string,
 ): Promise<{ nats: string; monitoring: string }> {
-  const deadlineMs = performance.now() + readyTimeoutMs;
+  const deadlineMs = performance.now() + STEP_MS_MAX;
   while (!server.isOver && performance.now() < deadlineMs) {
     const file = (await readdir(directory)).find((name) => name.endsWith('.ports'));
     const text = file === undefined ? '' : await readFile(join(directory, file), 'utf8');

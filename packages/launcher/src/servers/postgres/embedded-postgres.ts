@@ -15,8 +15,8 @@ import { initializeData, majorOfData, postgresEnvironment } from './postgres-dat
 import { reachableDataDirectory } from '../../files/reachable-folders.ts';
 import { stopOrphanedPostgres } from './orphaned-postgres.ts';
 import { unprivilegedUser } from '../../system/unprivileged-user.ts';
+import { STEP_MS_MAX } from '../../limits.ts';
 
-const readyTimeoutMs = 60_000;
 const connectTimeoutMs = 2_000;
 const pollEveryMs = 20;
 const portAttemptsMax = 5;
@@ -111,7 +111,7 @@ async function launch(
     },
   });
   const stop = async (): Promise<void> => void (await server.stop({ graceMs: stopGraceMs }));
-  const deadlineMs = performance.now() + readyTimeoutMs;
+  const deadlineMs = performance.now() + STEP_MS_MAX;
   while (!server.isOver && performance.now() < deadlineMs) {
     const ready = await acceptsSessions(url);
     if (ready === true && !server.isOver) {

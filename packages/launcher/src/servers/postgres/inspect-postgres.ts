@@ -5,8 +5,7 @@ import { promisify } from 'node:util';
 import { findExecutables } from '../executables.ts';
 import { type FoundPostgres, parsePostgresVersion, type PostgresOrigin } from './postgres-choice.ts';
 import { isReachableByAll, type UnprivilegedUser } from '../../system/unprivileged-user.ts';
-
-const VERSION_TIMEOUT_MS = 10_000;
+import { ANSWER_MS_MAX } from '../../limits.ts';
 
 /** The servers in these folders that this machine can run. Adds to `rejected` why another one cannot run. */
 export async function inspectPostgres(
@@ -35,7 +34,7 @@ async function versionIn(bin: string, user: UnprivilegedUser | undefined) {
   for (const name of ['initdb', 'postgres'])
     if ((await findExecutables(name, [bin])).length === 0) throw new Error(`it has no program ${name}`);
   const { stdout } = await promisify(execFile)(`${bin}/postgres`, ['--version'], {
-    timeout: VERSION_TIMEOUT_MS,
+    timeout: ANSWER_MS_MAX,
   });
   const version = parsePostgresVersion(stdout);
   if (version === undefined) throw new Error(`it is no release: ${stdout.trim()}`);

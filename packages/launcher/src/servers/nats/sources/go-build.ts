@@ -4,11 +4,11 @@ import { natsBuildDirectory } from '../../../paths.ts';
 import { type ProgramSource, SourceUnavailable } from '../../program-source.ts';
 import { withProgress } from '../../../progress.ts';
 import { runProgram } from '../../../processes/run-program.ts';
+import { INSTALL_MS_MAX } from '../../../limits.ts';
 
 const MODULE = 'github.com/nats-io/nats-server/v2';
 /** Go's own installer uses the first folder and does not change PATH. */
 const MORE_FOLDERS = ['/usr/local/go/bin', '/opt/homebrew/bin'];
-const BUILD_TIMEOUT_MS = 600_000;
 
 export const goBuild: ProgramSource = {
   name: 'go',
@@ -19,11 +19,11 @@ export const goBuild: ProgramSource = {
     const options = {
       cwd: natsBuildDirectory,
       env: { ...env, CGO_ENABLED: '0', GOWORK: 'off' },
-      timeoutMs: BUILD_TIMEOUT_MS,
+      timeoutMs: INSTALL_MS_MAX,
     };
     try {
       await withProgress(
-        'building nats-server with Go (one to three minutes, only once)',
+        'building nats-server with Go (some minutes, only once)',
         () => runProgram(go, args, options),
         {
           print,

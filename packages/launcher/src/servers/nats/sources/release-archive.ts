@@ -10,7 +10,6 @@ import { runProgram } from '../../../processes/run-program.ts';
 /** Names the folder that holds the releases, for a mirror. */
 const RELEASES_VARIABLE = 'NATS_SERVER_RELEASES';
 const RELEASES_DEFAULT = 'https://github.com/nats-io/nats-server/releases/download';
-const DOWNLOAD_TIMEOUT_MS = 60_000;
 
 interface PinnedRelease {
   readonly version: string;
@@ -51,7 +50,7 @@ export function releaseArchive({ version, archives }: PinnedRelease = pinnedRele
       const directory = await mkdtemp(join(tmpdir(), 'nats-server-'));
       try {
         const archive = join(directory, 'archive.tar.gz');
-        await withProgress(`downloading ${url}`, () => download(url, archive, DOWNLOAD_TIMEOUT_MS), {
+        await withProgress(`downloading ${url}`, () => download(url, archive), {
           print,
         });
         await checkSha256(archive, pinned.sha256);
