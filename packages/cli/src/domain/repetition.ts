@@ -3,6 +3,8 @@
 const ATTEMPTS_MAX = 4;
 const PAUSE_MS = 1_000;
 const RETRY_AFTER_MS_MAX = 60_000;
+/** A service calls Gitea or the database unavailable when they have used up the 5 s of a call. They can still do their part. */
+const SLOW_ANSWER_MS = 4_000;
 /** The monitor continues an interrupted request after 30 s, and once more two minutes later. */
 export const PATIENCE_MS_MAX = 300_000;
 
@@ -25,10 +27,10 @@ export interface Attempts {
   readonly isPatient: boolean;
 }
 
-export function setbackOf(status: number, isInProgress: boolean): Setback {
+export function setbackOf(status: number, isInProgress: boolean = false, tookMs: number = 0): Setback {
   // A proxy answers 502 when it loses its connection to the gateway.
   if (status === 504 || status === 502 || isInProgress) return 'late';
-  if (status === 503) return 'unavailable';
+  if (status === 503) return tookMs < SLOW_ANSWER_MS ? 'unavailable' : 'late';
   return status === 429 ? 'limited' : 'refused';
 }
 

@@ -9,6 +9,7 @@ const ANSWERS = {
   ok: [200, { data: 7 }],
   late: [504, { error: 'No answer in time.' }],
   working: [503, { error: 'Try again in a few seconds.', details: { is_in_progress: true } }],
+  slow: [503, { error: 'gitea is unavailable, try again later' }],
   missing: [503, { error: 'No service answers.' }],
   denied: [403, { error: 'Gitea refuses it.' }],
 } as const;
@@ -16,16 +17,17 @@ type Answer = keyof typeof ANSWERS | 'cut';
 
 /** The gateway gives these answers in turn, and then repeats the last one. The client's waits take no time. */
 async function connect(...answers: Answer[]) {
+  let nowMs = 0;
   const keys: unknown[] = [];
   const said: string[] = [];
   const server = createServer((request, response) => {
     const answer = answers[keys.push(request.headers['idempotency-key']) - 1] ?? answers.at(-1)!;
+    if (answer === 'slow') nowMs += 5_000;
     if (answer === 'cut') request.socket.destroy();
     else response.writeHead(ANSWERS[answer][0]).end(JSON.stringify(ANSWERS[answer][1]));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  let nowMs = 0;
   const rest = new RestClient(
     { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, token: undefined, source: '' },
     {
@@ -37,7 +39,7 @@ async function connect(...answers: Answer[]) {
   return { rest, keys, said, server, change: () => rest.send('POST', '/issues', {}, 'key') };
 }
 
-test.each(['late', 'working', 'cut'] as const)(
+test.each(['late', 'working', 'slow', 'cut'] as const)(
   'a change that is %s waits with the same key, and says so once',
   async (first) => {
     const { change, keys, said } = await connect(
@@ -65,9 +67,9 @@ test('a refusal ends the wait with its reason', async () => {
   await expect((await connect('late', 'denied')).change()).rejects.toThrow('Gitea refuses it.');
 });
 
-test('a change that no service has got fails soon', async () => {
+test('a change fails soon when a service or the gateway is missing', async () => {
   const { change, keys } = await connect('missing');
-  await expect(change()).rejects.toThrow('No service answers.');
+  await expect(change()).rejects.toThrow(/^No service answers.\nA part of the change may be done/);
   expect(keys).toHaveLength(4);
   const closed = await connect('ok');
   await closed.server[Symbol.asyncDispose]();

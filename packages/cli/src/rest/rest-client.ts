@@ -121,10 +121,7 @@ export class RestClient {
       setbacks.push(setback);
       const elapsedMs = waiting.nowMs() - startedMs;
       const pause = pauseMs({ setbacks, elapsedMs, retryAfterMs, isRepeatable, isPatient });
-      if (pause === undefined) {
-        const isOpen = !isRead && setbacks.includes('late') && setback !== 'refused';
-        throw isOpen ? new CliError(EXIT.unavailable, UNCONFIRMED, { cause: error }) : error;
-      }
+      if (pause === undefined) throw isRead ? error : failureOfChange(error, setbacks, isRepeatable);
       if (isPatient && setback === 'late' && !wasLate)
         waiting.say(`  … WHOOSH has no result yet. Waiting for up to ${PATIENCE_MS_MAX / 60_000} minutes.`);
       await waiting.wait(pause);
@@ -138,10 +135,15 @@ export class RestClient {
     parts: RequestParts,
     belongsToChange: boolean,
   ): Promise<{ readonly body: Body } | Failure> {
+    const startedMs = this.#waiting.nowMs();
     try {
       const { status, body, retryAfterMs } = await this.#send(method, path, parts);
       if (status < 300) return { body };
-      const setback = setbackOf(status, body.details?.is_in_progress === true);
+      const setback = setbackOf(
+        status,
+        body.details?.is_in_progress === true,
+        this.#waiting.nowMs() - startedMs,
+      );
       return { error: this.#failure({ status, body }), setback, retryAfterMs };
     } catch (error) {
       if (!(error instanceof CliError) || !belongsToChange) throw error;
@@ -189,6 +191,18 @@ export class RestClient {
   }
 }
 
+/** A new command has a new key, so the advice of a service to try again would make the change twice. */
+function failureOfChange(error: CliError, setbacks: readonly Setback[], hasKey: boolean): CliError {
+  const saying = (message: string) => new CliError(EXIT.unavailable, message, { cause: error });
+  if (setbacks.at(-1) === 'refused') return error;
+  if (setbacks.includes('late'))
+    return saying(hasKey ? UNCONFIRMED : `${error.message} WHOOSH may still carry it out.`);
+  if (!hasKey || !setbacks.includes('unavailable')) return error;
+  return saying(
+    `${error.message}\nA part of the change may be done, so look for its result before you repeat the command.`,
+  );
+}
+
 async function passEvents({ body }: Response, onEvent: (event: EventSourceMessage) => void): Promise<string> {
   const parser = createParser({ onEvent });
   for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) parser.feed(text);
@@ -199,7 +213,7 @@ function exitCodeOf(status: number): number {
   if (status === 401 || status === 403) return EXIT.denied;
   if (status === 404) return EXIT.notFound;
   if (status === 400 || status === 422) return EXIT.usage;
-  return setbackOf(status, false) === 'refused' ? EXIT.failed : EXIT.unavailable;
+  return setbackOf(status) === 'refused' ? EXIT.failed : EXIT.unavailable;
 }
 
 function queryText(query: Query): string {
