@@ -49,7 +49,9 @@ export function withResult(
   if (review === undefined) return round;
   if (outcome === 'approved' || outcome === 'changes_requested') {
     const reviews = round.reviews + (outcome === 'changes_requested' ? 1 : 0);
-    return { ...round, reviews, review: { ...review, newest: 'reviewed', head: head ?? null } };
+    const isDisputed = outcome === 'changes_requested' && round.reviews > 0 && head === review.head;
+    const verdict = { noReviewer: review.noReviewer, newest: 'reviewed', head: head ?? null } as const;
+    return { ...round, reviews, review: { ...verdict, ...(isDisputed && { isDisputed }) } };
   }
   // The monitor of an earlier release names no commit.
   const isNew = outcome === 'done' && (head === undefined || head !== review.head);
@@ -82,6 +84,8 @@ function untilReviewed(round: Round, result: tasks.RoundResult, isReviewDue: boo
   const { outcome } = result;
   const toPerson = (reason: string): Next => ({ kind: 'person', reason, feedback: round.feedback });
   if (outcome === 'changes_requested') {
+    if (round.review?.isDisputed)
+      return toPerson('the agent has changed nothing, and the reviewer still requests changes');
     return round.reviews < BLOCKING_REVIEWS_MAX
       ? nextRound(round, 'executor', 'the reviewer requested changes')
       : toPerson(`the reviewer still requests changes after ${BLOCKING_REVIEWS_MAX} reviews`);

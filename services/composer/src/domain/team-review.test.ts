@@ -64,6 +64,12 @@ test.for<[string, string[], string, string | null]>([
   ['a new commit', ['done a'], 'running', null],
   ['an approval', ['done a', 'approved a'], 'finished', null],
   ['a blocking review', BLOCKED, 'planned', null],
+  [
+    'a second blocking review of the same commit',
+    [...BLOCKED, 'done a declines', 'changes_requested a'],
+    'finished',
+    null,
+  ],
   ['the last repair', [...BLOCKED_TWICE, 'done c'], 'running', null],
   ['the last blocking review', BLOCKED_THRICE, 'finished', null],
   [

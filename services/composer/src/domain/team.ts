@@ -61,6 +61,8 @@ export interface ReviewState {
   readonly newest: 'none' | 'unreviewed' | 'reviewed';
   /** The commit of the last verdict. */
   readonly head: string | null;
+  /** The reviewer has blocked this commit again, after a round that changed nothing. */
+  readonly isDisputed?: true;
 }
 
 export interface Team {

@@ -9,7 +9,7 @@ import { failedRepairsComment } from '../domain/issue-comments.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
 import { type ConflictReader } from './conflict-reader.ts';
-import { feedbackOfConflict, planConflictRepair, rebaseRequest } from './domain/conflicts.ts';
+import { feedbackOfConflict, findToldBase, planConflictRepair, rebaseRequest } from './domain/conflicts.ts';
 import { type FailedCheck, feedbackOfChecks, LOGS_MAX, repairState } from './domain/failed-checks.ts';
 
 /** No hint says when Gitea's search for conflicts ends. Its result is urgent only when a conflict is likely. */
@@ -96,14 +96,23 @@ export class CiFeedback {
   }
 
   async #ofConflict(
-    { due, task }: AttemptContext,
+    { due, task, remote }: AttemptContext,
     { pull, files, forkPoint }: Head & { readonly files: readonly string[] },
     known: readonly FeedbackSource[],
     at: string,
   ): Promise<NewFeedback | undefined> {
     const read = task.work.result?.feedback ?? 0;
     const foreign = forkPoint.isForeign ? forkPoint.commit : undefined;
-    const { comment, sourceId, hasGivenUp } = planConflictRepair(pull, files, { known, read, foreign });
+    const told = findToldBase(pull.headCommit, known) ?? pull.baseCommit;
+    const isRepeat =
+      told !== pull.baseCommit &&
+      (await this.#deps.conflicts.areUnchanged(remote, files, [told, pull.baseCommit]));
+    const { comment, sourceId, hasGivenUp } = planConflictRepair(pull, files, {
+      known,
+      read,
+      foreign,
+      isRepeat,
+    });
     const isIdle = task.status === 'in_review';
     if (isIdle || !hasGivenUp)
       await this.#deps.comments.ensure(due, { ...comment, pullRequest: pull.number });

@@ -5,6 +5,8 @@ import { judgeMerge, type MergeState } from './domain/conflicts.ts';
 import { Memo } from '../../base/memo.ts';
 
 const PULL_REQUESTS_KEPT = 10_000;
+/** Each file costs two requests. */
+const FILES_COMPARED_MAX = 20;
 
 type ConflictReaderDeps = Pick<Shared, 'forge' | 'clock' | 'log'>;
 
@@ -12,6 +14,7 @@ type ConflictReaderDeps = Pick<Shared, 'forge' | 'clock' | 'log'>;
 export class ConflictReader {
   readonly #deps: ConflictReaderDeps;
   readonly #found = new Memo<string[] | undefined>(PULL_REQUESTS_KEPT);
+  readonly #unchanged = new Memo<boolean>(PULL_REQUESTS_KEPT);
   /** What Gitea said last about each pull request, and since when. */
   readonly #said = new Map<string, { readonly text: string; readonly since: Instant }>();
 
@@ -29,6 +32,27 @@ export class ConflictReader {
     if (this.#said.size >= PULL_REQUESTS_KEPT) this.#said.clear();
     this.#said.set(url, { text, since });
     return judgeMerge(isMergeable, found, now - since);
+  }
+
+  /** Whether two commits of the base have the same text in these files. Returns false when that is unknown. */
+  async areUnchanged(
+    { branches }: ForgeRepository,
+    files: readonly string[],
+    commits: readonly [string, string],
+  ): Promise<boolean> {
+    if (files.length === 0 || files.length > FILES_COMPARED_MAX) return false;
+    try {
+      return await this.#unchanged.get([...commits, ...files], async () => {
+        for (const path of files) {
+          const [before, now] = await Promise.all(commits.map((commit) => branches.findFile(path, commit)));
+          if (before !== now) return false;
+        }
+        return true;
+      });
+    } catch (error) {
+      if (!(error instanceof ForgeError) || (await isUnavailableAfter(this.#deps.forge, error))) throw error;
+      return false;
+    }
   }
 
   /** A folder that Gitea cannot list must not stop the pull request. Gitea's own verdict remains then. */

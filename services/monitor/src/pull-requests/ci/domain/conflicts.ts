@@ -44,6 +44,7 @@ export function judgeMerge(
  *
  * @param read the number of the newest feedback that the agent's last result has read
  * @param foreign the newest commit of a former base that the branch has, and its base lacks
+ * @param isRepeat the agent has left the same conflict with an earlier commit of the base
  */
 export function planConflictRepair(
   pull: Commits,
@@ -52,10 +53,12 @@ export function planConflictRepair(
     known,
     read,
     foreign,
+    isRepeat = false,
   }: {
     readonly known: readonly FeedbackSource[];
     readonly read: number;
     readonly foreign?: string | undefined;
+    readonly isRepeat?: boolean;
   },
 ): { comment: StatusComment; sourceId: string | undefined; hasGivenUp: boolean } {
   const { headCommit: head, baseCommit: base } = pull;
@@ -64,7 +67,8 @@ export function planConflictRepair(
   const source = `${head}:${base}`;
   const isWaiting = conflicts.some(({ number }) => number > read);
   const hasGivenUp =
-    !isWaiting && (tried.length >= ROUNDS_PER_HEAD_MAX || tried.some(({ sourceId }) => sourceId === source));
+    !isWaiting &&
+    (isRepeat || tried.length >= ROUNDS_PER_HEAD_MAX || tried.some(({ sourceId }) => sourceId === source));
   const more = files.length > LIST_ITEMS_MAX ? ` and ${files.length - LIST_ITEMS_MAX} more` : '';
   const place = files.length === 0 ? '' : ` in ${files.slice(0, LIST_ITEMS_MAX).map(code).join(', ')}${more}`;
   const branch = code(pull.baseBranch);
@@ -84,6 +88,12 @@ export function planConflictRepair(
     sourceId: isWaiting || hasGivenUp ? undefined : source,
     hasGivenUp,
   };
+}
+
+/** The commit of the base in the newest conflict of this head that the agent was given. */
+export function findToldBase(head: string, known: readonly FeedbackSource[]): string | undefined {
+  const told = known.findLast(({ kind, sourceId }) => kind === 'conflict' && sourceId.startsWith(`${head}:`));
+  return told?.sourceId.split(':')[1];
 }
 
 export function feedbackOfConflict(
