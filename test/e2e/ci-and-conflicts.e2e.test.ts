@@ -1,6 +1,7 @@
-/** Red CI and a conflict in a whole WHOOSH, with real jobs of Gitea Actions and a script as the agent. */
+/** Red CI, a conflict and a broken base in a whole WHOOSH, with real jobs of Gitea Actions and a script as the agent. */
 import { GiteaPerson, registerRunner, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runWhoosh } from '../main-workflow/command-line.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
 
@@ -66,4 +67,33 @@ test.concurrent('after a merge, the other pull request says that it conflicts, a
   expect(comments.filter(({ body }) => body.includes('**Conflict with `main`** in `list.md`'))).toHaveLength(
     1,
   );
+});
+
+test.concurrent('a draft that is not checked becomes ready with its proof when a person repairs the base', async () => {
+  const testOf = (name: string, condition: string) =>
+    `require("node:test")("${name}", () => require("node:assert")(${condition}));`;
+  const repository = await UserRepository.create(whoosh, 'broken', {
+    '.whoosh.yaml': 'checks: [node --test]',
+    'store.js': 'throw new Error("connect ECONNREFUSED 127.0.0.1:5432");',
+    'fee.js': 'require("./store.js");\nexports.fee = 5;\n',
+    'old.test.js': testOf('has a fee', 'require("./fee.js").fee > 0'),
+  });
+  await repository.watch();
+  const script = `sed -i s/5/3/ fee.js; echo '${testOf('costs 3', 'require("./fee.js").fee === 3')}' > new.test.js`;
+  const issue = await repository.order(script, 'Fix the fee');
+  const { draft, head } = await repository.pullOf(issue);
+  await runWhoosh(whoosh.directory, ['connect', whoosh.run.file().gateway], whoosh.run.file().tokens.admin);
+  const listed = async () => (await runWhoosh(whoosh.directory, ['repos'])).out;
+  expect([draft, await listed()]).toEqual([
+    true,
+    expect.stringContaining('dev/broken is not set up, because a database'),
+  ]);
+
+  await repository.push({ 'store.js': '' });
+  const ready = await until(async () => {
+    const pull = await repository.pullOf(issue);
+    return !pull.draft && pull;
+  }, WAIT);
+  expect([ready.head.sha, ready.body]).toEqual([head.sha, expect.stringMatching(/passes now:.*costs 3/)]);
+  expect(await listed()).not.toContain('not set up');
 });

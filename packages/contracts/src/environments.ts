@@ -6,7 +6,7 @@ import { call } from './define.ts';
 import { DeploymentView } from './deployments.ts';
 import { text } from './text.ts';
 import { Proof } from './proof.ts';
-import { Breakage, BreakageOrder, FailingTests } from './upkeep.ts';
+import { Breakage, BreakageOrder, FailingTests, UpdateOrder } from './upkeep.ts';
 import {
   CHECK_NAME_CHARACTERS_MAX,
   CHECK_OUTPUT_CHARACTERS_MAX,
@@ -80,7 +80,13 @@ export const RunReport = z.object({
     ),
   acceptance: CriterionResults.optional().describe('Only for a head with acceptance tests'),
   breakage: Breakage.optional().describe('Only for a head with such an order'),
-  proof: Proof.optional().describe('Only for a head with `pull.proof`'),
+  proof: Proof.optional().describe('Only for a head with `pull.proof` or `renewal.proof`'),
+  base_state: z
+    .enum(['empty', 'ahead'])
+    .optional()
+    .describe(
+      'Why the run says nothing about the setup of `branch`: it has no code, or commits that were not checked',
+    ),
   failing: FailingTests.optional().describe('Only for a head with `pull`: the first check that it breaks'),
 });
 export type RunReport = z.infer<typeof RunReport>;
@@ -175,12 +181,23 @@ export const requestInstall = call('monitor', 'run.request_install', {
     'Starts an install on the default branch of the repository that the calling agent works in, unless one is open, has an archive or has just failed. Repeat the request while the state is `open`',
 });
 
+/** What a run needs to know of a task to find its proof again. */
+export const ProofOrder = Proof.pick({ kind: true, is_kind_claimed: true }).extend({
+  failing: FailingTests.optional(),
+  update: UpdateOrder.optional(),
+});
+export type ProofOrder = z.infer<typeof ProofOrder>;
+
 export const RunHead = z.object({
   commit: Commit,
   branch: z.string(),
   base_branch: z.string().describe('Equal to `branch` for the branch of a project. Then no checks run'),
   earlier_heads: z.array(Commit).optional().describe('Newest first. The commit may be a rebase of them'),
   acceptance: AcceptanceOrder.optional(),
+  renewal: z
+    .object({ proof: ProofOrder.optional() })
+    .optional()
+    .describe('The base or its environment has changed. The run checks a merge of the commit with the base'),
   breakage: BreakageOrder.optional().describe('Examines the tip of the default branch'),
   pull: z
     .object({

@@ -32,6 +32,16 @@ export const RepositoryView = z.object({
     .nullable()
     .optional()
     .describe('Why no work can start in it, and what to do. `sync_error` has this text too'),
+  setup_problem: z
+    .object({
+      cause: z.string().describe('As `cause` of a check'),
+      reason: z.string().describe('It can follow the word "because"'),
+      next_step: z.string().describe('In Markdown'),
+    })
+    .optional()
+    .describe(
+      'The repository is not set up: the checks of its default branch cannot run. A run that succeeds removes it',
+    ),
   warnings: z
     .array(z.string())
     .optional()

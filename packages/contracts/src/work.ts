@@ -85,6 +85,7 @@ export const CheckResult = z.object({
     .describe('The numbers that its test runner reports'),
   exit_code: z.int().nullable().describe('Null when it was stopped at its time limit, or did not start'),
   output: text(CHECK_OUTPUT_CHARACTERS_MAX).describe('The end of its output, or why it could not run'),
+  is_hook: z.boolean().optional().describe('It is a git hook, which runs only in a round'),
   base_output: text(CHECK_OUTPUT_CHARACTERS_MAX)
     .optional()
     .describe('The end of its output on the base commit, when it fails there too'),
@@ -207,6 +208,7 @@ export const TaskWork = z.object({
     .optional()
     .describe('Whether a result may have a `cause`. Earlier releases reject it'),
   takes_reproduction: z.boolean().optional().describe('The same for a `reproduction`'),
+  takes_base: z.boolean().optional().describe('The same for `base`'),
   takes_times: z.boolean().optional().describe('The same for `times`'),
   takes_candidate: z
     .boolean()
@@ -351,6 +353,18 @@ export const NEEDS_CONTAINER =
 
 const CAUSE = z.enum(FAILURE_CAUSES).optional().describe('With `failed`: its code');
 
+/** What the checks of a round belong to, beside its head. */
+export const RoundBase = z.object({
+  branch: text(1_000),
+  commit: GitObjectId.describe('The commit whose rules the round has used'),
+  is_empty: z.boolean().describe('Whether this commit has no code yet'),
+  notices: z
+    .array(text(NOTICE_CHARACTERS_MAX))
+    .max(WORK_ITEMS_MAX)
+    .describe('The notices of the result that a new run of the checks replaces'),
+});
+export type RoundBase = z.infer<typeof RoundBase>;
+
 export const submitResult = call('monitor', 'task.submit_result', {
   request: z.strictObject({
     id: Id,
@@ -391,6 +405,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .describe('The tools and commands that WHOOSH has recognised in the files of the repository'),
     answers: z.array(Answer).max(WORK_ITEMS_MAX).default([]),
     times: RoundTimes.optional(),
+    base: RoundBase.optional(),
     feedback: z.int32().min(0).describe('The number of the newest feedback that the agent has read'),
   }),
   reply: TaskView,

@@ -28,7 +28,7 @@ import { answerRound } from './work/answerer.ts';
 import { reviewInTurn } from './work/early-review.ts';
 import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
-import { type FailedRound, failureOf } from './work/reason-of.ts';
+import { checksOfFailure, type FailedRound, failureOf } from './work/reason-of.ts';
 import { FolderLimit } from './work/folder-limit.ts';
 import { type Round } from './work/round.ts';
 import { RoundFolder } from './work/round-folder.ts';
@@ -190,7 +190,7 @@ async function workOf(open: () => Promise<Round>, role: string, known: KnownRoun
       const ended = await chooseWork(task)(round);
       return task.takes_times ? { ...ended, times: round.timer.read(round.workingTime) } : ended;
     })
-    .catch((cause: unknown) => failedResult(reason(cause)));
+    .catch((cause: unknown) => ({ ...failedResult(reason(cause)), checks: checksOfFailure(cause) }));
   const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done)] };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });

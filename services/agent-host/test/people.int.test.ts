@@ -73,16 +73,22 @@ test('a branch that a person deletes during a round is not created again', async
   expect(gateway.git('for-each-ref', `refs/heads/${BRANCH}`)).toBe('');
 });
 
-test('only the own commits reach a base that a person chooses during a round', async () => {
-  await using gateway = await withTwoCommits();
-  gateway.commit('main', { later: '1\n' });
-  const round = await playDuring(gateway, () => (gateway.task = { ...gateway.task, base_branch: 'release' }));
-  expect([added(gateway, 'release'), history(gateway, 'release')]).toEqual([
-    ['list', 'new', 'second'],
-    [BOT.email, BOT.email, BOT.email],
-  ]);
-  expect(round.notices).toEqual([expect.stringContaining('rebased the branch onto `release`')]);
-});
+test.each(['merge', undefined] as const)(
+  'only the own commits reach a base that a person chooses during a round (base_update: %s)',
+  async (update) => {
+    await using gateway = await withTwoCommits({ base_update: update });
+    gateway.commit('main', { later: '1\n' });
+    const round = await playDuring(
+      gateway,
+      () => (gateway.task = { ...gateway.task, base_branch: 'release' }),
+    );
+    expect([added(gateway, 'release'), history(gateway, 'release')]).toEqual([
+      ['list', 'new', 'second'],
+      [BOT.email, BOT.email, BOT.email],
+    ]);
+    expect(round.notices).toEqual([expect.stringContaining('rebased the branch onto `release`')]);
+  },
+);
 
 test('a commit that a person drops from the base leaves the branch too', async () => {
   await using gateway = await withTwoCommits({ former_bases: [] });

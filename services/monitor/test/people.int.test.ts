@@ -47,6 +47,29 @@ test('a pull request with commits of its former base is a draft, and its agent l
   );
 });
 
+test('the round for a conflict with a new base gets this base, also while Gitea does not answer', async () => {
+  await on.dev.commit(REPO, { branch: 'release', files: { 'retry.txt': 'theirs' } });
+  await on.newPullRequest();
+  await readWork();
+  // The reconciliation gets no further than the feedback.
+  on.environment.calls.setFaults({ call: 'pulls.update' });
+  await on.dev.changeBase(REPO, 2, 'release');
+  await until(async () => (await on.task()).feedback === 1);
+  on.environment.calls.setFaults({ call: 'pulls.update' }, { call: 'pulls.find' });
+  const { base_branch: base, base_update: update } = await readWork();
+  expect([base, update]).toEqual(['release', undefined]);
+});
+
+test('a conflict that the agent has left gets no further round after a push to other files', async () => {
+  await on.newPullRequest();
+  await on.dev.commit(REPO, { branch: 'main', files: { 'retry.txt': 'theirs' } });
+  await until(async () => (await on.task()).feedback === 1);
+  await on.submit({ round: 2, outcome: 'no_change', feedback: 1 });
+  await on.dev.commit(REPO, { branch: 'main', files: { other: '' } });
+  await reconcile(on);
+  expect((await on.task()).feedback).toBe(1);
+});
+
 test('work begins on the present name of a renamed default branch, and follows a further one', async () => {
   const { admin } = on.environment;
   await admin.renameBranch(REPO, 'main', 'trunk');

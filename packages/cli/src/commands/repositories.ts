@@ -5,6 +5,7 @@ import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { introductionText } from '../domain/introduction-text.ts';
+import { setupProblemText } from '../domain/setup-problem.ts';
 import { table } from '../domain/table.ts';
 import { words } from '../domain/words.ts';
 import { checkedName, findRepository } from '../rest/find-entity.ts';
@@ -72,8 +73,8 @@ async function list({ rest, terminal, print }: Context): Promise<void> {
     );
   const trials = await optional<organisations.Trial>('/api/v1/repository-trials');
   const patterns = await optional<organisations.PatternView>(PATTERNS_PATH);
-  const checksOf = ({ id }: Repository) =>
-    words(trials.find((trial) => trial.repository_id === id)?.status ?? '-');
+  const checksOf = ({ id, setup_problem: problem }: Repository) =>
+    problem ? 'not set up' : words(trials.find((trial) => trial.repository_id === id)?.status ?? '-');
   const rows = items
     .filter(({ removed_at: removedAt }) => removedAt === null)
     .map((one) => [
@@ -88,6 +89,10 @@ async function list({ rest, terminal, print }: Context): Promise<void> {
     rows.length === 0
       ? empty
       : table(['REPOSITORY', 'STATE', 'WEBHOOK', 'CHECKS', 'ADDRESS'], rows, terminal),
+    ...items.flatMap((one) => {
+      const problem = setupProblemText(one);
+      return problem ? `${one.full_name} is ${problem.text}. ${problem.advice}` : [];
+    }),
     ...patterns.map(
       ({ pattern, by }) => `WHOOSH adds later repositories that match ${pattern}, as ${by} has chosen.`,
     ),

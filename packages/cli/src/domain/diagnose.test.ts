@@ -163,6 +163,19 @@ test.each<[string, Partial<Observed>, string, string]>([
     'It is a mirror.',
   ],
   [
+    'a repository that is not set up',
+    {
+      repositories: [
+        {
+          ...repository,
+          setup_problem: { cause: 'killed', reason: 'a process was killed', next_step: 'Add memory.' },
+        },
+      ],
+    },
+    'warning acme/orders',
+    'not set up, because a process was killed',
+  ],
+  [
     'a rejected webhook',
     { repositories: [{ ...repository, webhook: 'refused', webhook_error: 'invalid url' }] },
     'warning acme/orders',

@@ -2,6 +2,7 @@
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
 import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
+import { setupProblemText } from './setup-problem.ts';
 import { agentName, count, limitText } from './words.ts';
 
 type Beat = Pick<gateway.BackbeatStatus, 'enabled' | 'connected' | 'beat_index' | 'target_bpm' | 'pulse'>;
@@ -16,7 +17,7 @@ export interface Observed {
   readonly profiles: readonly Pick<agents.AgentView, 'agent_id' | 'model'>[];
   readonly repositories: readonly Pick<
     repositories.RepositoryView,
-    'full_name' | 'sync_status' | 'sync_error' | 'webhook' | 'webhook_error' | 'warnings'
+    'full_name' | 'sync_status' | 'sync_error' | 'webhook' | 'webhook_error' | 'warnings' | 'setup_problem'
   >[];
   /** What the token of WHOOSH may do in Gitea. */
   readonly rights: readonly gitea.GiteaCheck[];
@@ -278,7 +279,13 @@ function repositoryFindings(all: Observed['repositories']): Finding[] {
   const warnings = all.flatMap(({ full_name: check, warnings: texts = [] }) =>
     texts.map((text): Finding => ({ check, state: 'warning', text })),
   );
-  return [...states, ...warnings];
+  const setups = all.flatMap((one): Finding[] => {
+    const problem = setupProblemText(one);
+    return problem ? [{ check: one.full_name, state: 'warning', ...problem }] : [];
+  });
+  const isContradicted = ({ check, state }: Finding): boolean =>
+    state === 'ok' && setups.some((setup) => setup.check === check);
+  return [...states.filter((state) => !isContradicted(state)), ...setups, ...warnings];
 }
 
 function runtimeFinding({ status, note }: gateway.ComponentHealth): Finding {

@@ -18,6 +18,8 @@ export class BaseBranch {
   readonly #parts: Pick<ReplayParts, 'repository' | 'remote'>;
   #name: string;
   #isLinear: boolean;
+  /** Whether the name has come from Gitea. */
+  #isConfirmed: boolean;
   #hasRebased = false;
   #mayRebase = true;
   /** Oldest first. */
@@ -32,6 +34,7 @@ export class BaseBranch {
     this.#parts = parts;
     this.#name = task.base_branch;
     this.#isLinear = task.base_update === 'rebase';
+    this.#isConfirmed = task.base_update !== undefined;
     this.#seen = [...(task.former_bases ?? []), ...seen];
   }
 
@@ -52,9 +55,10 @@ export class BaseBranch {
     return this.#seen;
   }
 
-  /** Without `base_update`, the monitor has not asked Gitea, so its name can be older than ours. Returns whether the base is another one. */
+  /** Without `base_update`, the monitor has not asked Gitea, so its name can be older than a confirmed one. Returns whether the base is another one. */
   follow({ base_branch: name, base_update: update }: work.TaskWork): boolean {
-    if (update === undefined) return false;
+    if (update === undefined && this.#isConfirmed) return false;
+    this.#isConfirmed = update !== undefined;
     const isChanged = name !== this.#name || this.#isLinear !== (update === 'rebase');
     // The agent can have fetched and merged more than the host has.
     this.#remember();

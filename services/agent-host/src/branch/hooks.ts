@@ -48,6 +48,8 @@ export class Hooks {
 
   async #run(name: string, line: string, input: string): Promise<work.CheckResult | undefined> {
     const { exitCode, output } = await this.#workspace.run(name, line, { input });
-    return exitCode === 0 ? undefined : { name, status: 'failed', exit_code: exitCode, output };
+    return exitCode === 0
+      ? undefined
+      : { name, status: 'failed', exit_code: exitCode, output, is_hook: true };
   }
 }

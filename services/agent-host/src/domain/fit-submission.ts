@@ -35,6 +35,12 @@ export function fitResult({
     summary: truncateText(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
     ...(fittingDescription && { description: fittingDescription }),
     ...(proof && { proof: fitProof(proof) }),
+    ...(result.base && {
+      base: {
+        ...result.base,
+        notices: fitList(result.base.notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
+      },
+    }),
     ...(result.plan && { plan: fitPlan(result.plan) }),
     ...(result.reproduction && { reproduction: fitReproduction(result.reproduction) }),
     ...(result.screenshots && {

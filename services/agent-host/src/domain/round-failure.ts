@@ -2,3 +2,6 @@
 export class RoundFailure extends Error {
   override readonly name: string = 'RoundFailure';
 }
+
+/** A step that `.whoosh.yaml` declares has failed on the base branch, so no agent was started. */
+export class SetupFailure extends RoundFailure {}

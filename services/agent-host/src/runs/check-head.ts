@@ -12,10 +12,12 @@ import { trustedInstalls } from '../environment/trusted-installs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { startEarly } from '../proof/start-early.ts';
 import { findBreakage } from '../reproduction/find-breakage.ts';
+import { unrunTests } from '../work/prover.ts';
 import { planOfChange, readPlan } from '../work/read-plan.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { examinePull } from './examine-pull.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
+import { proveHead } from './prove-head.ts';
 
 const NO_WORKSPACE = { countBackground: () => Promise.resolve(0), stopBackground: () => Promise.resolve() };
 
@@ -31,6 +33,7 @@ export async function checkHead(
     earlier_heads: earlier,
     breakage: wanted,
     pull,
+    renewal,
   }: environments.RunHead,
 ): Promise<RunResult> {
   const { work, session, room, commit: base, rules, options } = run;
@@ -42,7 +45,8 @@ export async function checkHead(
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
   const isTip = branch === baseBranch;
   const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
-  const plan = isTip ? rules.plan : await planOfChange(repository, head, rules, order !== undefined);
+  const checked = renewal ? await mergeForChecks(repository, head, base) : head;
+  const plan = isTip ? rules.plan : await planOfChange(repository, checked, rules, order !== undefined);
   await using environment = createEnvironment({
     ...options,
     plan,
@@ -70,12 +74,19 @@ export async function checkHead(
     const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
     return { outcome, reason: null, report: { ...emptyReport(run), breakage } };
   }
-  const commits = { head, base: await repository.mergeBase(base, head), order };
+  const commits = { head: checked, base: await repository.mergeBase(base, checked), order };
   const meanwhile =
-    pull?.proof && plan === rules.plan ? startEarly({ repository, commits, all: plan.checks }) : undefined;
+    (pull ?? renewal)?.proof && plan === rules.plan
+      ? startEarly({ repository, commits, all: plan.checks })
+      : undefined;
   const { results, notices, head: tried } = await checks.run({ ...commits, meanwhile }, NO_WORKSPACE);
   const proving = { ...runner, commits, head: tried, areNew: plan !== rules.plan };
   const found = pull && (await examinePull(proving, results, pull));
+  const proof = renewal?.proof && (await proveHead(proving, results, renewal.proof));
+  const merged =
+    checked === head
+      ? []
+      : [`The checks have run on a merge of this commit with \`${baseBranch}\` at ${base.slice(0, 10)}.`];
   await cache.trim(signal);
   const hasFailed = results.some(isBlocking);
   return {
@@ -85,13 +96,24 @@ export async function checkHead(
       ...emptyReport(run),
       branch: baseBranch,
       commit: head,
-      checks: [...results],
-      notices: [...run.notices, ...notices],
+      checks: [...results, ...unrunTests(proof)],
+      notices: [...run.notices, ...notices, ...merged],
       merged_into: mergedInto,
       ...found,
+      ...(proof && { proof }),
+      ...(commits.base !== base && { base_state: 'ahead' }),
       ...(tried?.acceptance && { acceptance: [...tried.acceptance] }),
     },
   };
+}
+
+/**
+ * Returns the commit that a merge of the pull request would make, because a repair of the base has an effect only there. Nobody pushes it.
+ * With a conflict, it returns the head.
+ */
+async function mergeForChecks(repository: WorkRepository, head: string, base: string): Promise<string> {
+  const { conflicts } = await repository.merge(head, base);
+  return conflicts.length > 0 ? head : await repository.join(head, base);
 }
 
 async function readDefaultBranch({ work, commit: base, rules }: OpenRun, repository: WorkRepository) {

@@ -26,5 +26,6 @@ export function emptyReport({ work, commit, rules, notices }: OpenRun): environm
     checks: [],
     notices: [...notices],
     proposed_file: null,
+    ...(rules.isEmpty === true && { base_state: 'empty' }),
   };
 }

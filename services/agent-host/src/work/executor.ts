@@ -30,6 +30,7 @@ import { prepare, type Prepared } from './prepare.ts';
 import { handOver } from './pull-request.ts';
 import { failureOf } from './reason-of.ts';
 import { endOfWork, type Round, RoundFailure } from './round.ts';
+import { roundBase } from './round-base.ts';
 import { pushUnfinished, saveProgress } from './save-work.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
@@ -408,6 +409,7 @@ class Executor {
       ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
       head,
       ...(proof && { proof }),
+      ...(this.#task.takes_base && { base: roundBase(this.#prepared, present) }),
       ...(differences && { plan_differences: differences }),
       ...(title && { title }),
       summary,

@@ -10,6 +10,7 @@ import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
 import { whyHeldBack } from '../domain/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../domain/repository-rules.ts';
+import { SetupFailure } from '../domain/round-failure.ts';
 import { stoppingFailure } from '../domain/steps.ts';
 import { checkImage } from '../environment/image.ts';
 import { type Environment, type Step, type Workspace } from '../environment/types.ts';
@@ -103,7 +104,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const failure = isTrial(task) ? undefined : stoppingFailure(binding);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
   if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
-    throw new RoundFailure(failure);
+    throw read.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure);
   const publisher = new Publisher(parts, branch, left?.pushed ?? { known: pushed }, rules.limits.files);
   const [start, session] = [left?.start ?? head, left?.session];
   await folder.saveProgress({

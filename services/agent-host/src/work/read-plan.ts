@@ -9,6 +9,7 @@ import {
   rulesFileNotices,
 } from '@whoosh/repository-rules';
 import { assert, canonicalJson } from '@whoosh/stdx';
+import { hasNoCode } from '../checks/acceptance/domain/new-project.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 
 export interface ReadPlan {
@@ -18,6 +19,8 @@ export interface ReadPlan {
   readonly plan: EnvironmentPlan;
   /** Probable mistakes in the rules, for the people of the repository. */
   readonly notices: readonly string[];
+  /** The commit has no code yet. */
+  readonly isEmpty?: boolean;
 }
 
 /** Reads the rules of a commit, and completes them by its other files. Returns the problem when `.whoosh.yaml` is invalid. */
@@ -34,7 +37,13 @@ export async function readPlan(repository: WorkRepository, commit: string): Prom
     ...misnamed.map((path) => `WHOOSH does not read \`${path}\`. Move its rules to \`${RULES_FILE}\`.`),
     ...rulesFileNotices(source),
   ];
-  return { file, source, plan: await planOf(repository, commit, file, paths), notices };
+  return {
+    file,
+    source,
+    plan: await planOf(repository, commit, file, paths),
+    notices,
+    isEmpty: hasNoCode(paths),
+  };
 }
 
 async function findMisnamed(

@@ -1,7 +1,8 @@
-import { type tasks } from '@whoosh/contracts';
+import { type tasks, type work } from '@whoosh/contracts';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { failureCause } from '../domain/failed-call.ts';
+import { SetupFailure } from '../domain/round-failure.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';
 import { RoundFailure } from './round.ts';
@@ -24,4 +25,10 @@ export interface FailedRound {
 
 export function failureOf(error: unknown, log: Log): FailedRound {
   return { summary: reasonOf(error, log), cause: failureCause(error) };
+}
+
+/** This result tells the monitor that the repository is not set up. The summary of the round has the output. */
+export function checksOfFailure(error: unknown): work.CheckResult[] {
+  if (!(error instanceof SetupFailure)) return [];
+  return [{ name: 'checks', status: 'could_not_run', cause: 'preparation', exit_code: null, output: '' }];
 }

@@ -142,6 +142,7 @@ async function reconcileCurrent(
 async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
   const { db, clock } = deps;
   const { due, task, remote } = context;
+  await storeBase(deps, task, pull);
   await closeDuplicates(deps, context, pull);
   const forkPoint = await readForkPoint(context, pull);
   const demands = task.step && (await deps.steps.readDemands(task.step));
@@ -243,6 +244,19 @@ export async function readPullRequest(
   const remote = deps.forge.repository(giteaId);
   const pull = await remote.pulls.find(known.number);
   if (pull !== undefined) await storePullRequest(deps, task, await readState(remote, pull));
+}
+
+/** Feedback starts a round at once, and its agent gets the stored base when Gitea is slow. So a new base is stored before any feedback. */
+async function storeBase(
+  { writer, taskType, clock }: ReconcileDeps,
+  { id, attempt, work }: AttemptContext['task'],
+  { baseBranch }: PullRequest,
+): Promise<void> {
+  const { pullRequest } = work;
+  if (pullRequest === null || work.baseBranch === baseBranch) return;
+  const by = 'monitor';
+  const input = { type: 'pull_request', attempt, pullRequest, baseBranch, by, at: clock.now() } as const;
+  await writer.transaction((unit) => unit.change(taskType, { id }, () => input, { by }));
 }
 
 async function storePullRequest(

@@ -4,6 +4,7 @@ import { canonicalJson, type Instant } from '@whoosh/stdx';
 import { ofAttempt } from '../base/row-keys.ts';
 import { type ReadySince } from '../conversation/domain/context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
+import { type CheckInputs } from './domain/check-inputs.ts';
 import { type CheckedDiff } from './domain/diff-check.ts';
 import { type DraftMark } from './domain/draft.ts';
 import { type ForkPoint } from './domain/fork-point.ts';
@@ -26,6 +27,8 @@ export interface Shown {
   /** For a step: the criteria that were required since its agent was told, and the head that is known to lack commits of its base. */
   readonly criteria?: { readonly required: readonly string[]; readonly behind?: string };
   readonly planFiles?: { readonly cacheKey: string; readonly paths: readonly string[] };
+  /** What the checks of the result with the id `cacheKey` belong to. */
+  readonly inputs?: CheckInputs & { readonly cacheKey: string };
   readonly forkPoint?: ForkPoint & { readonly cacheKey: string };
   /** How often WHOOSH has asked Gitea to open the pull request, and when it did so last. */
   readonly opening?: { readonly tries: number; readonly at: Instant };

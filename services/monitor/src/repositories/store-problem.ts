@@ -4,7 +4,7 @@ import { repositoryType } from './entity.ts';
 
 /** @param text undefined when the problem is solved */
 export async function storeProblem(
-  { writer, clock }: WebhookDeps,
+  { writer, clock }: Pick<WebhookDeps, 'writer' | 'clock'>,
   { id, problems }: Repository,
   topic: ProblemTopic,
   text: string | undefined,

@@ -5,6 +5,7 @@ import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type Connection, type DB, isInRepositories, type Repositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { isMonitored, type Repository, type Scan } from './domain/repository.ts';
+import { describeSetupProblem } from './domain/setup-problem.ts';
 
 /** The rule of `isMonitored`. */
 const IS_MONITORED = sql<boolean>`removed_at is null and monitor_issues and sync_status <> 'disabled'`;
@@ -265,6 +266,7 @@ const iso = (at: Instant | null) => (at === null ? null : new Date(at).toISOStri
 const date = (at: Instant | null) => (at === null ? null : new Date(at));
 
 export function repositoryView(repository: Repository): repositories.RepositoryView {
+  const setupProblem = describeSetupProblem(repository.problems.setup);
   const warnings = [repository.problems.runner, repository.problems.protection].filter(
     (text) => text !== undefined,
   );
@@ -281,6 +283,7 @@ export function repositoryView(repository: Repository): repositories.RepositoryV
     sync_status: repository.syncStatus,
     sync_error: repository.syncError ?? problemsOf(repository),
     obstacle: repository.problems.work ?? null,
+    ...(setupProblem && { setup_problem: setupProblem }),
     ...(warnings.length > 0 && { warnings }),
     webhook: repository.webhook,
     webhook_error: repository.problems.webhook ?? null,

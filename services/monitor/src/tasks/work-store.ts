@@ -40,6 +40,7 @@ export interface NewResult extends AttemptKey {
   readonly recognised: readonly string[];
   readonly findings: readonly contract.Finding[];
   readonly answers: readonly contract.Answer[];
+  readonly base?: contract.RoundBase | undefined;
   readonly times?: contract.RoundTimes | undefined;
   readonly at: Instant;
 }
@@ -85,6 +86,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       description: result.description ?? null,
       proof: optionalJson(result.proof),
       trial: optionalJson(result.trial),
+      base: optionalJson(result.base),
       times: optionalJson(result.times),
       acceptance: optionalJson(result.acceptance),
       plan: optionalJson(result.plan),
@@ -154,6 +156,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     recognised: row.recognised as string[],
     findings: row.findings as contract.Finding[],
     answers: row.answers as contract.Answer[],
+    base: (row.base as contract.RoundBase | null) ?? undefined,
     times: (row.times as contract.RoundTimes | null) ?? undefined,
     at: row.submitted_at.getTime(),
     isPublished: row.published_at !== null,

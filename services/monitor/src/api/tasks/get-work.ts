@@ -87,6 +87,7 @@ export function getWork(deps: Shared) {
       labels: [...task.labels],
       takes_cause: true,
       takes_reproduction: true,
+      takes_base: true,
       takes_times: true,
       ...(task.team && { takes_candidate: task.team.hasReviewer }),
       ...(candidate && { candidate }),

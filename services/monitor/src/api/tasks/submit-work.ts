@@ -19,6 +19,8 @@ import {
   type Submission,
 } from '../../tasks/domain/submission.ts';
 import { type Task, type TaskInput } from '../../tasks/domain/task.ts';
+import { setupAfterRound } from '../../tasks/environments/domain/setup-state.ts';
+import { recordSetup } from '../../tasks/environments/record-setup.ts';
 import { reviewFacts } from '../../tasks/review-facts.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import { get, taskView } from '../../tasks/store.ts';
@@ -41,7 +43,7 @@ export function submitResult(deps: SubmitWorkDeps): HandlerOf<typeof workContrac
       plan_differences: planDifferences,
       ...result
     } = cleanText(request);
-    return submit(deps, ctx, 'result', {
+    const task = await submit(deps, ctx, 'result', {
       ...result,
       title,
       hasChecks,
@@ -49,13 +51,23 @@ export function submitResult(deps: SubmitWorkDeps): HandlerOf<typeof workContrac
       planDifferences,
       findings: [],
     });
+    const { repositoryId, work, step } = task;
+    if (repositoryId !== null && work !== null) {
+      const place = {
+        baseBranch: work.baseBranch,
+        isStep: step !== undefined,
+        isOnPull: work.request?.pull !== undefined,
+      };
+      await recordSetup(deps, repositoryId, setupAfterRound({ ...result, hasChecks }, place));
+    }
+    return taskView(task);
   };
 }
 
 export function submitReview(deps: SubmitWorkDeps): HandlerOf<typeof workContract.submitReview> {
   return async (request, ctx) => {
     const nothing = { title: null, notices: [], checks: [], hasChecks: false, recognised: [], answers: [] };
-    return submit(deps, ctx, 'review', { ...nothing, ...cleanText(request) });
+    return taskView(await submit(deps, ctx, 'review', { ...nothing, ...cleanText(request) }));
   };
 }
 
@@ -92,7 +104,7 @@ async function submit(
   ctx: CallContext,
   kind: Submission['kind'],
   submitted: Submitted,
-): Promise<contract.TaskView> {
+): Promise<Task> {
   const { bus, writer, taskType, comments, clock } = deps;
   const { id: taskId, attempt, round } = submitted;
   const submission = { id: taskId, attempt, round, kind };
@@ -119,8 +131,7 @@ async function submit(
     const before =
       plan && (await workStore.results(unit.trx, { taskId, attempt })).findLast((each) => each.plan)?.plan;
     const at = clock.now();
-    if (!(await workStore.addResult(unit.trx, { ...submitted, id: deps.newId(), taskId, at })))
-      return taskView(task);
+    if (!(await workStore.addResult(unit.trx, { ...submitted, id: deps.newId(), taskId, at }))) return task;
     // The error removes the new result again.
     const excess = refusalOfCount(
       submission,
@@ -157,7 +168,7 @@ async function submit(
       await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
     await workStore.dueNow(unit.trx, { taskId, attempt }, at);
     unit.afterCommit(deps.reconcileNow);
-    return taskView(changed ?? task);
+    return changed ?? task;
   });
 }
 

@@ -34,9 +34,10 @@ export async function readCriteria(
   const submitted = rounds.findLast((round) => round.head === newest && round.acceptance)?.acceptance;
   const told = (submitted ?? []).flatMap((result) => (result.is_required === true ? result.criterion : []));
   const met = (submitted ?? []).flatMap((result) => (result.status === 'passed' ? result.criterion : []));
-  const isRunning = head !== newest && later?.checks === undefined;
+  const isOfRound = head === newest && later?.renewal === undefined;
+  const isRunning = !isOfRound && later?.checks === undefined;
   const tested = new Set(demands?.order.tests.map(({ criterion }) => criterion));
-  const outcome = (head === newest ? submitted : later?.acceptance)?.filter(({ criterion }) =>
+  const outcome = (isOfRound ? submitted : later?.acceptance)?.filter(({ criterion }) =>
     tested.has(criterion),
   );
   const results = isRunning ? 'running' : (outcome ?? 'missing');

@@ -2,7 +2,7 @@
 import { type proof, type work, type acceptance } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
-import { type LaterHead } from './later-head.ts';
+import { type LaterHead, type Renewal } from './later-head.ts';
 import { type CiState } from './pull-request-state.ts';
 
 export interface StepCriteria {
@@ -26,6 +26,7 @@ export interface SubmittedResult {
   readonly hasChecks: boolean;
   readonly notices: readonly string[];
   readonly proof?: proof.Proof | undefined;
+  readonly base?: work.RoundBase | undefined;
   readonly findings: readonly work.Finding[];
 }
 
@@ -53,6 +54,8 @@ export interface Evidence {
   readonly ci: CiState | undefined;
   /** About `submitted`. */
   readonly proof: proof.Proof | undefined;
+  /** Earlier results are withdrawn, and no run has replaced them yet. */
+  readonly isRenewing?: boolean;
   /** The agent host's warnings about `submitted`. */
   readonly notices: readonly string[];
   /** The newest verdict on the change, otherwise on any commit. */
@@ -77,14 +80,42 @@ export function isDone<Result extends Pick<SubmittedResult, 'outcome' | 'head'>>
   return result.outcome === 'done' && result.head !== null;
 }
 
-export function collectEvidence({ head, results, later, criteria, ci, team }: EvidenceSources): Evidence {
+export interface Submitted<Result> {
+  readonly newest: Result & { readonly head: string };
+  /** The result whose checks count. */
+  readonly checked: Result;
+  readonly proof: proof.Proof | undefined;
+}
+
+/** A round that changes nothing may run nothing. Then the earlier results for the same commit still apply. */
+export function findSubmitted<Result extends SubmittedResult>(
+  results: readonly Result[],
+): Submitted<Result> | undefined {
   const done = results.filter(isDone);
   const newest = done.at(-1);
-  assert(newest, 'a pull request has a result');
-  // A round that changes nothing may run nothing. Then the earlier results for the same commit still apply.
+  if (newest === undefined) return undefined;
   const same = done.filter((result) => result.head === newest.head);
-  const checked = same.findLast(({ checks }) => checks.length > 0) ?? newest;
-  const isSubmitted = head === newest.head;
+  return {
+    newest,
+    checked: same.findLast(({ checks }) => checks.length > 0) ?? newest,
+    proof: same.findLast((result) => result.proof !== undefined)?.proof,
+  };
+}
+
+/** A renewal replaces the notices about the environment and the checks. */
+export function presentNotices(results: readonly SubmittedResult[], renewal: Renewal | undefined): string[] {
+  const kept = results.flatMap(({ notices, base }) =>
+    renewal && base ? notices.filter((notice) => !base.notices.includes(notice)) : notices,
+  );
+  return [...new Set([...kept, ...(renewal?.notices ?? [])])];
+}
+
+export function collectEvidence({ head, results, later, criteria, ci, team }: EvidenceSources): Evidence {
+  const submitted = findSubmitted(results);
+  assert(submitted, 'a pull request has a result');
+  const { newest, checked } = submitted;
+  const renewal = later?.renewal;
+  const isOfRound = head === newest.head && renewal === undefined;
   const merged = later?.mergedInto ?? [];
   const change = later?.isBaseMerge === true ? newest.head : (merged.at(-1) ?? head);
   const equivalent = [head, ...merged, change];
@@ -94,12 +125,13 @@ export function collectEvidence({ head, results, later, criteria, ci, team }: Ev
     submitted: newest.head,
     change,
     equivalent,
-    checks: isSubmitted ? checked.checks : later?.checks,
-    hasChecks: isSubmitted ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
+    checks: isOfRound ? checked.checks : later?.checks,
+    hasChecks: isOfRound ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
     criteria,
     ci,
-    proof: same.findLast((result) => result.proof !== undefined)?.proof,
-    notices: [...new Set([...checked.notices, ...newest.notices])],
+    proof: (renewal ?? submitted).proof,
+    isRenewing: renewal !== undefined && later?.checks === undefined,
+    notices: presentNotices([checked, newest], renewal),
     review: verdicts.findLast(({ commit }) => equivalent.includes(commit)) ?? verdicts.at(-1),
     team,
   };

@@ -21,7 +21,7 @@ test.each([
 ])('a run that %s is repeated, and then counts as `could_not_run`', (_, run) => {
   expect(judgeRun({ commit: 'head', runs: 1 }, run)).toBeUndefined();
   expect(judgeRun({ commit: 'head', runs: HEAD_RUNS_MAX }, run)).toMatchObject({
-    checks: [{ status: 'could_not_run' }],
+    checks: [{ status: 'could_not_run', cause: 'run_failed' }],
     mergedInto: [],
   });
 });

@@ -1,9 +1,19 @@
-import { type acceptance, environments, type work } from '@whoosh/contracts';
+import { type acceptance, environments, type proof, type work } from '@whoosh/contracts';
 import { type CommitNode } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Run } from '../../tasks/environments/domain/run.ts';
+import { type CheckInputs } from './check-inputs.ts';
 
-/** A head of a pull request that no agent has submitted: a person or the merge queue has pushed it. */
+/** Replaces the statements of a round after their inputs have changed. Later heads inherit it, until a round runs the checks again. */
+export interface Renewal {
+  /** The result of that round. */
+  readonly resultId: string;
+  /** About the submitted change. Undefined until a run has looked for it. */
+  readonly proof?: proof.Proof | undefined;
+  readonly notices: readonly string[];
+}
+
+/** A head of a pull request that a run checks: a person or the merge queue has pushed it, or the checks of its round are outdated. */
 export interface LaterHead {
   readonly commit: string;
   /** When the monitor first saw it. */
@@ -19,9 +29,12 @@ export interface LaterHead {
   readonly checks: readonly work.CheckResult[] | undefined;
   /** For a step of a project, from the same run. */
   readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
+  readonly renewal?: Renewal | undefined;
 }
 
-export interface StoredHead extends Pick<LaterHead, 'commit' | 'at' | 'checks' | 'acceptance'> {
+export interface StoredHead extends Pick<LaterHead, 'commit' | 'at' | 'checks' | 'acceptance' | 'renewal'> {
+  /** Undefined in a row of an earlier release. */
+  readonly inputs?: CheckInputs | undefined;
   readonly baseBranch: string;
   readonly mergedInto: readonly string[];
   readonly runId: string | null;
@@ -77,8 +90,37 @@ export function judgeRun(
   if (runs < HEAD_RUNS_MAX) return undefined;
   const reason = report ? 'The agent host is too old to check this commit.' : run?.reason;
   const note = reason ?? 'The run was lost.';
-  const check = { name: 'checks', status: 'could_not_run', exit_code: null, output: note, note } as const;
+  const check = {
+    name: 'checks',
+    status: 'could_not_run',
+    cause: 'run_failed',
+    exit_code: null,
+    output: note,
+    note,
+  } as const;
   return { checks: [check], mergedInto: [] };
+}
+
+/**
+ * Completes a renewal after its run. Tests that the round has found weakened stay so.
+ *
+ * @param earlier the proof of the round
+ * @param isSameChange false after the push of a person. The proof of that head says nothing about the submitted change
+ */
+export function endRenewal(
+  renewal: Renewal,
+  report: Pick<environments.RunReport, 'proof' | 'notices'> | undefined,
+  earlier: proof.Proof | undefined,
+  isSameChange: boolean,
+): Renewal {
+  const ended = { ...renewal, notices: report?.notices ?? [] };
+  if (earlier === undefined) return ended;
+  const { finding: _finding, cause: _cause, note: _note, ...kept } = earlier;
+  const note = 'The base or its environment has changed, and no run has found the proof again.';
+  const withdrawn: proof.Proof = { ...kept, verdict: 'unknown', tests: [], note };
+  const found = (isSameChange ? report?.proof : undefined) ?? renewal.proof ?? withdrawn;
+  const weakened = earlier.weakened.length > 0 ? earlier.weakened : found.weakened;
+  return { ...ended, proof: { ...kept, ...found, weakened } };
 }
 
 /** A host or monitor of an earlier version takes the run for a trial of the default branch. */

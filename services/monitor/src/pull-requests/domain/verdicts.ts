@@ -87,7 +87,7 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
   return verdict('success', ...line('Passed in CI:', passed), ...known);
 }
 
-type ProofEvidence = Pick<Evidence, 'proof' | 'change' | 'submitted'>;
+type ProofEvidence = Pick<Evidence, 'proof' | 'change' | 'submitted' | 'isRenewing'>;
 
 const NEEDS_NO_PROOF: Partial<Record<proof.Proof['kind'], string>> = {
   documentation: 'only documentation changes',
@@ -97,6 +97,8 @@ const NEEDS_NO_PROOF: Partial<Record<proof.Proof['kind'], string>> = {
 
 export function proofVerdict(evidence: ProofEvidence, style: Style): Verdict {
   const { proof: found } = evidence;
+  if (found === undefined && evidence.isRenewing === true)
+    return verdict('pending', 'The base or its environment has changed, and there is no new result yet');
   if (found === undefined)
     return verdict('pending', `${style.strong('Unknown:')} the agent's host has not looked for proof`);
   const note = found.note === undefined ? [] : [style.text(found.note.replace(/\.\s*$/, ''))];

@@ -29,8 +29,8 @@ export function toGiteaRepository({
   return { giteaId: id, fullName, owner, name, url, defaultBranch };
 }
 
-/** What does not work although the repository can be read. */
-export type ProblemTopic = 'issues' | 'labels' | 'webhook' | 'work' | 'runner' | 'protection';
+/** What does not work although the repository can be read. The text of `setup` is the code of a cause. */
+export type ProblemTopic = 'issues' | 'labels' | 'webhook' | 'work' | 'runner' | 'protection' | 'setup';
 
 /** A request to read all issues, and how far it is. */
 export interface Scan {

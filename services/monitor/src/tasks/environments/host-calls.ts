@@ -7,6 +7,8 @@ import * as repositoryStore from '../../repositories/store.ts';
 import { denied, readOwnRun } from './callers.ts';
 import { maskedResult } from './domain/masked-result.ts';
 import { runSummary } from './domain/run.ts';
+import { setupAfterRun } from './domain/setup-state.ts';
+import { makeDraftsDue, recordSetup } from './record-setup.ts';
 import { type RunCallDeps } from './request-calls.ts';
 import * as runStore from './run-store.ts';
 
@@ -53,9 +55,12 @@ export function submitRun(deps: RunCallDeps): HandlerOf<typeof environments.subm
     // The answer to the first result can get lost.
     const known = principal?.run_id === id ? await runStore.find(db, id) : undefined;
     if (known?.endedAt != null) return runSummary(known);
-    const { repositoryId } = await readOwnRun(deps, principal, id);
+    const { repositoryId, kind, head } = await readOwnRun(deps, principal, id);
+    const setup = setupAfterRun({ kind, head, report: result.report });
+    await recordSetup(deps, repositoryId, setup);
     const values = [...(await secrets.read(repositoryId)).values.values()].map((value) => value.reveal());
     await runStore.end(db, id, { status: outcome, ...maskedResult(result, values) }, clock.now());
+    if (head === undefined && setup?.cause === null) await makeDraftsDue(db, repositoryId, clock.now());
     deps.onChanged();
     const ended = await runStore.find(db, id);
     assert(ended, 'kept for some minutes after its end');

@@ -20,7 +20,8 @@ import {
 } from './domain/run.ts';
 import * as runStore from './run-store.ts';
 
-export interface RunCallDeps extends CallerDeps, Pick<Service, 'clock' | 'newId'> {
+export interface RunCallDeps
+  extends Pick<CallerDeps, 'bus'>, Pick<Service, 'db' | 'clock' | 'newId' | 'writer'> {
   readonly forge: Forge;
   readonly archives: ArchiveStore;
   readonly secrets: Pick<SecretStore, 'read'>;

@@ -29,6 +29,7 @@ export function systemItems(live: LiveData): InboxItem[] {
     ...problems.map(healthItem),
     ...(live.deadLetters.value ?? []).map(deadLetterItem),
     ...repositories.flatMap(unreadRepository),
+    ...repositories.flatMap(setupProblem),
     ...[...live.deployments.value.values()].flatMap(failedDeployment),
     ...[...live.scaling.value.values()].flatMap(heldScaling),
   ];
@@ -115,6 +116,29 @@ function unreadRepository(repository: Repository): InboxItem[] {
       advice: 'Check the connection to Gitea, and the rights of the user of WHOOSH.',
       page: SETTINGS,
       since: repository.updated_at,
+    },
+  ];
+}
+
+function setupProblem({
+  id,
+  full_name: name,
+  setup_problem: problem,
+  sync_status: status,
+  updated_at: since,
+}: Repository): InboxItem[] {
+  if (problem === undefined || status === 'disabled') return [];
+  return [
+    {
+      key: `setup-${id}`,
+      urgency: 'stopped',
+      kind: 'Repository not set up',
+      title: name,
+      where: 'System',
+      reason: `Its checks cannot run, because ${problem.reason}.`,
+      advice: problem.next_step.replaceAll('`', ''),
+      page: SETTINGS,
+      since,
     },
   ];
 }

@@ -1,14 +1,18 @@
 /** The checks, the proof and the review of an attempt. Each names its commit, because a later push makes it outdated. */
 import { type taskDetails } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type SubmittedResult } from '../../../pull-requests/domain/evidence.ts';
+import {
+  findSubmitted,
+  presentNotices,
+  type SubmittedResult,
+} from '../../../pull-requests/domain/evidence.ts';
 import { type LaterHead } from '../../../pull-requests/domain/later-head.ts';
 import { isProofPassed } from '../../../pull-requests/domain/verdicts.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type CheckOutcome } from './record.ts';
 
 type Evidence = taskDetails.TaskEvidence;
-type Result = SubmittedResult & { readonly summary: string; readonly at: Instant };
+type Result = SubmittedResult & { readonly id?: string; readonly summary: string; readonly at: Instant };
 
 /** A check that also fails on the base, or that has run no test, says nothing about the change. */
 export function checksVerdict(
@@ -24,25 +28,33 @@ export function checksVerdict(
 
 /**
  * @param results of the current attempt, oldest first
- * @param pushed the newest commit that no agent has submitted
+ * @param pushed the newest commit that a run has checked
  */
 export function evidenceOf(
   { team }: Pick<Task, 'team'>,
   results: readonly Result[],
-  pushed: Pick<LaterHead, 'commit' | 'at' | 'checks'> | undefined,
+  pushed: Pick<LaterHead, 'commit' | 'at' | 'checks' | 'renewal'> | undefined,
 ): Evidence {
   const isReview = ({ outcome }: Result): boolean =>
     outcome === 'approved' || outcome === 'changes_requested';
   const own = results.filter((result) => !isReview(result));
   const submitted = own.findLast(({ head }) => head !== null);
-  const later = pushed && pushed.at > (submitted?.at ?? 0) ? pushed : undefined;
+  const renewal =
+    pushed?.renewal?.resultId === findSubmitted(results)?.checked.id ? pushed?.renewal : undefined;
+  const isRenewed = renewal !== undefined && pushed?.commit === submitted?.head;
+  const later = pushed && (isRenewed || pushed.at > (submitted?.at ?? 0)) ? pushed : undefined;
   const done = own.findLast(({ outcome, checks }) => outcome === 'done' || checks.length > 0);
   // A round that changes nothing may run nothing. Then the earlier results for the same commit still apply.
   const same = own.filter(({ head }) => head === done?.head);
   const checked = later?.checks
     ? { head: later.commit, checks: later.checks, hasChecks: false }
-    : (same.findLast(({ checks }) => checks.length > 0) ?? done);
-  const proven = same.findLast(({ proof }) => proof !== undefined);
+    : isRenewed
+      ? undefined
+      : (same.findLast(({ checks }) => checks.length > 0) ?? done);
+  const proven =
+    renewal && later
+      ? { head: done?.head ?? null, proof: renewal.proof }
+      : same.findLast(({ proof }) => proof !== undefined);
   const review = results.findLast(isReview);
   const reviewed =
     review?.head ?? own.findLast(({ at, head }) => head !== null && at <= (review?.at ?? 0))?.head;
@@ -68,6 +80,6 @@ export function evidenceOf(
         }
       : null,
     no_review_reason: (submitted && team?.noReviewReason) ?? null,
-    notices: [...new Set([...(done?.notices ?? []), ...(own.at(-1)?.notices ?? [])])],
+    notices: presentNotices([...(done ? [done] : []), ...own.slice(-1)], renewal),
   };
 }
