@@ -92,6 +92,10 @@ function show({ rounds = [{}], feedback = { stored: 0, read: 0 }, problems = [],
 describe('the judgement', () => {
   test.each<[string, Case]>([
     ['a team of one rests', {}],
+    [
+      'code has no check',
+      { rounds: [{ checks: [{ ...FAILED, status: 'could_not_run', cause: 'uncovered' }] }] },
+    ],
     ['the reviewer has approved the head', { rounds: [{}, APPROVED], team: REVIEWED }],
     ['a review names no commit', { rounds: [{}, other('approved')], team: REVIEWED }],
     [
@@ -239,33 +243,6 @@ describe('a row and its status', () => {
     expect([row('Checks'), status('checks')?.state]).toEqual([text, state]);
   });
 
-  test('a missing database leads the text, and CI does not stand in for its check', () => {
-    const checks: work.CheckResult[] = [
-      { ...FAILED, status: 'could_not_run', cause: 'service', tests: { passed: 0, failed: 2 } },
-    ];
-    const { body, row, status, readiness } = show({
-      rounds: [{ checks }],
-      ci: { state: 'success', reported: ['ci'] },
-    });
-    expect(body).toMatch(/^> \*\*Not checked, because a database.*\n>\n> \*\*Next step:.*`services`/);
-    expect(row('Checks')).toContain('`test` (0 passed, 2 failed)');
-    expect([status('checks')?.state, readiness.state]).toEqual(['failure', 'blocked']);
-  });
-
-  test.each<[string, Partial<CiState>]>([
-    ['pending', {}],
-    ['pending', { state: 'success', reported: ['lint', 'tests'], failingOnBase: ['tests'] }],
-    ['success', { state: 'success', reported: ['tests'] }],
-  ])('code without a check is ready, and %s with the CI %j', (state, ci) => {
-    const checks: work.CheckResult[] = [
-      PASSED,
-      { ...FAILED, name: 'api', status: 'could_not_run', cause: 'uncovered' },
-    ];
-    const { body, status, readiness } = show({ rounds: [{ checks }], ci });
-    expect([status('checks')?.state, readiness.state]).toEqual([state, 'ready']);
-    expect(body.includes('but changed code is not checked')).toBe(state === 'pending');
-  });
-
   test('a repository without checks passes only by its CI', () => {
     const rounds = [{ checks: [], hasChecks: false }];
     expect(show({ rounds }).status('checks')).toMatchObject({
@@ -283,16 +260,6 @@ describe('a row and its status', () => {
     ['**No proof:** the tests also pass without the change', 'failure', { verdict: 'passes_without' }],
     ['**No proof:** no test', 'failure', { verdict: 'no_test', kind: 'feature' }],
     ['**No proof:** no test', 'failure', { verdict: 'no_test', kind: 'other' }],
-    [
-      '**No proof:** the base has no code to compare with',
-      'pending',
-      { verdict: 'no_test', cause: 'first_code' },
-    ],
-    [
-      '**Needs none:** only styles, media and translations change',
-      'success',
-      { verdict: 'no_test', cause: 'presentation' },
-    ],
     [
       '**Unknown:** the tests could not decide<br>The base does not build',
       'pending',

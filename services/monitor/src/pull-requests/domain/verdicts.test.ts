@@ -1,0 +1,53 @@
+import { type work } from '@whoosh/contracts';
+import { expect, test } from 'vitest';
+import { notCheckedLead } from './checks-text.ts';
+import { PLAIN } from './inline-text.ts';
+import { type CiState } from './pull-request-state.ts';
+import { caveatOf, checksVerdict, proofVerdict } from './verdicts.ts';
+
+const PASSED: work.CheckResult = { name: 'test', status: 'passed', exit_code: 0, output: '' };
+const GREEN: CiState = {
+  state: 'success',
+  failed: [],
+  reported: ['lint', 'tests'],
+  missing: [],
+  failingOnBase: [],
+  notStarted: [],
+};
+
+test('a missing database gets its cause, numbers and next step, and CI does not stand in for its check', () => {
+  const checks: work.CheckResult[] = [
+    { ...PASSED, status: 'could_not_run', cause: 'service', tests: { passed: 0, failed: 2 } },
+  ];
+  const { state, lines } = checksVerdict({ checks, hasChecks: true, ci: GREEN }, PLAIN);
+  expect([state, lines[0]]).toEqual(['failure', expect.stringContaining('test (0 passed, 2 failed)')]);
+  expect(notCheckedLead(checks)).toMatch(
+    /^> \*\*Not checked, because a database.*\n>\n> \*\*Next step:.*`services`/,
+  );
+});
+
+test.each<[string, Partial<CiState>]>([
+  ['pending', { state: 'none', reported: [] }],
+  ['pending', { failingOnBase: ['tests'] }],
+  ['success', {}],
+])('code without a check is %s with the CI %j', (state, ci) => {
+  const checks: work.CheckResult[] = [
+    PASSED,
+    { ...PASSED, name: 'api', status: 'could_not_run', cause: 'uncovered' },
+  ];
+  const evidence = { checks, hasChecks: true, ci: { ...GREEN, ...ci }, proof: undefined };
+  expect(checksVerdict(evidence, PLAIN).state).toBe(state);
+  expect(caveatOf(evidence)).toBe(state === 'pending' ? ', but changed code is not checked' : '');
+});
+
+test.each([
+  [undefined, 'failure'],
+  ['first_code', 'pending'],
+  ['not_checked', 'pending'],
+  ['presentation', 'success'],
+] as const)('a fix without a test, with the cause %s, is %s', (cause, state) => {
+  const found = { verdict: 'no_test', cause, kind: 'fix', is_kind_claimed: false } as const;
+  expect(
+    proofVerdict({ proof: { ...found, tests: [], weakened: [] }, change: '', submitted: '' }, PLAIN).state,
+  ).toBe(state);
+});
