@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { type ActionsRunner, registerRunner, until } from '@whoosh/testkit';
 import { type ForgeRepository } from '../src/index.ts';
 import { type GiteaWorld, openGiteaWorld } from './gitea-world.ts';
+import { listsJobsAsForgejo } from './version-profiles.ts';
 
 const REPO = 'dev/shop';
 const job = (more: object = {}) => ({ 'runs-on': 'test', steps: [{ run: 'make' }], ...more });
@@ -89,6 +90,11 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
   const probes = proxy.count('GET /repos/*/actions/tasks');
   expect(await logsOf(world.as('dev').repository(id), first)).toEqual(expected);
   expect(proxy.count('GET /repos/*/actions/tasks')).toBe(probes);
+
+  proxy.intercept(listsJobsAsForgejo);
+  const onForgejo = world.as('dev').repository(id);
+  expect(await logsOf(onForgejo, first)).toEqual(expected);
+  expect(await onForgejo.ci.readLog(second, failed, Array.fromAsync)).toBeUndefined();
 });
 
 test('a running job does not wait, a re-run has its own log, and a newer push cancels a job', async () => {

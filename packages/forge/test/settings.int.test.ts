@@ -1,32 +1,38 @@
-/** Servers whose administrator has chosen other words. */
+/** Servers whose administrator has chosen other words, and a public address. */
 import { startGitea } from '@whoosh/devkit';
 import { GiteaPerson } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { commitOf, issueOf } from './conformance.ts';
 import { connectionTo, openAdapter } from './gitea-world.ts';
 
+const ROOT_URL = 'https://gitea.invalid/git/';
 const DRAFT = { base: 'main', head: 'topic', title: 'fix: Retry', body: 'Behebt #1', isDraft: true };
 
 async function openServer(prefixes: string) {
   await using resources = new AsyncDisposableStack();
   const words = { WORK_IN_PROGRESS_PREFIXES: prefixes, CLOSE_KEYWORDS: 'behebt' };
-  const { url, admin } = resources.use(await startGitea({ settings: { 'repository.pull-request': words } }));
+  const server = { ROOT_URL, PUBLIC_URL_DETECTION: 'auto' };
+  const { url, admin } = resources.use(
+    await startGitea({ settings: { server, 'repository.pull-request': words } }),
+  );
   const person = new GiteaPerson(url, { authorization: `Basic ${btoa(`${admin.login}:${admin.password}`)}` });
   const { sha1 } = await person.send<{ sha1: string }>('POST', `/users/${admin.login}/tokens`, {
     name: 'test',
-    scopes: ['all'],
+    scopes: ['write:issue', 'write:repository'],
   });
   const { id } = await person.send<{ id: number }>('POST', '/user/repos', {
     name: 'shop',
     default_branch: 'main',
   });
-  const { issues, pulls, branches } = openAdapter({ current: connectionTo(url, sha1) }).repository(id);
+  const repository = openAdapter({ current: connectionTo(url, sha1) }).repository(id);
+  const { issues, pulls, branches } = repository;
   await issues.create(issueOf('One'));
   await branches.ensureDefault(commitOf('README.md'));
   await branches.create('topic', 'main', commitOf('a.txt'));
   const path = `/repos/${admin.login}/shop/pulls/2`;
   const kept = resources.move();
   return {
+    repository,
     issues,
     pulls,
     readTitle: async () => (await person.send<{ title: string }>('GET', path)).title,
@@ -63,4 +69,19 @@ test('with an unusual prefix, a pull request is no draft until the adapter has r
     title: 'Retry',
     isDraft: true,
   });
+});
+
+test('links have the public address, although the server builds them from the request', async () => {
+  await using server = await openServer('WIP:');
+  const { repository, issues, pulls } = server;
+  const linked = [
+    await repository.get(),
+    await issues.find(1),
+    await pulls.create(DRAFT),
+    ...(await pulls.listOpen()),
+  ];
+  expect(linked.map((each) => each?.url)).toEqual(
+    ['', '/issues/1', '/pulls/2', '/pulls/2'].map((rest) => `${ROOT_URL}operator/shop${rest}`),
+  );
+  expect((await repository.getServerUrls())[0]).toBe(ROOT_URL);
 });

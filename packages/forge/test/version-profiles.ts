@@ -1,7 +1,7 @@
 /** How other servers differ from Gitea 1.25 in the requests that the adapter makes, according to their source code. */
 import { type Interceptor } from '@whoosh/testkit';
 
-function reports(version: string): Interceptor {
+export function reports(version: string): Interceptor {
   return async (request, forward) => {
     const response = await forward();
     return request.path === '/version' ? { ...response, body: { version } } : response;
@@ -71,6 +71,49 @@ const linksStatusPages = combinedStatus((page, headers) => {
   return page;
 });
 
+function hasForgejoApi(version: string): Interceptor {
+  return (request, forward) =>
+    request.path === '/api/forgejo/v1/version'
+      ? { status: 200, headers: new Headers({ 'content-type': 'application/json' }), body: { version } }
+      : forward();
+}
+
+/** The links of pages and clones have the host of the request. */
+const linksToRequestHost: Interceptor = async (request, forward) => {
+  const response = await forward();
+  if (response.body === undefined || Buffer.isBuffer(response.body)) return response;
+  const text = JSON.stringify(response.body).replaceAll(
+    /("(?:html|clone)_url":"http:\/\/)[^/]+/g,
+    (_, start: string) => `${start}${request.headers.get('host')}`,
+  );
+  return { ...response, body: JSON.parse(text) as unknown };
+};
+
+/** Runs call their commit `commit_sha`. Jobs come as a bare list, in the order of their ids, without commit, link and conclusion. */
+export const listsJobsAsForgejo: Interceptor = async ({ path }, forward) => {
+  const response = await forward();
+  if (response.status !== 200 || !/\/actions\/runs(?:\/\d+\/jobs)?$/.test(path)) return response;
+  type Entry = { id: number } & Record<string, unknown>;
+  const { jobs, workflow_runs: runs = [] } = response.body as { jobs?: Entry[]; workflow_runs?: Entry[] };
+  const body = jobs
+    ?.toSorted((a, b) => a.id - b.id)
+    .map(({ id, name, conclusion }) => ({ id, name, status: conclusion ?? 'waiting' })) ?? {
+    total_count: runs.length,
+    workflow_runs: runs.map(({ id, html_url, head_sha }) => ({ id, html_url, commit_sha: head_sha })),
+  };
+  return { ...response, body };
+};
+
+function forgejo(version: string): Interceptor[] {
+  return [
+    reports(version),
+    hasForgejoApi(version),
+    dropsStatusEvent,
+    listsBrokenPullRequest,
+    callsNoChecksPending,
+  ];
+}
+
 export const PROFILES = [
   {
     name: 'Gitea 1.22',
@@ -89,15 +132,16 @@ export const PROFILES = [
     differences: [reports('1.23.0'), dropsStatusEvent, zeroesEmptyStatus],
   },
   { name: 'Gitea 1.24', checkEvents: true, differences: [reports('1.24.0')] },
-  { name: 'Gitea 1.26', checkEvents: true, differences: [reports('1.26.0'), linksStatusPages] },
   {
-    name: 'Forgejo',
-    checkEvents: false,
-    differences: [
-      reports('13.0.0+gitea-1.22.0'),
-      dropsStatusEvent,
-      listsBrokenPullRequest,
-      callsNoChecksPending,
-    ],
+    name: 'Gitea 1.26',
+    checkEvents: true,
+    differences: [reports('1.26.0'), linksStatusPages, linksToRequestHost],
   },
+  {
+    name: 'Gitea 28',
+    checkEvents: true,
+    differences: [reports('28.3.0'), linksStatusPages, linksToRequestHost],
+  },
+  { name: 'Forgejo 13', checkEvents: false, differences: forgejo('13.0.0+gitea-1.22.0') },
+  { name: 'Forgejo 16', checkEvents: false, differences: [...forgejo('16.0.5'), listsJobsAsForgejo] },
 ] as const;

@@ -2,12 +2,12 @@ import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { issueOf, openShop, testConformance, commitOf } from './conformance.ts';
 import { openGiteaWorld } from './gitea-world.ts';
-import { PROFILES } from './version-profiles.ts';
+import { PROFILES, reports } from './version-profiles.ts';
 
 /** Nothing happens in the repository after a webhook is created, so nothing is delivered. */
 const HOOK_URL = 'http://127.0.0.1:9/hook';
-/** Gitea 1.22 has each difference of 1.23, and 1.24 answers as the real server does. */
-const COVERED = new Set(['Gitea 1.23', 'Gitea 1.24']);
+/** Another profile has each difference of these. */
+const COVERED = new Set(['Gitea 1.23', 'Gitea 1.24', 'Gitea 1.26', 'Forgejo 13']);
 
 describe.each(PROFILES)('$name', ({ name, checkEvents, differences }) => {
   if (!COVERED.has(name)) testConformance(() => openGiteaWorld(differences));
@@ -29,6 +29,22 @@ describe.each(PROFILES)('$name', ({ name, checkEvents, differences }) => {
     expect(await labels.listInherited()).toMatchObject([{ name: 'task' }]);
     expect(await issues.addLabel(1, 'task')).toEqual(['task']);
   });
+});
+
+test('a proxy that refuses other routes leaves Gitea working, and an outage decides nothing', async () => {
+  await using world = await openGiteaWorld([reports('29.0.0')]);
+  const id = await world.createRepository('dev/shop', { isEmpty: true });
+  for (const status of [200, 302, 401, 403, 502]) {
+    world.proxy.setFaults({ path: '/api/forgejo/*', status }, { path: '/licenses/*', status });
+    const forge = world.as('dev');
+    const results = await Promise.allSettled([forge.getServer(), forge.getRepository(id)]);
+    expect(results).toMatchObject(
+      status === 502
+        ? [{ status: 'rejected' }, { status: 'rejected' }]
+        : [{ value: { product: 'Gitea', capabilities: { checkEvents: true } } }, { value: { id } }],
+    );
+    expect(forge.state).toBe('ok');
+  }
 });
 
 test('after an upgrade, a webhook without the event for checks is incomplete, and a new one has it', async () => {

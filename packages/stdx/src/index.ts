@@ -10,7 +10,7 @@ export { delimit } from './delimit.ts';
 export { parseDurationMs } from './duration.ts';
 export { maskSecrets, secretsIn } from './secrets-in.ts';
 export { sha256Hex } from './hash.ts';
-export { isoTime, parseTime } from './iso-time.ts';
+export { isoTime, parseRetryAfterMs, parseTime } from './iso-time.ts';
 export { LogThrottle } from './log-throttle.ts';
 export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
 export { misspeltPlaceholders } from './misspelt-placeholders.ts';

@@ -14,3 +14,10 @@ export function parseTime(text: string): Instant | undefined {
   const at = /\d:\d\d:\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(at) ? undefined : at;
 }
+
+/** Reads the header `Retry-After`, which has seconds or a date. */
+export function parseRetryAfterMs(header: string | null | undefined, now: Instant): number | undefined {
+  if (/^\d+(?:\.\d+)?$/.test(header ?? '')) return Math.ceil(Number(header) * 1_000);
+  const at = parseTime(header ?? '');
+  return at === undefined ? undefined : Math.max(0, at - now);
+}

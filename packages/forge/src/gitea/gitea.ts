@@ -11,6 +11,7 @@ import { GiteaConflicts } from './conflicts.ts';
 import { GiteaDiffs } from './diffs.ts';
 import { RepositoryDocument, UserDocument } from './documents.ts';
 import { Api } from './http/api.ts';
+import { PublicLinks } from './http/public-links.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
 import { GiteaIssues, readIssuePages } from './issues.ts';
 import { giteaLabels } from './labels.ts';
@@ -35,7 +36,7 @@ const SYSTEM_USERS: ReadonlySet<string> = new Set(['gitea-actions', 'forgejo-act
 /** The adapter for Gitea and Forgejo. Opening it makes no request. */
 export function openGitea(options: GiteaOptions): Forge {
   const requests = new GiteaRequests(options);
-  return new Gitea(requests, new Api(requests, options.log), new WeakMap());
+  return new Gitea(requests, new Api(requests, options.log, {}, new PublicLinks(requests)), new WeakMap());
 }
 
 class Gitea implements Forge {

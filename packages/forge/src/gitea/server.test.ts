@@ -1,27 +1,24 @@
 import { expect, test } from 'vitest';
 import { describeServer } from './server.ts';
 
-test.each([
-  ['1.22.6', 'Gitea', false],
-  ['1.23.8', 'Gitea', false],
-  ['1.24.0-rc0', 'Gitea', true],
-  ['v1.25.5', 'Gitea', true],
-  ['1.26.0+dev-12-g1234567', 'Gitea', true],
-  ['development', 'Gitea', false],
-  ['7.0.5+gitea-1.21.11', 'Forgejo', false],
-  ['13.0.1', 'Forgejo', false],
-])('%s is %s, with events for checks: %s', (version, product, checkEvents) => {
-  expect(describeServer(version)).toMatchObject({ product, version, capabilities: { checkEvents } });
-});
+const ALL = ['checkEvents', 'jobLogs', 'signInScopes'] as const;
 
 test.each([
-  ['1.25.5', [], true],
-  ['1.27.0', ['not with this version'], true],
-  ['1.23.1', ['no logs', 'polling'], true],
-  ['1.22.6', ['no logs', 'polling'], false],
-  ['1.21.0', ['tested with Gitea 1.22 to 1.26', 'no logs', 'polling'], false],
-  ['11.0.1+gitea-1.22.0', ['tested with Forgejo 13', 'no logs', 'polling'], false],
-])('%s has the warnings %j, and limits a sign-in to its scopes: %s', (version, parts, signInScopes) => {
-  const warnings = parts.map((part) => expect.stringContaining(part) as string);
-  expect(describeServer(version)).toMatchObject({ warnings, capabilities: { signInScopes } });
+  ['Gitea', '1.21.0', [], ['not tested', 'no logs', 'polling']],
+  ['Gitea', 'development', [], ['not tested', 'no logs', 'polling']],
+  ['Gitea', '1.22.6', [], ['no logs', 'polling']],
+  ['Gitea', '1.23.8', ['signInScopes'], ['no logs', 'polling']],
+  ['Gitea', '1.24.0-rc0', ['checkEvents', 'signInScopes'], ['no logs']],
+  ['Gitea', 'v1.25.5', ALL, []],
+  ['Gitea', '1.28.0+dev-12-g1234567', ALL, []],
+  ['Gitea', '28.0.0', ALL, []],
+  ['Gitea', '31.2.0', ALL, ['like Gitea 28']],
+  ['Forgejo', '1.21.11-1', [], ['not tested', 'no logs', 'polling']],
+  ['Forgejo', '15.0.1+gitea-1.22.0', [], ['no logs', 'polling']],
+  ['Forgejo', '16.0.5', ['jobLogs'], ['polling']],
+  ['Forgejo', '28.0.0', ['jobLogs'], ['like Forgejo 17', 'polling']],
+] as const)('%s %s has %j, and the warnings %j', (product, version, names, parts) => {
+  const { capabilities, warnings } = describeServer(version, product);
+  expect(ALL.filter((name) => capabilities[name])).toEqual(names);
+  expect(warnings).toEqual(parts.map((part) => expect.stringContaining(part) as string));
 });

@@ -12,11 +12,11 @@ import { type Probes, type Run } from '../search-run.ts';
 
 /** These lists have the newest entries first, or belong to one commit. */
 const PAGES_MAX = 6;
-/** Up to Gitea 1.25, a link has the run's number and the job's position. Both are only compared with the links of runs and jobs. */
+/** In Forgejo and up to Gitea 1.25, a link has the run's number and the job's position. Later it has their ids. */
 const PLACE = /\/actions\/runs\/(\d+)(?:\/jobs\/(\d+))?$/;
 
 const Place = z.string().transform(placeOf);
-const RunDocument = z.object({ id: z.number(), html_url: Place });
+const RunDocument = z.object({ id: z.number(), html_url: Place, commit_sha: z.string().optional() });
 const TaskDocument = z.object({ id: z.number(), status: Text, url: Place });
 const JobDocument = z.object({
   id: z.number(),
@@ -26,7 +26,14 @@ const JobDocument = z.object({
   conclusion: Text,
   html_url: Place,
 });
-type Job = z.infer<typeof JobDocument>;
+/** Forgejo's job names no commit, and has its result in `status`. */
+const ForgejoJobDocument = z.object({ id: z.number(), name: z.string(), status: z.string() });
+const ListedJob = z.union([JobDocument, ForgejoJobDocument]);
+/** Forgejo sends all jobs of a run at once, as a bare list. */
+const Page = z.union([
+  z.object({ total_count: z.number(), jobs: Entries.optional(), workflow_runs: Entries.optional() }),
+  Entries.transform((all) => ({ total_count: all.length, jobs: all, workflow_runs: all })),
+]);
 
 function placeOf(url: string): { run: number; job: number } {
   const [, run, job] = PLACE.exec(url) ?? [];
@@ -40,15 +47,18 @@ export async function findFailedJob(
   check: Check,
 ): Promise<number | undefined> {
   const place = placeOf(check.url);
-  const isWanted = ({ name, head_sha: sha, html_url: { run, job } }: Job): boolean =>
-    sha === commit && run === place.run && job === place.job && check.name.includes(`/ ${name} (`);
+  const isWanted = (job: z.infer<typeof ListedJob>, position: number): boolean =>
+    check.name.includes(`/ ${job.name} (`) &&
+    ('head_sha' in job
+      ? job.head_sha === commit && job.html_url.run === place.run && job.html_url.job === place.job
+      : position === place.job);
   const { runId, taskId } = await findRun(scope, commit, place.run);
   if (runId === undefined) return undefined;
-  for await (const jobs of pages(scope, `runs/${runId}/jobs`, 'jobs', JobDocument)) {
+  for await (const jobs of pages(scope, `runs/${runId}/jobs`, 'jobs', ListedJob)) {
     const job = jobs.find(isWanted);
     if (job === undefined) continue;
     if (taskId !== undefined) scope.session.jobsAhead = job.id - taskId;
-    return job.conclusion === 'failure' ? job.id : undefined;
+    return ('conclusion' in job ? job.conclusion : job.status) === 'failure' ? job.id : undefined;
   }
   return undefined;
 }
@@ -87,8 +97,14 @@ async function findRun(
 ): Promise<{ runId: number | undefined; taskId?: number | undefined }> {
   // Gitea 1.25 lists runs only for the repository's owner.
   const listed = await listAll(scope, 'runs', RunDocument, { head_sha: commit });
-  if (listed !== undefined) return { runId: listed.find(({ html_url: url }) => url.run === number)?.id };
-  if (!(await readServer(scope.api)).capabilities.jobLogs) return { runId: undefined };
+  if (listed !== undefined) {
+    const run = listed.find(
+      ({ html_url: url, commit_sha: sha = commit }) => url.run === number && sha === commit,
+    );
+    return { runId: run?.id };
+  }
+  const { product, capabilities } = await readServer(scope.api);
+  if (product !== 'Gitea' || !capabilities.jobLogs) return { runId: undefined };
   // A task is one execution of a job. The first one of the run is the closest to its jobs.
   const taskId = (await listTasks(scope))?.findLast(({ url }) => url.run === number)?.id;
   const { runs, jobsAhead } = scope.session;
@@ -150,11 +166,6 @@ async function* pages<T>(
   query?: Readonly<Record<string, string>>,
 ): AsyncGenerator<T[]> {
   const path = await scope.path(`actions/${rest}`);
-  const Page = z.object({
-    total_count: z.number(),
-    jobs: Entries.optional(),
-    workflow_runs: Entries.optional(),
-  });
   for (let page = 1, received = 0; page <= PAGES_MAX; page++) {
     const { total_count: total, [key]: entries = [] } = await scope.api.get(
       pagePath(path, page, query),

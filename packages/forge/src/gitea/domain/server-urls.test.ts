@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { serverUrls } from './server-urls.ts';
+import { publicLink, serverUrls } from './server-urls.ts';
 
 const fullName = 'acme/shop';
 
@@ -26,4 +26,13 @@ test('SSH can have its own user, host and port', () => {
     'ssh://gitea@ssh.example.com:2222/',
     'gitea@ssh.example.com:',
   ]);
+});
+
+test.each([
+  ['http://gitea:3000/git/a/b#c', 'https://example.com/git/', 'https://example.com/git/a/b#c'],
+  ['http://gitea:3000/a', 'http://localhost:8000/', 'http://localhost:8000/a'],
+  ['https://example.com/a', 'http://localhost:3000/', 'https://example.com/a'],
+  ['', 'https://example.com/', ''],
+])('the link %j of a server at %s becomes %j', (link, root, expected) => {
+  expect(publicLink(link, root)).toBe(expected);
 });

@@ -22,3 +22,16 @@ export function serverUrls({ fullName, http, ssh }: CloneAddresses, baseUrl: str
   const sshForms = logins.flatMap((each) => [`${each}:`, `ssh://${each}/`, `ssh://${each}:22/`]);
   return [...new Set([first, own, ...schemes, ...(sshRoot === undefined ? [] : [sshRoot]), ...sshForms])];
 }
+
+const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
+
+/**
+ * Moves a link to the origin of ROOT_URL. Gitea has already put the path of ROOT_URL into it.
+ * A server without this setting names localhost, which is better only than the bare name of a container.
+ */
+export function publicLink(link: string, root: string): string {
+  const [from, to] = [URL.parse(link), new URL(root)];
+  if (from === null || from.origin === to.origin) return link;
+  const isUnset = to.hostname === 'localhost' && /[.:]/.test(from.hostname) && !LOOPBACK.test(from.hostname);
+  return isUnset ? link : to.origin + from.pathname + from.search + from.hash;
+}

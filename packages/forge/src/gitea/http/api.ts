@@ -4,6 +4,7 @@ import { LogThrottle } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { giteaError, recover } from './errors.ts';
 import { isLastPage, PAGE_ITEMS } from './paging.ts';
+import { type PublicLinks } from './public-links.ts';
 import { type GiteaRequests, type GiteaResponse, type RequestLimits } from './requests.ts';
 
 /** A list has an end; a server that ignores `page` has none. */
@@ -27,20 +28,24 @@ export class Api {
   readonly #requests: GiteaRequests;
   readonly #log: Log;
   readonly #limits: RequestLimits;
+  readonly #links: PublicLinks | undefined;
   readonly #skipped = new LogThrottle(SKIPPED_LOGGED_EVERY_MS);
 
-  constructor(requests: GiteaRequests, log: Log, limits: RequestLimits = {}) {
+  constructor(requests: GiteaRequests, log: Log, limits: RequestLimits = {}, links?: PublicLinks) {
     this.#requests = requests;
     this.#log = log;
     this.#limits = limits;
+    this.#links = links;
   }
 
   with(limits: RequestLimits): Api {
-    return new Api(this.#requests, this.#log, { ...this.#limits, ...limits });
+    return new Api(this.#requests, this.#log, { ...this.#limits, ...limits }, this.#links);
   }
 
-  send(method: string, path: string, body?: unknown): Promise<GiteaResponse> {
-    return this.#requests.send(method, path, body, this.#limits);
+  async send(method: string, path: string, body?: unknown): Promise<GiteaResponse> {
+    const response = await this.#requests.send(method, path, body, this.#limits);
+    await this.#links?.rewrite(response, this.#limits);
+    return response;
   }
 
   async get<T>(path: string, schema: z.ZodType<T>): Promise<T> {

@@ -73,3 +73,12 @@ function describe(request: string, status: number | undefined, reason: string): 
       return `Gitea responded to ${request} with ${status}: ${reason}`;
   }
 }
+
+/** How a server, or a proxy in front of it, answers for a route that it does not offer. */
+export const REFUSALS = [
+  'not_found',
+  'forbidden',
+  'unauthenticated',
+  'rejected',
+  'unexpected_response',
+] as const;

@@ -6,7 +6,7 @@
 import { Octokit } from '@octokit/core';
 import { setTimeout as delay } from 'node:timers/promises';
 import { assertNoTransaction, Semaphore } from '@whoosh/lifecycle';
-import { cleanText, type Instant } from '@whoosh/stdx';
+import { cleanText, type Instant, parseRetryAfterMs } from '@whoosh/stdx';
 import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/lifecycle/telemetry';
 import { ForgeError } from '../../errors.ts';
 import { type Connection } from '../../forge.ts';
@@ -47,6 +47,8 @@ export interface RequestLimits {
   /** Rejects a larger response. */
   readonly bytesMax?: number | undefined;
   readonly timeoutMs?: number | undefined;
+  /** The server may lack the route, so a failure says nothing about its state. */
+  readonly isProbe?: boolean | undefined;
   /** Takes a response that is too large for the memory. Each attempt calls it again. */
   readonly read?: BodyReader | undefined;
 }
@@ -102,7 +104,7 @@ export class GiteaRequests {
     return this.#newest && this.#newest.serverTime + performance.now() - this.#newest.receivedAt;
   }
 
-  /** Returns 2xx responses with cleaned text. Throws {@link ForgeError} for all others. */
+  /** Returns 2xx responses with cleaned text. Throws {@link ForgeError} for all others. A path is below `/api/v1`, unless it begins with `/api/`. */
   async send(
     method: string,
     path: string,
@@ -151,7 +153,8 @@ export class GiteaRequests {
         const { error, isRetryable } = this.#explain(cause, method, path);
         const status = error.details?.['status'];
         this.#options.requests?.inc({ status: typeof status === 'number' ? String(status) : 'network' });
-        if (!stop.aborted) this.#state.failed(error, { now: performance.now(), firstSentAt, attempt });
+        if (!stop.aborted && limits.isProbe !== true)
+          this.#state.failed(error, { now: performance.now(), firstSentAt, attempt });
         // A POST that got 429 was certainly not carried out.
         const mayRepeat = isRetryable && (method !== 'POST' || error.kind === 'rate_limited');
         if (!mayRepeat || attempt >= retriesMax || stop.aborted) throw error;
@@ -169,7 +172,8 @@ export class GiteaRequests {
       throw giteaError({ method, path, status: undefined, reason: NOT_CONNECTED });
     const { token } = this.connection;
     const baseUrl = giteaAddress(this.connection.baseUrl);
-    if (debugUrls) log.info({ method, url: `${baseUrl}/api/v1${path}` }, 'gitea request');
+    const root = path.startsWith('/api/') ? baseUrl : `${baseUrl}/api/v1`;
+    if (debugUrls) log.info({ method, url: root + path }, 'gitea request');
     const startedAt = performance.now();
     const timeout = AbortSignal.timeout(timeoutMs);
     // Octokit would call a form JSON.
@@ -178,7 +182,7 @@ export class GiteaRequests {
     // The token goes with each request and not into the client: a redirect to another host must not carry it.
     const response = await this.#octokit.request(`${method} ${path}`, {
       ...(data === undefined ? {} : { data }),
-      baseUrl: `${baseUrl}/api/v1`,
+      baseUrl: root,
       headers: {
         ...(form && Object.fromEntries(form.headers)),
         accept: 'application/json',
@@ -229,8 +233,7 @@ export class GiteaRequests {
       typeof message === 'string' && message !== ''
         ? cleanText(message).slice(0, REASON_CHARACTERS_MAX)
         : NO_REASON;
-    const retryAfter = Number(response.headers?.['retry-after'] ?? Number.NaN);
-    const retryAfterMs = Number.isFinite(retryAfter) ? retryAfter * 1_000 : undefined;
+    const retryAfterMs = parseRetryAfterMs(response.headers?.['retry-after'], Date.now());
     const error = giteaError({ method, path, status, reason, retryAfterMs, cause });
     return { error, isRetryable: status === undefined || status === 429 || status >= 500 };
   }

@@ -41,7 +41,7 @@ export function describeUnknownAdministrators(logins: readonly string[]): string
 
 /** Only administrators read this. */
 export const WITHOUT_SCOPES =
-  'This server may ignore the scopes of a sign-in, so the tokens that WHOOSH stores can do all that their owners can. Use Gitea 1.23 or later, or set WHOOSH_SIGN_IN=false.';
+  'This server may ignore the scopes of a sign-in, so the tokens that WHOOSH stores can do all that their owners can. Gitea limits them from version 1.23. To store no tokens, set WHOOSH_SIGN_IN=false.';
 
 /** The address as a browser shows it on the page: the page's own paths are relative, so it ends with a slash. */
 export function pageAddress(text: string): string {
