@@ -155,6 +155,22 @@ test('a receiver that hangs and one that is down do not delay the others', async
   });
 });
 
+test('a receiver that asks for a pause gets no event before its end', async () => {
+  let openAt: number | undefined;
+  await using limited = await startReceiver((response) => {
+    openAt ??= Math.ceil(Date.now() / 1_000) * 1_000 + 2_000;
+    if (Date.now() >= openAt) accept(response);
+    else response.writeHead(429, { 'retry-after': new Date(openAt).toUTCString() }).end('Slow down');
+  });
+  await using on = await runGateway();
+  await using sender = await startSender(on, [named('limited', limited.url)]);
+  const first = await publish(on, 'task.opened');
+  expect(await until(() => sender.sent.problemOf('limited'))).toBe('The receiver answered 429: Slow down.');
+  const second = await publish(on, 'task.opened');
+  await until(() => idsOf(limited).length >= 3 && sender.sent.problemOf('limited') === undefined);
+  expect(idsOf(limited).toSorted()).toEqual([first, first, second].toSorted());
+});
+
 test('another process continues where a killed one stopped', async () => {
   await using receiver = await startReceiver(accept);
   await using on = await runGateway();

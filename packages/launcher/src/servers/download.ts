@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises';
+import { fetchThroughProxy } from '@whoosh/lifecycle/http-client';
 import { SourceUnavailable } from './program-source.ts';
 
 /** Behind some firewalls a request gets no answer at all. A slow line needs seconds too: GitHub redirects to a second server. */
@@ -26,7 +27,7 @@ export async function download(
     }
   }
   try {
-    const response = await fetch(url, { signal: stalled.signal });
+    const response = await fetchThroughProxy(url, { signal: stalled.signal });
     clearTimeout(timer);
     if (!response.ok) throw new Error(`the server answered ${response.status}`);
     timer = expect('further data', silenceMsMax);

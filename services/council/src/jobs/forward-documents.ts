@@ -1,7 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type NewDeadLetter } from '@whoosh/bus';
 import { type AdvisoryLock } from '@whoosh/db';
-import { type Backoff, backoffCeilingMs } from '@whoosh/stdx';
+import { type Backoff, backoffCeilingMs, parseRetryAfterMs } from '@whoosh/stdx';
+import { fetchThroughProxy } from '@whoosh/lifecycle/http-client';
 import { type SlurpServer } from '../config.ts';
 import { ATTEMPTS_MAX, FailingDocuments } from '../domain/failing-documents.ts';
 import { type Parts } from '../parts.ts';
@@ -20,15 +21,20 @@ interface ForwardDependencies extends Parts {
 const CHECK_MS = 5_000;
 const TIMEOUT_MS = 10_000;
 const RETRY = { baseMs: 1_000, maxMs: 5 * 60_000 };
+const RETRY_AFTER_MAX_MS = 3_600_000;
 /** These answers say nothing about the document, such as a wrong token or too many requests. */
-const NOT_ABOUT_THE_DOCUMENT = new Set([401, 403, 404, 429, 503]);
+const NOT_ABOUT_THE_DOCUMENT = new Set([401, 403, 404, 407, 429, 503]);
 const STATUS_TIMEOUT = 408;
 /** The server had the request, and ended or was silent. The document can be the reason. */
 const LOST_ANSWERS = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
 /** Names these documents in dead letters. */
 const DEAD_LETTERS_OF = 'council-documents';
 
-type Result = { readonly kind: 'stored' | 'rejected' | 'failed' | 'unavailable'; readonly reason: string };
+type Result = {
+  readonly kind: 'stored' | 'rejected' | 'failed' | 'unavailable';
+  readonly reason: string;
+  readonly retryAfterMs?: number | undefined;
+};
 
 /**
  * Sends each document to another SLURP server. The versions of a document arrive in their order, so that its newest version is ours. While
@@ -47,7 +53,7 @@ export function forwardDocuments(deps: ForwardDependencies) {
         await wait(checkMs, undefined, { signal });
         continue;
       }
-      const { kind, reason } = await submit(server, document, signal);
+      const { kind, reason, retryAfterMs = 0 } = await submit(server, document, signal);
       if (signal.aborted) return;
       metrics.documentsForwarded.inc({ result: kind });
       const { ucxl_address } = document;
@@ -58,7 +64,10 @@ export function forwardDocuments(deps: ForwardDependencies) {
       }
       if (kind === 'unavailable' || next === 'too many') {
         failures += 1;
-        const waitMs = backoffCeilingMs(retry, failures);
+        const waitMs = Math.max(
+          backoffCeilingMs(retry, failures),
+          Math.min(retryAfterMs, RETRY_AFTER_MAX_MS),
+        );
         log.warn(
           { ucxl_address, reason, failures, wait_ms: waitMs },
           'document not sent to SLURP, trying again',
@@ -97,7 +106,7 @@ async function submit(
 ): Promise<Result> {
   const { ucxl_address, media_type, content } = document;
   try {
-    const response = await fetch(`${url.replace(/\/+$/, '')}/api/v1/slurp/submit`, {
+    const response = await fetchThroughProxy(`${url.replace(/\/+$/, '')}/api/v1/slurp/submit`, {
       method: 'POST',
       headers: {
         'Content-Type': 'application/json',
@@ -113,7 +122,9 @@ async function submit(
     const { status } = response;
     const reason = `SLURP answered ${status}.`;
     if (status >= 200 && status < 300) return { kind: 'stored', reason };
-    if (status < 400 || NOT_ABOUT_THE_DOCUMENT.has(status)) return { kind: 'unavailable', reason };
+    const retryAfterMs = parseRetryAfterMs(response.headers.get('retry-after'), Date.now());
+    if (status < 400 || NOT_ABOUT_THE_DOCUMENT.has(status))
+      return { kind: 'unavailable', reason, retryAfterMs };
     return { kind: status < 500 && status !== STATUS_TIMEOUT ? 'rejected' : 'failed', reason };
   } catch (cause) {
     const { code } = ((cause as Error).cause ?? cause) as { code?: unknown };

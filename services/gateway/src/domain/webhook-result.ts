@@ -1,9 +1,20 @@
 import { type Backoff } from '@whoosh/stdx';
 
+export interface WebhookResponse {
+  readonly kind: 'response';
+  readonly status: number;
+  /** n8n says that no active workflow has this address. */
+  readonly hasNoWorkflow: boolean;
+  /** A further attempt would get the same answer. */
+  readonly isFinal?: boolean;
+  /** The receiver's own words, as a sentence. */
+  readonly reason?: string;
+  readonly retryAfterMs?: number;
+}
+
 /** What happened to one attempt to send an event. */
 export type WebhookResult =
-  /** `hasNoWorkflow`: n8n says that no active workflow has this address. */
-  | { readonly kind: 'response'; readonly status: number; readonly hasNoWorkflow: boolean }
+  | WebhookResponse
   | { readonly kind: 'timeout' }
   | { readonly kind: 'unreachable'; readonly error: string };
 
@@ -11,9 +22,14 @@ export type NextStep =
   | { readonly kind: 'done'; readonly outcome: 'delivered' | 'no_workflow' }
   /**
    * `problem` is undefined when nothing is wrong yet. `isReceiverDown`: the receiver can accept no event at the moment, so all of its
-   * events wait.
+   * events wait. `waitMs` is the pause that it asks for.
    */
-  | { readonly kind: 'retry'; readonly problem: string | undefined; readonly isReceiverDown: boolean }
+  | {
+      readonly kind: 'retry';
+      readonly problem: string | undefined;
+      readonly isReceiverDown: boolean;
+      readonly waitMs?: number;
+    }
   | { readonly kind: 'give_up'; readonly problem: string };
 
 /** An event that the receiver rejects becomes a dead letter after this many attempts: about two minutes. */
@@ -28,7 +44,9 @@ export const RETRY: Backoff = { baseMs: 1_000, maxMs: 5 * 60_000 };
 export const PAUSE: Backoff = { baseMs: 1_000, maxMs: 60_000 };
 
 /** The receiver, or a proxy in front of it, cannot handle requests at the moment. A 404 comes from a proxy, or from a wrong address. */
-const UNAVAILABLE = new Set([404, 429, 502, 503, 504]);
+const UNAVAILABLE = new Set([404, 407, 429, 502, 503, 504]);
+/** A longer `Retry-After` is cut to this. */
+const RETRY_AFTER_MAX_MS = 3_600_000;
 const REQUEST_TIMEOUT = 408;
 
 /** Decides what follows an attempt. `ageMs` is the time since the event was stored. */
@@ -48,11 +66,14 @@ export function nextStep(
   const isReceiverDown = isResponse ? UNAVAILABLE.has(result.status) : result.kind === 'unreachable';
   const isLate = result.kind === 'timeout' || (isResponse && result.status === REQUEST_TIMEOUT);
   const isOver = isReceiverDown || isLate ? ageMs >= UNAVAILABLE_MAX_MS : attempts >= REJECTIONS_MAX;
-  return isOver ? { kind: 'give_up', problem } : { kind: 'retry', problem, isReceiverDown };
+  if (isOver || (isResponse && result.isFinal === true)) return { kind: 'give_up', problem };
+  const waitMs = isResponse ? Math.min(result.retryAfterMs ?? 0, RETRY_AFTER_MAX_MS) : 0;
+  return { kind: 'retry', problem, isReceiverDown, ...(waitMs > 0 && { waitMs }) };
 }
 
 function problemOf(result: WebhookResult): string {
-  if (result.kind === 'response') return `The receiver answered ${result.status}.`;
+  if (result.kind === 'response')
+    return `The receiver answered ${result.status}${result.reason ? `: ${result.reason}` : '.'}`;
   if (result.kind === 'timeout') return 'The receiver did not answer in time.';
   return `The receiver cannot be reached: ${result.error}.`;
 }

@@ -78,7 +78,11 @@ export class EventSender {
     while (!signal.aborted) {
       await this.state.pauseOver(performance.now(), signal);
       const message = await nextMessage(consumer, signal);
-      if (message !== undefined) await this.#send(message);
+      if (message === undefined) continue;
+      // The receiver can have asked for a pause while this worker waited for its event.
+      const heldMs = this.state.heldMs(performance.now());
+      if (heldMs > 0) message.nak(heldMs);
+      else await this.#send(message);
     }
   }
 
@@ -92,7 +96,7 @@ export class EventSender {
       body: message.data,
       traceparent: headers['traceparent'],
     };
-    const how = { isN8n: receiver.isN8n, signal: this.#requests.signal };
+    const how = { receiver, signal: this.#requests.signal };
     const result = receiver.chat
       ? await this.#tell(receiver.chat, event, message)
       : await postEvent(webhookRequest(receiver, event, { secret, atMs: Date.now() }), message.data, how);
@@ -131,7 +135,7 @@ export class EventSender {
       message.working();
       const request = chatRequest(format, receiver.url, need, sha256Hex(JSON.stringify([event.id, need])));
       result = await postEvent(request, Buffer.from(request.body), {
-        isN8n: false,
+        receiver,
         signal: this.#requests.signal,
       });
       if (nextStep(result, { attempts: 1, ageMs: 0 }).kind !== 'done') break;
@@ -163,7 +167,10 @@ export class EventSender {
     }
     if (step.kind === 'retry') {
       const pauseMs = step.isReceiverDown ? this.state.pause(performance.now(), PAUSE) : undefined;
-      message.nak(pauseMs ?? backoffMs(this.#options.retry ?? RETRY, attempts, Math.random()));
+      const { waitMs = 0 } = step;
+      if (step.isReceiverDown) this.state.hold(performance.now(), waitMs);
+      const ownMs = pauseMs ?? backoffMs(this.#options.retry ?? RETRY, attempts, Math.random());
+      message.nak(Math.max(ownMs, Math.ceil(waitMs)));
       return;
     }
     await bus.storeDeadLetter({

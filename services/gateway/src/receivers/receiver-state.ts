@@ -5,6 +5,7 @@ import { backoffCeilingMs, type Backoff } from '@whoosh/stdx';
 export class ReceiverState {
   #failures = 0;
   #pausedUntilMs = 0;
+  #heldUntilMs = 0;
   #problem: string | undefined;
 
   /** Why the last event was not delivered. Undefined while the receiver works. */
@@ -31,9 +32,19 @@ export class ReceiverState {
     return Math.ceil(this.#pausedUntilMs - nowMs);
   }
 
+  /** Begins a pause that the receiver has asked for. The success of another request does not end it. */
+  hold(nowMs: number, waitMs: number): void {
+    this.#heldUntilMs = Math.max(this.#heldUntilMs, nowMs + waitMs);
+  }
+
+  /** The rest of such a pause, in whole milliseconds. */
+  heldMs(nowMs: number): number {
+    return Math.max(0, Math.ceil(this.#heldUntilMs - nowMs));
+  }
+
   /** Resolves when the receiver is not paused, or when `signal` aborts. */
   async pauseOver(nowMs: number, signal: AbortSignal): Promise<void> {
-    const waitMs = this.#pausedUntilMs - nowMs;
+    const waitMs = Math.max(this.#pausedUntilMs, this.#heldUntilMs) - nowMs;
     if (waitMs > 0) await pause(waitMs, signal);
   }
 }

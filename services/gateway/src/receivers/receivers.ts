@@ -41,7 +41,7 @@ export class Receivers {
     };
     const request = chatRequest(chat, url, need, newId());
     const result = await postEvent(request, Buffer.from(request.body), {
-      isN8n: false,
+      receiver: { isN8n: false, chat },
       signal: new AbortController().signal,
     });
     const step = nextStep(result, { attempts: 1, ageMs: 0 });

@@ -3,6 +3,7 @@ import { knownAgent } from '@whoosh/agent-profiles/read';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { usage } from '@whoosh/contracts';
 import { keyHeaders, MODEL_LISTS, PROVIDER_URLS, providerUrl } from '@whoosh/agent-profiles/providers';
+import { fetchThroughProxy } from '@whoosh/lifecycle/http-client';
 import { givenValue } from '../../run/given-secrets.ts';
 import { type Dialog } from '../dialog.ts';
 import { webAddress } from '../domain/addresses.ts';
@@ -124,7 +125,7 @@ async function checkKey(
   const url = providerUrl(provider, base, MODEL_LISTS[provider]);
   const headers = { 'anthropic-version': '2023-06-01', ...keyHeaders(provider, url, key) };
   const signal = AbortSignal.timeout(ANSWER_MS_MAX);
-  const reply = await fetch(url, { headers, signal, redirect: 'manual' }).catch(() => undefined);
+  const reply = await fetchThroughProxy(url, { headers, signal, redirect: 'manual' }).catch(() => undefined);
   await reply?.body?.cancel();
   // Google answers 400 to an invalid key.
   if (reply?.status === 401 || (provider === 'google' && reply?.status === 400))

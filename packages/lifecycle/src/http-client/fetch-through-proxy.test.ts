@@ -1,0 +1,33 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { fetchThroughProxy } from './fetch-through-proxy.ts';
+
+test('a request goes through the proxy of the environment, unless it is for this machine', async () => {
+  await using proxy = createServer((request, response) => {
+    if (request.url?.endsWith('/old')) response.writeHead(302, { location: '/new' }).end();
+    else if (request.url?.endsWith('/empty')) response.writeHead(204).end();
+    else void text(request).then((body) => response.end(`${request.method} ${request.url} ${body}`));
+  }).listen(0, '127.0.0.1');
+  proxy.on('connect', (_, socket) => socket.resume().end('HTTP/1.1 407 Login\r\n\r\n'));
+  await once(proxy, 'listening');
+  const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  vi.stubEnv('http_proxy', address).stubEnv('https_proxy', address).stubEnv('no_proxy', 'other.invalid');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { signal } = new AbortController();
+  const post = (url: string) =>
+    fetchThroughProxy(url, { signal, redirect: 'manual', method: 'POST', body: 'ü' });
+
+  expect(await (await post('http://chat.invalid/a')).text()).toBe('POST http://chat.invalid/a ü');
+  expect(await (await post(`http://${address}/a`)).text()).toBe('POST /a ü');
+  expect((await post('http://chat.invalid/empty')).status).toBe(204);
+  expect((await post('http://chat.invalid/old')).status).toBe(302);
+  const followed = await fetchThroughProxy('http://chat.invalid/old', { signal });
+  expect(await followed.text()).toBe('GET http://chat.invalid/new ');
+  await expect(post('https://chat.invalid/')).rejects.toMatchObject({
+    code: 'ERR_PROXY_TUNNEL',
+    statusCode: 407,
+  });
+});
