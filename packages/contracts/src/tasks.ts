@@ -377,7 +377,7 @@ export type TaskOrder = z.infer<typeof TaskOrder>;
 export const TaskWithBody = TaskView.extend({
   body: z.string(),
   order: TaskOrder.optional().describe(
-    'The issue when this attempt began. Agents work on this text, because later edits can come from users without write access',
+    'The issue when this attempt began, without what Gitea does not show. Agents work on this text, because later edits can come from users without write access',
   ),
 });
 export type TaskWithBody = z.infer<typeof TaskWithBody>;

@@ -259,6 +259,17 @@ test('an edit by an author with write access reaches the council, and without co
   await expect(asked).rejects.toThrow('Nobody could read the question');
 });
 
+test('a council gets only what Gitea shows of a brief and of its edit', async () => {
+  const { dev } = on.environment;
+  await dev.createIssue(REPO, { ...BRIEF, body: '- It shortens.<!-- zebra -->' });
+  await on.council.form();
+  await on.said(1, 'Hidden text');
+  expect(await on.input()).toMatchObject({ brief: { body: '- It shortens.' }, points: [] });
+  await dev.editIssue(REPO, 1, { body: '- It counts clicks.<!-- zebra -->' });
+  await until(async () => (await on.input()).points.length > 0, { describe: 'the point' });
+  expect(JSON.stringify(await on.input())).not.toContain('zebra');
+});
+
 test('documents with a secret are not committed', async () => {
   const { dev, token } = on.environment;
   await dev.createIssue(REPO, BRIEF);

@@ -1,6 +1,6 @@
 /** What people say to the agent. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Principal, work } from '@whoosh/contracts';
+import { type Principal, tasks, work } from '@whoosh/contracts';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
@@ -181,3 +181,26 @@ test(
     expect(await stateOf(2)).toBe('open');
   },
 );
+
+test('the agent gets only what Gitea shows, and people learn which texts hide something', async () => {
+  const { bus, dev } = on.environment;
+  await dev.createIssue(REPO, { title: 'Add\u{E0041} retry', body: 'Keep `<!-- a -->`.<!-- zebra -->' });
+  await say('Twice.\n\n[//]: # (zebra)');
+  await say('@whoosh add it<!-- zebra -->');
+  const { id } = await until(async () =>
+    (await bus.call(tasks.listTasks, { limit: 1 })).items.find(({ kind }) => kind === 'work'),
+  );
+  await untilSeen(await say('With a pause.<!-- zebra -->'));
+  const order = { title: 'Add retry', body: 'Keep `<!-- a -->`.' };
+  expect(await bus.call(work.getWork, { id })).toMatchObject({
+    ...order,
+    request: { comment: { body: '@whoosh add it' } },
+    comments: [{ body: 'Twice.' }],
+    feedback: [{ body: 'With a pause.' }],
+  });
+  expect((await bus.call(tasks.getTask, { id })).order).toEqual(order);
+  for (const where of ['the title or description', 'an earlier comment', 'the request', 'a comment of `dev`'])
+    await untilInForge(async () => (await on.comments(1)).join().includes(`a part of ${where}`), {
+      describe: where,
+    });
+});

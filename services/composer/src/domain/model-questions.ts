@@ -3,7 +3,14 @@
  * issue that misleads the model cannot write text into comments or pages.
  */
 import { teams } from '@whoosh/contracts';
-import { canonicalJson, maskSecrets, sha256Hex, truncateUtf8 } from '@whoosh/stdx';
+import {
+  canonicalJson,
+  maskSecrets,
+  sha256Hex,
+  truncateUtf8,
+  visibleCharacters,
+  visibleMarkdown,
+} from '@whoosh/stdx';
 import * as z from 'zod';
 import { type TaskAnalysis } from './analysis.ts';
 import { DOMAIN_NAMES, DOMAINS_MAX, RISK_REASONS } from './assess.ts';
@@ -174,9 +181,9 @@ interface Issue {
 
 /** Equal issues give equal texts, whatever their line ends and the order of their labels are. */
 function issueOf({ title, body, labels }: TaskText): Issue {
-  const head = { title: plain(title), labels: labels.map(plain).toSorted() };
+  const head = { title: plain(visibleCharacters(title)), labels: labels.map(plain).toSorted() };
   const left = QUESTION_TEXT_BYTES_MAX - Buffer.byteLength(head.title + head.labels.join(''));
-  return { ...head, body: truncateUtf8(plain(body), left).text };
+  return { ...head, body: truncateUtf8(plain(visibleMarkdown(body)), left).text };
 }
 
 const plain = (text: string): string =>

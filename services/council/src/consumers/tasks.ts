@@ -2,6 +2,7 @@ import { type CloudEvent, tasks } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { storeRepository } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
+import { visibleCharacters } from '@whoosh/stdx';
 import { CORE_ROLES } from '../domain/core-seats.ts';
 import { type InputOf } from '../domain/input.ts';
 import { optionalSeats } from '../domain/optional-seats.ts';
@@ -87,7 +88,7 @@ function formInput(
     attempt: task.attempt,
     planNumber,
     projectName: task.repository ?? task.source_type,
-    title: task.title,
+    title: visibleCharacters(task.title),
     strategy: STRATEGY,
     seats: seats.map((seat) => ({ ...seat, id: newId(), name: roles.get(seat.role)?.name ?? seat.role })),
     reservedUntil: at + settings.seatReservationMs,

@@ -16,6 +16,7 @@ import {
 } from './domain/user-comment.ts';
 import { type Recipient, type RouterDeps } from './route-comments.ts';
 import { type Bus } from '@whoosh/bus';
+import { visibleMarkdown } from '@whoosh/stdx';
 import { findChosenAgent } from './chosen-agent.ts';
 import { commandsIn } from './domain/commands.ts';
 
@@ -86,7 +87,9 @@ export function agentsRecipient(
       if (before === undefined && isRequest(comment)) {
         // The attempt has begun with this comment, so only an edit is news.
         before = { sha256: '', versions: 1 };
-        const isSame = comment.attachments?.length === 0 && comment.body === request?.body;
+        const isSame =
+          comment.attachments?.length === 0 &&
+          [comment.body, visibleMarkdown(comment.body)].some((body) => body === request?.body);
         if (isSame || comment.updatedAt <= comment.createdAt) return before;
       } else if (before === undefined && (await isLeftByUpgrade(comment))) return {};
       const versions = before?.versions ?? 0;

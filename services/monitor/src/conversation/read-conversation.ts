@@ -1,12 +1,13 @@
 /** What a request can refer to besides the comments of people: earlier results of WHOOSH, and reviews of a person's pull request. */
 import { work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
-import { isoTime, truncateUtf8 } from '@whoosh/stdx';
+import { isoTime, truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { hasMarker } from '../base/domain/marker.ts';
 import { type Border } from '../tasks/domain/issue-context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type Shared } from '../tasks/shared.ts';
 import { readLineComments } from './read-comments.ts';
+import { hidesText } from '../tasks/domain/hidden-text.ts';
 
 /** The newest results, and the newest reviews. */
 const ENTRIES_MAX = 10;
@@ -29,11 +30,13 @@ export async function withConversation(
   key: AttemptKey,
   pull: PersonsPull | undefined,
   comments: readonly work.IssueComment[],
-): Promise<work.IssueComment[]> {
-  const added = [...(await readResults(deps.db, key)), ...(pull ? await readReviews(deps, pull) : [])];
-  return [...comments, ...added].toSorted(
+): Promise<{ comments: work.IssueComment[]; hasHiddenReviews: boolean }> {
+  const reviews = pull && (await readReviews(deps, pull));
+  const added = [...(await readResults(deps.db, key)), ...(reviews?.entries ?? [])];
+  const all = [...comments, ...added].toSorted(
     (one, other) => Date.parse(one.created_at) - Date.parse(other.created_at),
   );
+  return { comments: all, hasHiddenReviews: reviews?.hasHidden ?? false };
 }
 
 /** The results come from the database, because everybody with write access can edit a comment of WHOOSH. */
@@ -61,7 +64,7 @@ async function readResults(db: Connection, { taskId, attempt }: AttemptKey): Pro
 async function readReviews(
   { forge, access }: Dependencies,
   { giteaId, number, border }: PersonsPull,
-): Promise<work.IssueComment[]> {
+): Promise<{ entries: work.IssueComment[]; hasHidden: boolean }> {
   const remote = forge.repository(giteaId);
   const canWrite = async (login: string) => (await access.refusalOf(giteaId, login)) === undefined;
   // The trigger event itself is the request, and what follows it is feedback.
@@ -70,6 +73,7 @@ async function readReviews(
     .filter(({ body, entry }) => !hasMarker(body) && entry < end)
     .slice(-ENTRIES_MAX);
   const entries: work.IssueComment[] = [];
+  let hasHidden = false;
   for (const review of reviews) {
     const { author, body, submittedAt } = review;
     if (author === null || !(await canWrite(author.login))) continue;
@@ -77,10 +81,12 @@ async function readReviews(
     // Readers can reply in the threads of a review.
     for (const comment of await readLineComments(remote, [{ ...review, isDismissed: false }], number, []))
       if (comment.id < end && !hasMarker(comment.body) && (await canWrite(comment.author.login)))
-        notes.push({ ...comment, text: comment.body });
-    if (body !== '' || notes.length > 0) entries.push(entryOf(author.login, body, notes, submittedAt));
+        notes.push({ ...comment, text: visibleMarkdown(comment.body) });
+    hasHidden ||= [review, ...notes].some((each) => hidesText(each.body));
+    if (body !== '' || notes.length > 0)
+      entries.push(entryOf(author.login, visibleMarkdown(body), notes, submittedAt));
   }
-  return entries;
+  return { entries, hasHidden };
 }
 
 function entryOf(

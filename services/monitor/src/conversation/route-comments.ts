@@ -6,7 +6,7 @@ import { type Emoji, type ForgeRepository, isUnavailableAfter } from '@whoosh/fo
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type Shared } from '../tasks/shared.ts';
 import { JudgedComments } from './comment-store.ts';
-import { refusalComment } from './domain/notices.ts';
+import { hiddenPartComment, refusalComment } from './domain/notices.ts';
 import { commentIdOf, digestOf, type UserComment } from './domain/user-comment.ts';
 
 export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log'>;
@@ -49,6 +49,8 @@ export async function routeComments(
   for (const comment of others.filter((each) => known.get(each)?.sha256 !== digestOf(each))) {
     const refusal = await access.refusalOf(due.giteaId, comment.author.login);
     receipts.set(comment, refusal === undefined ? await recipient.receive(comment, known) : {});
+    const hidden = receipts.get(comment)?.emoji === 'eyes' && hiddenPartComment(comment);
+    if (hidden) await comments.ensure(due, hidden);
     const answer =
       refusal && (await recipient.expectsAnswer(comment)) && refusalComment(comment, refusal, all);
     // All attempts share the answer.

@@ -2,8 +2,9 @@ import { type tasks } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { ofAttempt } from '../base/row-keys.ts';
 import { type BriefKey } from './store.ts';
+import { visibleOrder } from '../tasks/domain/hidden-text.ts';
 
-/** The newest title and body that a user with write access stands for. The task can have a text that somebody else has edited. */
+/** The newest title and body that a user with write access stands for, as Gitea shows them. The task can have a text that somebody else has edited. */
 export async function readBriefText(db: Connection, { taskId, attempt }: BriefKey): Promise<tasks.TaskOrder> {
   const row = await db
     .selectFrom('task_attempts as first')
@@ -14,15 +15,14 @@ export async function readBriefText(db: Connection, { taskId, attempt }: BriefKe
     .where('first.task_id', '=', taskId)
     .where('first.attempt', '=', attempt)
     .executeTakeFirst();
-  if (row !== undefined)
-    return (row.edited_text as tasks.TaskOrder | null) ?? { title: row.title, body: row.body };
+  if (row !== undefined) return visibleOrder((row.edited_text as tasks.TaskOrder | null) ?? row);
   // An old attempt can be without a stored text, and nobody has checked the present one.
   const { title } = await db
     .selectFrom('tasks')
     .select('title')
     .where('id', '=', taskId)
     .executeTakeFirstOrThrow();
-  return { title, body: '' };
+  return visibleOrder({ title, body: '' });
 }
 
 /** The adopted edits that have changed what the brief asks for. */

@@ -21,6 +21,7 @@ import { isWithoutLabel, type Task } from './domain/task.ts';
 import { insertTaskRows } from './insert-rows.ts';
 import { matchesSearch, MAY_BE_UNFINISHED } from './search.ts';
 import { HAS_OUTDATED_STATE, saveOutdatedStates, stateColumns } from './state-columns.ts';
+import { visibleOrder } from './domain/hidden-text.ts';
 
 export type KnownTask = Pick<
   Task,
@@ -96,7 +97,10 @@ export async function withBodies(db: Connection, ids: readonly string[]): Promis
   return rows.map(({ order_title: title, order_body: body, ...row }) => ({
     ...taskView(fromRow(row)),
     body: row.body,
-    ...(title !== null && body !== null && { order: { title, body } }),
+    ...(title !== null &&
+      body !== null && {
+        order: row.repository_id === null ? { title, body } : visibleOrder({ title, body }),
+      }),
   }));
 }
 

@@ -18,6 +18,12 @@ import * as taskStore from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { readBase } from './read-base.ts';
 import { readFollowed } from '../../tasks/earlier-results.ts';
+import {
+  hiddenOrderComment,
+  hiddenTextComment,
+  visibleOrder,
+  visibleStep,
+} from '../../tasks/domain/hidden-text.ts';
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Shared) {
@@ -53,15 +59,17 @@ export function getWork(deps: Shared) {
       const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
       const issue = { giteaId: home.giteaId, number, files: current.files, border };
       const reading = readIssueContext({ remote, access }, issue);
-      const [{ context: read, leftOut }, git] = await Promise.all([reading, readGit()]);
+      const [{ context: read, leftOut, hasHidden }, git] = await Promise.all([reading, readGit()]);
       const pull = current.request?.pull && issue;
       const sources = { db, forge: forge.within(signal), access };
-      const comments = await withConversation(sources, key, pull, read.comments);
+      const { comments, hasHiddenReviews } = await withConversation(sources, key, pull, read.comments);
       const notice = leftOutComment(
         instructions.body === task.body ? task.bodyTruncated : saysCut(instructions.body),
         leftOut,
       );
-      if (notice !== undefined) await statusComments.ensure(key, notice);
+      const earlier = (hasHidden || hasHiddenReviews) && hiddenTextComment('earlier', 'an earlier comment');
+      for (const each of [notice, hiddenOrderComment(instructions), earlier])
+        if (each) await statusComments.ensure(key, each);
       context = { ...read, comments, git };
       await workStore.saveContext(db, key, context);
     } else if (context.git?.author === undefined && forge.state === 'ok') {
@@ -82,7 +90,7 @@ export function getWork(deps: Shared) {
       repository,
       number,
       url: task.url,
-      ...instructions,
+      ...(task.step ? visibleStep(instructions) : visibleOrder(instructions)),
       ...(current.request?.upkeep?.order && { body: current.request.upkeep.order }),
       labels: [...task.labels],
       takes_cause: true,

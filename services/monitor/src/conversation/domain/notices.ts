@@ -5,6 +5,7 @@ import { type RefusalReason } from '../../repositories/access/domain/refusal.ts'
 import { FEEDBACK_BYTES_MAX, isTooLong } from '../../tasks/domain/feedback-text.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
 import { type UserComment } from './user-comment.ts';
+import { hiddenTextComment, hidesText } from '../../tasks/domain/hidden-text.ts';
 
 /**
  * The answer to a mention by a user who may not direct agents. Undefined for a bot, because an answer could begin an endless exchange,
@@ -41,4 +42,10 @@ export function truncatedComment({ kind, id, author, body, number }: UserComment
     body: `**Truncated**: a ${kind.replace('_', ' ')} of ${code(author.login)} is longer than ${limit}, so the agent gets its beginning and its end. If the rest matters, attach it as a file.`,
     pullRequest: number,
   };
+}
+
+export function hiddenPartComment({ kind, author, body, number }: UserComment): PlacedComment | undefined {
+  if (!hidesText(body)) return undefined;
+  const where = `a ${kind.replace('_', ' ')} of ${code(author.login)}`;
+  return { ...hiddenTextComment(`${number}_${kind}_${author.id}`, where), pullRequest: number };
 }

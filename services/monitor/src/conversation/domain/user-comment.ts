@@ -1,7 +1,7 @@
 /** Which comments and reviews of people with write access reach the agent. */
 import { type work } from '@whoosh/contracts';
 import { type User, type Verdict, type LineComment } from '@whoosh/forge';
-import { type Instant, isoTime, sha256Hex } from '@whoosh/stdx';
+import { type Instant, isoTime, sha256Hex, visibleMarkdown } from '@whoosh/stdx';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { addressesOthers, isOnlyPraise, mentions, ownWords, pointsBack } from './own-words.ts';
 
@@ -128,7 +128,7 @@ export function feedbackOf(
   const parts = [
     ...(versions > 0 ? ['[The author has edited this comment. This text replaces the earlier one.]'] : []),
     ...earlier.map(quote),
-    body,
+    visibleMarkdown(body),
     ...(place === undefined ? [] : describeLine(place, line)),
   ];
   return {
@@ -160,7 +160,7 @@ export function withoutLineNote(body: string): string {
 }
 
 function quote({ author, isOwn, body }: UserComment): string {
-  const text = body.replace(/\n<!-- whoosh:.*\s*$/, '').trim();
+  const text = visibleMarkdown(body).trim();
   const shown = text.length > EARLIER_CHARACTERS_MAX ? `${text.slice(0, EARLIER_CHARACTERS_MAX)}…` : text;
   return `${isOwn ? 'An agent' : author.login} wrote before:\n${shown.toWellFormed()}`.replaceAll(
     /^/gm,

@@ -16,6 +16,7 @@ import * as triggerEventStore from './store.ts';
 import { requestOf } from '../../conversation/domain/commands.ts';
 import { clockOffset } from '../../conversation/domain/context.ts';
 import { withEarlierResults } from '../../tasks/earlier-results.ts';
+import { hiddenTextComment, hidesText } from '../../tasks/domain/hidden-text.ts';
 
 export type ChangeTaskDeps = ReaderDeps & Shared;
 
@@ -55,6 +56,8 @@ export async function changeTask(
     await comments.ensureIn(unit, attempt, waitingComment(before, task));
     if (action.action === 'start')
       await comments.ensureIn(unit, attempt, warningComment(task, action.trigger));
+    if (action.action === 'start' && action.trigger.hidesText)
+      await comments.ensureIn(unit, attempt, hiddenTextComment('request', 'the request'));
     if (action.action === 'stop')
       await comments.ensureIn(unit, attempt, { topic: 'work_stopped', body: stoppedText(action.reason) });
     return task;
@@ -94,6 +97,8 @@ export async function prepareStart(
     given: { label: '', entry, at },
     text,
     request,
+    ...(comment &&
+      [...command.userComments, ...thread].some(({ body }) => hidesText(body)) && { hidesText: true }),
     ...(warning !== undefined && { warning }),
     ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
   };

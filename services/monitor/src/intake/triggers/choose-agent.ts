@@ -1,3 +1,4 @@
+import { visibleMarkdown } from '@whoosh/stdx';
 import { codeSpan } from '../../base/domain/sanitize.ts';
 import { findChosenAgent, listOffered } from '../../conversation/chosen-agent.ts';
 import { namesInLabels } from '../../conversation/domain/agent-choice.ts';
@@ -36,7 +37,8 @@ export async function chooseAgent(
       };
   }
   // The text of an untrusted pull request is only data.
-  agent ??= labelled ?? (request.pull?.is_trusted === false ? undefined : await inText(body));
+  agent ??=
+    labelled ?? (request.pull?.is_trusted === false ? undefined : await inText(visibleMarkdown(body)));
   const { agent: _former, ...rest } = request;
   return { ...trigger, request: { ...rest, ...(agent !== undefined && { agent }) } };
 }

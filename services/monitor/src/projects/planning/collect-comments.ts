@@ -1,6 +1,6 @@
 /** Turns what people say on a brief and on the pull requests of its plan into points, and shows each author that it has arrived. */
 import { type Emoji } from '@whoosh/forge';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, visibleMarkdown } from '@whoosh/stdx';
 import { mentions } from '../../conversation/domain/own-words.ts';
 import {
   feedbackOf,
@@ -108,7 +108,7 @@ async function collectOne(
     run.question = {
       ...question,
       state: 'answered',
-      answer: reviewItemBody(comment.body),
+      answer: reviewItemBody(visibleMarkdown(comment.body)),
       replyId: comment.id,
     };
     await saveQuestion(db, due, run.question);

@@ -7,12 +7,15 @@ import { describeEdit, textDigest } from './domain/brief-edit.ts';
 import { NOT_ADOPTED, NOTHING_TO_ADOPT, untrustedEditText } from './domain/replies.ts';
 import { reply, type Run } from './run.ts';
 import { saveEditedText } from './store.ts';
+import { hiddenOrderComment, visibleOrder } from '../../tasks/domain/hidden-text.ts';
 
 export async function followEdit(run: Run): Promise<void> {
   const { access, db, due, record, remote, task } = run;
   const digest = textDigest(task);
   if (digest === record.state.judgedText) return;
-  if (digest === textDigest(await readBriefText(db, due)))
+  const hidden = hiddenOrderComment(task);
+  if (hidden !== undefined) await run.comments.ensure(due, hidden);
+  if (textDigest(visibleOrder(task)) === textDigest(await readBriefText(db, due)))
     return record.change({ judgedText: digest, untrustedEdit: null });
   const refusal = task.author === null ? 'unknown_user' : await access.refusalOf(due.giteaId, task.author);
   // WHOOSH's own user is the author of a brief that was created through its API.
@@ -46,7 +49,7 @@ async function adopt(
 ): Promise<void> {
   const { clock, db, due, record, task } = run;
   const text = { title: task.title, body: task.body };
-  const body = describeEdit(await readBriefText(db, due), text);
+  const body = describeEdit(await readBriefText(db, due), visibleOrder(text));
   const edits = record.state.edits + 1;
   const change = { edits, judgedText: textDigest(text), untrustedEdit: null, adoptedBy: comment?.id ?? null };
   // A member must never get the point without the text that it is about.

@@ -1,6 +1,7 @@
 /** The executor's answers to findings and to people's comments on lines, as replies in their threads. */
 import { work } from '@whoosh/contracts';
 import { type LineComment, type NewLineComment } from '@whoosh/forge';
+import { visibleMarkdown } from '@whoosh/stdx';
 import { code } from '../../base/domain/markdown.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { withoutLineNote } from '../../conversation/domain/user-comment.ts';
@@ -88,6 +89,8 @@ function findThread({ path, line, author, body }: Point, known: readonly LineCom
       one.line === line &&
       (author === null ? one.side === 'new' : one.author?.login === author),
   );
-  const found = there.find((one) => body.includes(one.body)) ?? there[0];
+  const found =
+    there.find((one) => [one.body, visibleMarkdown(one.body)].some((text) => body.includes(text))) ??
+    there[0];
   return found && { path, line, side: found.side };
 }

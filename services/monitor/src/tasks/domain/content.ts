@@ -58,7 +58,7 @@ export function normalise(raw: RawContent): Content {
 }
 
 /** Agents and people must see that a text goes on in Gitea. */
-const CUT_NOTICE = `\n\n[This text is longer than ${contract.TASK_BODY_BYTES_MAX / 1024} KiB. The rest is only in Gitea.]`;
+export const CUT_NOTICE = `\n\n[This text is longer than ${contract.TASK_BODY_BYTES_MAX / 1024} KiB. The rest is only in Gitea.]`;
 
 function truncateBody(whole: string): { body: string; truncated: boolean } {
   const { text, truncated } = truncateUtf8(whole, contract.TASK_BODY_BYTES_MAX);

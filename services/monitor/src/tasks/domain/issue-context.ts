@@ -1,8 +1,9 @@
 /** What agents read besides the issue's text: comments of users with write access, and files. Both are from before the trigger event. */
 import { tasks, work } from '@whoosh/contracts';
-import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
+import { type Instant, isoTime, truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { hasMarker } from '../../base/domain/marker.ts';
 import { type StatusComment } from './status-comment.ts';
+import { hidesText } from './hidden-text.ts';
 
 export interface DatedComment {
   readonly id: number;
@@ -40,6 +41,8 @@ export interface ReadContext {
   readonly context: IssueContext;
   /** What the agent does not get, each as the end of a sentence. */
   readonly leftOut: readonly string[];
+  /** Whether one of the comments, other than the request, hides text. */
+  readonly hasHidden: boolean;
 }
 
 /** The comments whose authors must be checked, oldest first. */
@@ -67,9 +70,10 @@ export function issueContext(
   writers: ReadonlySet<string>,
   { request }: Border,
 ): ReadContext {
-  const relevant = comments.flatMap(({ author, ...comment }) =>
+  const written = comments.flatMap(({ author, ...comment }) =>
     author !== null && writers.has(author) ? [{ author, ...comment }] : [],
   );
+  const relevant = written.map((comment) => ({ ...comment, body: visibleMarkdown(comment.body) }));
   const others = relevant.filter(({ id }) => id !== request?.id);
   const shown = others
     .slice(-work.ISSUE_COMMENTS_MAX)
@@ -93,6 +97,7 @@ export function issueContext(
         .slice(0, work.ATTACHMENTS_MAX)
         .map(({ id, name, bytes }) => ({ id, name, bytes })),
     },
+    hasHidden: written.some(({ id, body }) => id !== request?.id && hidesText(body)),
     leftOut: [
       ...(allComments === whole
         ? []

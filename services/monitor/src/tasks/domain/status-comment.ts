@@ -27,6 +27,7 @@ export type CommentTopic =
   | 'step_closed'
   | `step_changed_${string}`
   | `provider_wait_${number}`
+  | `hidden_${string}`
   | `long_${string}`
   | `reply_${string}`
   | `refused_${string}`

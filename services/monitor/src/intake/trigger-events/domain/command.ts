@@ -1,7 +1,7 @@
 /** Turns the trigger event of a user with write access into a goal, and into the text that the agent gets. */
 import { type tasks } from '@whoosh/contracts';
 import { type ReactionTarget } from '@whoosh/forge';
-import { truncateUtf8 } from '@whoosh/stdx';
+import { truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { withoutChoice } from '../../../conversation/domain/agent-choice.ts';
 import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
 import { type UserComment, commentIdOf } from '../../../conversation/domain/user-comment.ts';
@@ -102,5 +102,6 @@ export function requestComment(
 }
 
 function withPlace({ path, line, body }: UserComment): string {
-  return path === null ? body : `${path}${line === null ? '' : `:${line}`}: ${body}`;
+  const text = visibleMarkdown(body);
+  return path === null ? text : `${path}${line === null ? '' : `:${line}`}: ${text}`;
 }

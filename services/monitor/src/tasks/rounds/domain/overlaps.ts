@@ -1,5 +1,5 @@
 import { claimedWork, type tasks } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, visibleCharacters } from '@whoosh/stdx';
 
 /** A round of an executor that has no result yet. */
 export interface OpenRound {
@@ -31,7 +31,7 @@ export function overlapsOf(
     const other = others.find((round) => round.agentId === agentId && round.taskId === taskId);
     if (other === undefined || later === 'other' || (later === 'unknown' && own.beganAt < other.beganAt))
       return [];
-    return [{ task_id: other.taskId, number: other.number, title: other.title, files }];
+    return [{ task_id: other.taskId, number: other.number, title: visibleCharacters(other.title), files }];
   });
   return overlaps.slice(0, claimedWork.OVERLAPS_MAX);
 }

@@ -1,6 +1,6 @@
 /** The issue of a failed update, and what its agent is told. */
 import { type PullCommit } from '@whoosh/forge';
-import { truncateUtf8 } from '@whoosh/stdx';
+import { truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { sanitizeLine } from '../../../base/domain/sanitize.ts';
 import { CELL, names, shortCommit } from '../../../pull-requests/domain/inline-text.ts';
 import { failedJobsText, type IssueText } from '../../domain/issue-text.ts';
@@ -33,7 +33,7 @@ export function updateOrder(issueBody: string): string {
 }
 
 export function releaseNotes(body: string): string {
-  const { text, truncated } = truncateUtf8(body, NOTES_BYTES_MAX);
+  const { text, truncated } = truncateUtf8(visibleMarkdown(body), NOTES_BYTES_MAX);
   return truncated ? `${text}\n[The rest is not shown]` : text;
 }
 
