@@ -5,7 +5,7 @@ const PASSING = /try again later|out of date/i;
 
 /** Gitea's API has no codes, and writes these sentences only in English. */
 const CAUSES: readonly (readonly [RefusalCause, RegExp])[] = [
-  ['approvals', /enough approvals/i],
+  ['approvals', /enough approvals|code owner reviews/i],
   ['changes_requested', /requested changes/i],
   ['review_requested', /official review requests/i],
   ['checks', /status checks/i],
