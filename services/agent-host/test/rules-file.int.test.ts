@@ -1,5 +1,6 @@
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
+import { playRound } from './play-round.ts';
 import { scriptedProfile, startHost } from './start-host.ts';
 import { TestGateway } from './test-gateway.ts';
 
@@ -25,4 +26,12 @@ test.each([
   await until(() => gateway.results.length > 0, { timeoutMs: 60_000 });
   expect(JSON.stringify(gateway.results)).toMatch(text);
   expect(host.prompts()).toHaveLength(prompts);
+});
+
+test('a declared step that fails on a base with code shows that the repository is not set up', async () => {
+  await using gateway = await TestGateway.start(TASK, { '.whoosh.yaml': 'setup: exit 1', 'main.c': '' });
+  expect(await playRound(gateway, [])).toMatchObject({
+    outcome: 'failed',
+    checks: [{ cause: 'preparation' }],
+  });
 });

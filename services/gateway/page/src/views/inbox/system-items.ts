@@ -136,7 +136,7 @@ function setupProblem({
       title: name,
       where: 'System',
       reason: `Its checks cannot run, because ${problem.reason}.`,
-      advice: problem.next_step.replaceAll('`', ''),
+      advice: problem.next_step.replaceAll('`', '"'),
       page: SETTINGS,
       since,
     },

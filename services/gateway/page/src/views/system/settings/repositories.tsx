@@ -52,7 +52,9 @@ export function RepositoriesView({ live }: { live: LiveData }) {
             <RepositoryStatus repository={repository} />
           </header>
           <RepositoryProblems repository={repository} />
-          {trials.has(repository.id) && <p class="hint">{trials.get(repository.id)}</p>}
+          {trials.has(repository.id) && !repository.setup_problem && (
+            <p class="hint">{trials.get(repository.id)}</p>
+          )}
           {mayChange && <RepositoryActions live={live} repository={repository} />}
         </section>
       ))}

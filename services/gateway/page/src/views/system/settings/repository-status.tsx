@@ -8,7 +8,11 @@ export function RepositoryStatus({ repository }: { repository: Repository }) {
   const { scan, sync_status: status, last_sync_at: checkedAt } = repository;
   return (
     <span class="line">
-      {repository.setup_problem && <Chip state="not_set_up" tone="bad" />} <Chip state={status} />{' '}
+      {repository.setup_problem && ['active', 'initial_scan'].includes(status) ? (
+        <Chip state="not_set_up" tone="bad" />
+      ) : (
+        <Chip state={status} />
+      )}{' '}
       {scan === null ? (
         <>
           {checkedAt === null ? (
@@ -47,7 +51,7 @@ export function RepositoryProblems({ repository }: { repository: Repository }) {
           <p class="reason">Not set up, because {setup.reason}.</p>
           <Prose
             mediaType="text/markdown"
-            text={`${setup.next_step} \`whoosh repos setup ${repository.full_name}\` tries again, and shows the output.`}
+            text={`${setup.next_step} The command \`whoosh repos setup ${repository.full_name}\` tries again, and shows the output.`}
           />
         </>
       )}
