@@ -93,6 +93,7 @@ export async function wireFloors(
     recordIssue: async (id, number) => (await started.promise).recordIssue(id, number),
   });
   const upkeep: Upkeep = wireUpkeep(shared, settings.upkeep);
+  repositories.secrets.onChanged(upkeep.tested);
   const intake = await wireIntake({
     ...shared,
     settings,

@@ -1,4 +1,4 @@
-import { agents, environments, type RequestOf, tasks, upkeep, work } from '@whoosh/contracts';
+import { agents, environments, type RequestOf, secrets, tasks, upkeep, work } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { type MonitorTestOptions } from './monitor-options.ts';
@@ -80,6 +80,15 @@ export class RunningUpkeep implements AsyncDisposable {
   control(source: string, action: upkeep.Action): Promise<upkeep.SourceView> {
     const principal = { kind: 'user', id: 'ada', role: 'admin' } as const;
     return this.on.bus.call(upkeep.controlSource, { repository_id: this.#id, source, action }, { principal });
+  }
+
+  async storeSecret(name: string): Promise<void> {
+    const principal = { kind: 'user', id: 'ada', role: 'admin' } as const;
+    await this.on.bus.call(
+      secrets.setSecret,
+      { id: this.#id, name, value: crypto.randomUUID() },
+      { principal },
+    );
   }
 
   /** Lets this time pass at once, and waits until upkeep has looked at everything again. */

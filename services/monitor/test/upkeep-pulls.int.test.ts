@@ -106,11 +106,14 @@ describe("a person's pull request", () => {
     expect([running.heads.length, await statuses()]).toEqual([1, ['success']]);
 
     await running.control(REVIEWS, 'pause');
-    await setRules('env: {STRICT: 1}');
+    await setRules('secrets: [TOKEN]');
     await untilShown('**Outdated:** the rules or secrets');
     running.pullReport = check('failed');
     await running.control(REVIEWS, 'resume');
     await untilShown('Failed');
+    running.pullReport = undefined;
+    await running.storeSecret('TOKEN');
+    await untilShown('Not checked');
     running.pullReport = check('passed');
     await dev.changeBase(REPO, number, 'release');
     await untilShown('Passed');
@@ -122,13 +125,15 @@ describe("a person's pull request", () => {
       'pending',
       'failure',
       'pending',
+      'pending',
+      'pending',
       'success',
       'pending',
       'pending',
     ]);
     await push(dev, 'topic');
     await untilShown('**Outdated:** the pull request has another commit');
-    expect([running.heads.length, await running.tasks()]).toEqual([4, []]);
+    expect([running.heads.length, await running.tasks()]).toEqual([5, []]);
   });
 
   test('of an outsider needs a request or the daily allowance, and always real isolation', async () => {

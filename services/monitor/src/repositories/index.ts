@@ -7,14 +7,13 @@ import { type Service } from '../base/service.ts';
 import { type MonitorSettings } from '../config.ts';
 import { WriteAccess } from './access/write-access.ts';
 import { type ConnectionSubject, wireConnection } from './connection/wiring.ts';
-import { type SecretStore } from './secrets/store.ts';
-import { wireSecrets } from './secrets/wiring.ts';
+import { type Secrets, wireSecrets } from './secrets/wiring.ts';
 
 export { type RepositoryIntake, serveRepositories } from './wiring.ts';
 
 export interface Repositories extends ConnectionSubject {
   readonly access: WriteAccess;
-  readonly secrets: Pick<SecretStore, 'read'>;
+  readonly secrets: Secrets;
 }
 
 /** `serveRepositories` follows when the intake runs, because a new repository starts a scan. */

@@ -31,7 +31,7 @@ export interface Upkeep {
   /** Those that people's pull requests get in this repository, where a protection requires them. */
   readonly listGivenStatuses: (repositoryId: string) => Promise<readonly string[]>;
   readonly listeners: readonly ChangeListener[];
-  /** A run without a coding agent has ended there. */
+  /** A run without a coding agent has ended there, or its secrets have changed. */
   readonly tested: (repositoryId: string) => Promise<void>;
   /** The regular check has read this repository. So a push is found without a further request. */
   readonly repositoryRead: (repositoryId: string, present: ForgeView) => Promise<void>;
