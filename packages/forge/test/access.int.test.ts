@@ -1,6 +1,6 @@
 /** What a bot without administrative rights finds out about itself and about other users. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connectionTo, type GiteaWorld, openAdapter, openGiteaWorld } from './gitea-world.ts';
+import { connectionTo, type GiteaWorld, isPinnedGitea, openAdapter, openGiteaWorld } from './gitea-world.ts';
 
 let world: GiteaWorld;
 beforeAll(async () => {
@@ -41,7 +41,9 @@ test('a member of a team counts only when the team reads the code, and the bot c
   await addTeam('acme/lib', 'pulls', 'repo.pulls', ['reader', 'bot']);
   expect(await accessTo(id, 'dev', 'reader', 'guest')).toEqual(['unknown', 'unknown', 'unknown']);
   await world.gitea.admin.send('PUT', `/teams/${team}/members/bot`);
-  expect(await accessTo(id, 'dev', 'operator', 'reader')).toEqual(['granted', 'granted', 'unknown']);
+  // Gitea 1.27 shows the bot enough to deny the access.
+  const refused = (await isPinnedGitea(world)) ? 'unknown' : 'denied';
+  expect(await accessTo(id, 'dev', 'operator', 'reader')).toEqual(['granted', 'granted', refused]);
   await world.setRole(id, 'bot', 'admin');
   expect(await accessTo(id, 'guest')).toEqual(['denied']);
   expect(await accessTo(id, 'reader')).not.toEqual(['granted']);

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { type ActionsRunner, registerRunner, until } from '@whoosh/testkit';
 import { type ForgeRepository } from '../src/index.ts';
-import { type GiteaWorld, openGiteaWorld } from './gitea-world.ts';
+import { type GiteaWorld, isPinnedGitea, openGiteaWorld } from './gitea-world.ts';
 import { listsJobsAsForgejo } from './version-profiles.ts';
 
 const REPO = 'dev/shop';
 const job = (more: object = {}) => ({ 'runs-on': 'test', steps: [{ run: 'make' }], ...more });
-const workflow = (name: string, jobs: object) => ({
-  [`.gitea/workflows/${name}.yaml`]: JSON.stringify({ name, on: ['push'], jobs }),
+const workflow = (name: string, jobs: object, more: object = {}) => ({
+  [`.gitea/workflows/${name}.yaml`]: JSON.stringify({ name, on: ['push'], jobs, ...more }),
 });
 
 /** After tests with Actions, a shared server has left later pushes unprocessed for half a minute. */
@@ -78,7 +78,7 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
   expect(await logsOf(bot, first)).toStrictEqual({ ...expected, 'other-ci': undefined });
   expect(proxy.count('GET /repos/*/actions/*')).toBeLessThan(150);
   // Only the search for the newest job asks for more logs than it needs.
-  expect(proxy.count('GET /repos/*/actions/jobs/*/logs')).toBeGreaterThan(4);
+  expect(proxy.count('GET /repos/*/actions/jobs/*/logs') > 4).toBe(await isPinnedGitea(world));
   expect(await bot.ci.listWaiting((await bot.ci.listChecks(first)).checks)).toContain('one / idle (push)');
 
   // The check of another commit leads to no log.
@@ -91,6 +91,8 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
   expect(await logsOf(world.as('dev').repository(id), first)).toEqual(expected);
   expect(proxy.count('GET /repos/*/actions/tasks')).toBe(probes);
 
+  // Only Gitea 1.25 links a job by its position, as Forgejo does.
+  if (!(await isPinnedGitea(world))) return;
   proxy.intercept(listsJobsAsForgejo);
   const onForgejo = world.as('dev').repository(id);
   expect(await logsOf(onForgejo, first)).toEqual(expected);
@@ -102,7 +104,9 @@ test('a running job does not wait, a re-run has its own log, and a newer push ca
   const { gitea } = world;
   const { bot, commit } = await openPrivate(world);
   const runner = await registerRunner({ url: gitea.url, owner: gitea.admin }, REPO);
-  const head = await commit(workflow('one', { test: job() }));
+  // From Gitea 1.26, a push cancels a job only when the workflow asks for it.
+  const concurrency = { group: 'one', 'cancel-in-progress': true };
+  const head = await commit(workflow('one', { test: job() }, { concurrency }));
   const checks = async () => (await bot.ci.listChecks(head)).checks;
   const rerun = () => gitea.submitForm('dev', `/${REPO}/actions/runs/1/rerun`, {});
   const running = await runner.take();

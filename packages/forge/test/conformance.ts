@@ -273,6 +273,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
       comments: [onLine],
     });
     const approval = (await bot.pulls.listReviews(number)).at(-1);
+    expect(approval?.entry).toBe((await bot.issues.getTimeline(number)).activity.at(-1)?.entry);
     expect(await bot.pulls.listLineComments(number, approval?.id ?? 0)).toMatchObject([
       { ...onLine, author: { login: 'dev' } },
     ]);

@@ -71,3 +71,8 @@ export async function openGiteaWorld(
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }
+
+/** False when `GITEA_BIN` names a newer server. */
+export async function isPinnedGitea({ gitea }: GiteaWorld): Promise<boolean> {
+  return (await gitea.admin.send<{ version: string }>('GET', '/version')).version.startsWith('1.25.');
+}

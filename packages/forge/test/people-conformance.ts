@@ -208,7 +208,14 @@ export function testPeople(isGitea: boolean): void {
       await dev.review(REPO, number, { event: 'COMMENT', body: 'Read.', comments });
       await bot.pulls.requestReview(number, 'dev');
     }
-    expect(await dev.askedReviewers(REPO, number)).toEqual(['dev', 'dev', 'dev']);
+    // In Gitea 1.27, comments on lines end the request too.
+    const isNewer = isGitea && !(await shop.forge.getServer()).version.startsWith('1.25.');
+    expect(await dev.askedReviewers(REPO, number)).toEqual([
+      'dev',
+      'dev',
+      'dev',
+      ...(isNewer ? ['dev'] : []),
+    ]);
 
     const sha = await dev.commit(REPO, { branch: 'topic', files: { a: 'changed\n' } });
     await until(async () => (await bot.pulls.listReviews(number))[0]?.isStale, IN_GITEA);

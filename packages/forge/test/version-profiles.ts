@@ -89,6 +89,15 @@ const linksToRequestHost: Interceptor = async (request, forward) => {
   return { ...response, body: JSON.parse(text) as unknown };
 };
 
+/** The link of a review has the review's id, and not that of its entry in the timeline. */
+const linksReviewsById: Interceptor = async ({ path }, forward) => {
+  const response = await forward();
+  if (path.endsWith('/reviews') && Array.isArray(response.body))
+    for (const review of response.body as { id: number; html_url: string }[])
+      review.html_url = review.html_url.replace(/#.*/, `#pullrequestreview-${review.id}`);
+  return response;
+};
+
 /** Runs call their commit `commit_sha`. Jobs come as a bare list, in the order of their ids, without commit, link and conclusion. */
 export const listsJobsAsForgejo: Interceptor = async ({ path }, forward) => {
   const response = await forward();
@@ -140,7 +149,7 @@ export const PROFILES = [
   {
     name: 'Gitea 28',
     checkEvents: true,
-    differences: [reports('28.3.0'), linksStatusPages, linksToRequestHost],
+    differences: [reports('28.3.0'), linksReviewsById, linksStatusPages, linksToRequestHost],
   },
   { name: 'Forgejo 13', checkEvents: false, differences: forgejo('13.0.0+gitea-1.22.0') },
   { name: 'Forgejo 16', checkEvents: false, differences: [...forgejo('16.0.5'), listsJobsAsForgejo] },

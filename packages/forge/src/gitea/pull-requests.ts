@@ -18,7 +18,7 @@ import { bareTitle, hasDefaultPrefix } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
 import { type RepositoryScope, WRONG_NAME } from './scope.ts';
-import { readDismissals } from './timeline.ts';
+import { readReviewEntries } from './timeline.ts';
 
 const DIFF_BYTES_MAX = 8 * 1_048_576;
 /** Enough to try each draft prefix and then none. */
@@ -285,11 +285,15 @@ export class GiteaPullRequests implements PullRequests {
     );
     // Gitea also marks a request for changes as dismissed when its author sends another one. Only the timeline tells the two apart.
     const repeated = reviews.filter((review) => review.isDismissed && isFollowedByRequest(review, reviews));
-    if (repeated.length === 0) return reviews;
-    const dismissed = await readDismissals(this.#api, await this.#scope.path(`issues/${number}/timeline`));
-    return reviews.map((review) =>
-      repeated.includes(review) ? { ...review, isDismissed: dismissed.has(review.id) } : review,
-    );
+    // From Gitea 1.27, the link of a review does not name its entry.
+    if (repeated.length === 0 && reviews.every(({ entry }) => entry > 0)) return reviews;
+    const timeline = await this.#scope.path(`issues/${number}/timeline`);
+    const { submitted, dismissed } = await readReviewEntries(this.#api, timeline);
+    return reviews.map((review) => ({
+      ...review,
+      entry: review.entry || (submitted.get(review.id) ?? 0),
+      isDismissed: repeated.includes(review) ? dismissed.has(review.id) : review.isDismissed,
+    }));
   }
 
   async listLineComments(number: number, reviewId: number): Promise<LineComment[]> {

@@ -57,10 +57,15 @@ export async function readTimeline(api: Api, path: string, repositoryId: number)
   };
 }
 
-/** The ids of the reviews that a person has dismissed. */
-export async function readDismissals(api: Api, path: string): Promise<Set<number>> {
+/** By the id of a review: its entry, and the entry with which a person has dismissed it. */
+export async function readReviewEntries(
+  api: Api,
+  path: string,
+): Promise<Record<'submitted' | 'dismissed', Map<number, number>>> {
   const { entries } = await readEntries(api, path);
-  return new Set(entries.flatMap(({ type, review_id: id }) => (type === 'dismiss_review' ? [id] : [])));
+  const ofType = (wanted: string) =>
+    new Map(entries.filter(({ type }) => type === wanted).map(({ review_id: review, id }) => [review, id]));
+  return { submitted: ofType('review'), dismissed: ofType('dismiss_review') };
 }
 
 /**
