@@ -38,7 +38,13 @@ export async function expectStoredUpkeep({ rest, database }: RunningWhoosh, star
     { name: 'chore', last_run: { result: null, issue: 1, pull_request: 2 } },
     { name: 'failed-updates', state: 'paused', last_run: { result: 'merged' } },
     { name: 'first-review', state: 'on', last_run: { result: 'reported' } },
-    { name: 'red-branch', state: 'on', last_run: { result: 'merged' } },
+    { name: 'red-branch', state: 'on' },
   ]);
-  expect(await rows('select source, cause from upkeep_runs where created_at > $1')).toEqual([]);
+  expect(
+    await rows("select result from upkeep_runs where source = 'red-branch' and created_at < $1"),
+  ).toEqual([{ result: 'merged' }]);
+  // The release has not checked the tip with the merged repair, so only that check may follow.
+  expect(
+    await rows("select source, cause from upkeep_runs where created_at > $1 and not facts ? 'isRecheck'"),
+  ).toEqual([]);
 }
