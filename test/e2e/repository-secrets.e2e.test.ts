@@ -251,6 +251,11 @@ test(
       proposed_file: expect.stringContaining('make') as string,
     });
     expect(report?.checks.at(-1)?.output).toContain('tested');
+    const partly = await trySetup(
+      await addRepository('partly', { 'web/Makefile': 'test:\n\ttrue\n', 'api/Gemfile': '# gems\n' }),
+    );
+    expect(partly.report?.notices).toContainEqual(expect.stringContaining('No check covers `api`'));
+    expect(partly.report?.proposed_file).not.toContain('checks');
   },
   LONG_MS,
 );

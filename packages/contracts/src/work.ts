@@ -99,7 +99,7 @@ export const CheckResult = z.object({
   has_no_tests: z
     .boolean()
     .optional()
-    .describe('True when a recognised check has passed without running a test'),
+    .describe('True when its runner has found no test. Then it is not checked'),
 });
 export type CheckResult = z.infer<typeof CheckResult>;
 

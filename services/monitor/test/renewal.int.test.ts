@@ -1,6 +1,6 @@
 /** Checks and proof after a change of the base or the environment, and the mark "not set up". */
 import { randomUUID } from 'node:crypto';
-import { environments, repositories, taskDetails, type work } from '@whoosh/contracts';
+import { environments, organisations, repositories, taskDetails, type work } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -98,6 +98,17 @@ test('a trial of the setup that passes removes the mark, and a refusal of a hook
   expect([await playRun(), await readProblem()]).toEqual([undefined, undefined]);
   expect(await playRun()).toMatchObject({ commit: head });
   await untilSaid(on, 'is a draft, because `git hook pre-push` failed.');
+});
+
+test('a failed trial is no longer listed after a round has shown that the setup works', async () => {
+  const { bus, sql } = on.environment;
+  const listed = async () => (await bus.call(organisations.listTrials, {})).items.map(({ status }) => status);
+  await bus.call(environments.startSetup, { repository_id: (await on.task()).repository_id! });
+  await playRun({ checks: [DEAD] });
+  await sql.query("update environment_runs set status = 'failed'");
+  expect(await listed()).toEqual(['failed']);
+  await on.submit({ ...GOOD, head, base });
+  expect(await listed()).toEqual([]);
 });
 
 test('a result of an earlier release outlasts other pushes, but not a rewritten or another base', async () => {

@@ -110,9 +110,8 @@ async function expectStoredStates({ rest }: RunningWhoosh): Promise<void> {
   const readWrong = async () => {
     const { items } = await rest.get<{ items: tasks.TaskView[] }>('/api/v1/tasks');
     const stored = items.filter(({ title }) => title.startsWith('Stored as '));
-    // Its pull request can stay a draft, because the stored project has a test command and no test yet.
-    const wrong = stored.filter(({ title, state, status, pull_request: pull }) =>
-      title === 'Stored as working' ? status !== 'in_review' || !pull : title !== `Stored as ${state}`,
+    const wrong = stored.filter(
+      ({ title, state }) => title.replace('working', 'in_review') !== `Stored as ${state}`,
     );
     return wrong.map(({ title, state }) => `${title}: ${state}`);
   };

@@ -1,7 +1,7 @@
 /** The plan of a task, which waits for a person. */
 import { until } from '@whoosh/testkit';
 import { expect } from 'vitest';
-import { REPOSITORY, taskOf } from '../../main-workflow/main-workflow.ts';
+import { pullRequestReady, REPOSITORY, taskOf } from '../../main-workflow/main-workflow.ts';
 import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { WAIT } from '../../upkeep/scene.ts';
 
@@ -27,7 +27,7 @@ export async function expectStoredPlan(whoosh: RunningWhoosh): Promise<void> {
   const { number } = rows[0]!;
   expect(await taskOf(whoosh, number)).toMatchObject({ state_reason: 'task_plan' });
   await comment(whoosh, number, '@whoosh go');
-  const pull = await until(async () => (await taskOf(whoosh, number))?.pull_request ?? undefined, WAIT);
+  const { pull_request: pull } = await pullRequestReady(whoosh, number);
   expect(await whoosh.gitea.send('GET', `/repos/${REPOSITORY}/pulls/${pull.number}`)).toMatchObject({
     body: expect.stringContaining('**Not in the plan:** `unplanned.md`'),
   });

@@ -9,16 +9,15 @@ export async function uncoveredResults(
   repository: Pick<WorkRepository, 'changes' | 'paths'>,
   { projects }: EnvironmentPlan,
   { head, base }: Change,
-  { outcomes, texts }: CommitRun,
+  run: CommitRun,
   results: readonly work.CheckResult[],
 ): Promise<work.CheckResult[]> {
   if (projects === undefined || results.length === 0) return [];
-  const tests = [...outcomes.values()].flatMap(({ inFiles }) => inFiles?.names ?? []);
   const uncovered = findUncovered({
     projects: projects.filter(({ checks }) => results.some(({ name }) => checks.includes(name))),
     changed: (await repository.changes(base, head)).map(({ path }) => path),
     paths: await repository.paths(head),
-    reported: [...texts.values(), ...tests].join('\n'),
+    reported: reportedText(run),
   });
   return [...uncovered].map(([name, paths]) => ({
     name,
@@ -28,4 +27,19 @@ export async function uncoveredResults(
     output: '',
     note: `The change touches ${pathList(paths)}.`,
   }));
+}
+
+/** Returns all projects of a commit that its guessed checks leave out. */
+export function listUncovered(
+  { projects = [] }: EnvironmentPlan,
+  paths: readonly string[],
+  run: CommitRun,
+): string[] {
+  const checked = projects.filter(({ checks }) => checks.length > 0);
+  if (checked.length === 0) return [];
+  return [...findUncovered({ projects: checked, changed: paths, paths, reported: reportedText(run) }).keys()];
+}
+
+function reportedText({ outcomes, texts }: CommitRun): string {
+  return [...texts.values(), ...outcomes.values().flatMap(({ inFiles }) => inFiles?.names ?? [])].join('\n');
 }

@@ -136,5 +136,5 @@ async function workOnBranch(
     },
   };
   if (head !== undefined) return await checkHead(run, opened.repository, head);
-  return await (work.kind === 'install' ? runInstall(run) : trySetup(run));
+  return await (work.kind === 'install' ? runInstall(run) : trySetup(run, opened.repository));
 }

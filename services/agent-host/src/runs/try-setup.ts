@@ -1,14 +1,18 @@
 import { join } from 'node:path';
+import { CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { proposedRulesFile } from '@whoosh/repository-rules';
 import { runChecksAlone } from '../checks/run-checks.ts';
+import { listUncovered } from '../checks/uncovered-code.ts';
+import { pathList } from '../domain/path-list.ts';
 import { createEnvironment } from '../environment/environment.ts';
 import { trustedInstalls } from '../environment/trusted-installs.ts';
+import { type WorkRepository } from '../git/work-repository.ts';
 import { type RunResult } from './domain/run-result.ts';
 import { setupResult } from './domain/setup-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 
 /** Prepares a checkout as a task would, and runs all checks once. Its install is a run of its own, so this process never has a secret. */
-export async function trySetup(run: OpenRun): Promise<RunResult> {
+export async function trySetup(run: OpenRun, repository: WorkRepository): Promise<RunResult> {
   const { session, commit, rules, options } = run;
   const { plan, folder, cache, signal, log } = options;
   await using environment = createEnvironment({
@@ -19,6 +23,13 @@ export async function trySetup(run: OpenRun): Promise<RunResult> {
   const place = { ...options, environment, folder: join(folder, 'checks') };
   const tried = await runChecksAlone(place, { commit, checks: plan.checks });
   await cache.trim(signal);
-  const report = { ...emptyReport(run), proposed_file: proposedRulesFile(rules.source, plan) ?? null };
+  const uncovered = listUncovered(plan, await repository.paths(commit), tried);
+  // Declared checks count for the whole repository, so they would make unchecked code green.
+  const proposed = proposedRulesFile(rules.source, uncovered.length === 0 ? plan : { ...plan, checks: [] });
+  const report = { ...emptyReport(run), proposed_file: proposed ?? null };
+  if (uncovered.length > 0)
+    report.notices.push(
+      `No check covers ${pathList(uncovered)}, so WHOOSH does not propose \`checks\`. ${CHECK_CAUSES.uncovered.nextStep}`,
+    );
   return setupResult(report, plan.checks, tried);
 }

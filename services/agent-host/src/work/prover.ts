@@ -80,7 +80,7 @@ export class Prover {
     // A repair of the base is proven by the check that fails there, whatever files it changes.
     const cause =
       task.request?.upkeep?.failing === undefined
-        ? findProofCause({ verdict, finding }, { ...facts, isFirst: await this.#verifier.isFirstCode() })
+        ? findProofCause({ verdict, finding }, { ...facts, isFirst: this.#prepared.read.isEmpty === true })
         : undefined;
     return {
       verdict,

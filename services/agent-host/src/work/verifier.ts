@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { type acceptance, type project } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { hasNoCode } from '../checks/acceptance/domain/new-project.ts';
 import { criteriaPrompt, environmentPrompt } from '../domain/acceptance-prompts.ts';
 import { unmet } from '../checks/acceptance/domain/results.ts';
 import { createChecks } from '../checks/checks.ts';
@@ -79,7 +78,7 @@ export class Verifier implements AsyncDisposable {
    * @param onOwnTestsPassed see `startEarly`
    */
   async run(onOwnTestsPassed: OnPassed): Promise<string | undefined> {
-    const { branch } = this.#prepared;
+    const { branch, read } = this.#prepared;
     const { results, head } = await this.#round.timer.measure('checks', () => this.#run(onOwnTestsPassed));
     const step = this.#step;
     const open = unmet(head?.acceptance);
@@ -89,17 +88,12 @@ export class Verifier implements AsyncDisposable {
     // The problems of the base are the work of its repair, and of a project's first step.
     if (failing !== undefined && update === undefined) return environmentPrompt(results, open, false);
     if (step === undefined) return undefined;
-    if (await this.isFirstCode()) return environmentPrompt(results, open, true);
+    if (read.isEmpty === true) return environmentPrompt(results, open, true);
     if (this.#hasAskedForEnvironment) return undefined;
     if (results.some(isSetupProblem) && step.step > 1) return undefined;
     const request = environmentPrompt(results, open, false);
     this.#hasAskedForEnvironment = request !== undefined;
     return request;
-  }
-
-  /** Whether the base commit has no code yet. */
-  isFirstCode(): Promise<boolean> {
-    return this.#round.git.repository.paths(this.#prepared.base).then(hasNoCode);
   }
 
   /** Results with a failure are not reused, because a test can fail at random. */

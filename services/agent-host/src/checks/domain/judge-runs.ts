@@ -46,7 +46,9 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
   );
   // Nobody has asked for a guessed check. Where it turns out to be useless, the others decide.
   const useless = all.filter(({ check, result }) =>
-    check.isLinter ? hasOthers && result.status === 'could_not_run' : hasPassedTests && result.has_no_tests,
+    check.isLinter
+      ? hasOthers && result.status === 'could_not_run'
+      : check.isGuessed && hasPassedTests && result.has_no_tests,
   );
   const results = all
     .filter((each) => !useless.includes(each))

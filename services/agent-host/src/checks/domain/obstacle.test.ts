@@ -8,6 +8,7 @@ test.each([
   ['django.db.utils.OperationalError: (2002, "Can\'t connect to local server")', 'service'],
   ['java.lang.IllegalStateException: Could not find a valid Docker environment.', 'service'],
   ["E   ModuleNotFoundError: No module named 'yaml'", 'program'],
+  ['pytest: error: unrecognized arguments: --cov=service', 'program'],
   ['Error: spawnSync ffmpeg ENOENT', 'program'],
   ["E   KeyError: 'SECRET_KEY'", 'setting'],
   ['Error: DATABASE_URL is not set', 'setting'],

@@ -50,7 +50,7 @@ const PATTERNS: readonly (readonly [Obstacle['cause'], ...RegExp[]])[] = [
   ],
   [
     'program',
-    /[\w.-]+: (?:command )?not found$|\] Error 12[67]$|spawn(?:Sync)? \S+ ENOENT|\S+ executable file not found|Executable doesn't exist/,
+    /[\w.-]+: (?:command )?not found$|\] Error 12[67]$|spawn(?:Sync)? \S+ ENOENT|\S+ executable file not found|Executable doesn't exist|error: unrecognized arguments: --[\w-]+/,
     /Cannot find (?:module|package) '[^./][^']*'|No module named \S+|Missing script: \S+|cannot load such file -- \S+|\S+ cannot open shared object file/,
   ],
   [

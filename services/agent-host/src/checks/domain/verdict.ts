@@ -31,6 +31,8 @@ const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, readonly [CheckCause, s
 
 /** pytest, unittest and Maven print such a line with the name of each failed test. */
 const NAMES_A_TEST = /^(?:ERROR\b|\[ERROR\] )/;
+/** These lines only announce an error or repeat its exit code, as `error: |-` of TAP and `make: *** [test] Error 4`. */
+const NO_MESSAGE = /^\s*$|\|-$|\] Error \d+$/;
 
 /** Whether the result of this outcome depends on that of the base. */
 export function needsBase(check: Check, outcome: Outcome): boolean {
@@ -49,10 +51,11 @@ export function checkResult(
   base: Base,
 ): work.CheckResult {
   const { outcome: before } = base;
-  const tests = countTests(head);
+  // Errors while files load are no failed tests.
+  const tests = head.gap === 'tests' && head.exitCode !== 0 ? undefined : countTests(head);
   const result = { name: check.name, exit_code: head.exitCode, output: head.output, ...(tests && { tests }) };
   if (hasCheckPassed(check, head)) return { ...result, ...judgePass(head, before) };
-  if (hasNoTests(head)) return { ...result, ...judgeEmptyRun(check, head, before) };
+  if (hasNoTests(head)) return { ...result, ...judgeEmptyRun(head, before) };
   const verdict = judgeFailure(check, head, missing, base);
   // Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's.
   const isExcused =
@@ -72,14 +75,14 @@ function hasNoTests(outcome: Outcome): boolean {
   return outcome.exitCode === 0 && outcome.gap === 'tests' && !countTests(outcome)?.failed;
 }
 
-function judgeEmptyRun({ isGuessed }: Check, { isSkipped }: Outcome, base: Outcome | undefined): Verdict {
+function judgeEmptyRun({ isSkipped }: Outcome, base: Outcome | undefined): Verdict {
   if (base !== undefined && isPass(base))
     return failed('It runs tests on the base commit, and none with the change.');
-  if (isGuessed && !isSkipped) return { status: 'passed', cause: 'no_tests', has_no_tests: true };
+  if (!isSkipped) return { status: 'passed', cause: 'no_tests', has_no_tests: true };
   return {
     status: 'could_not_run',
-    cause: isSkipped && base?.isSkipped ? 'nothing_passes' : 'tests_not_run',
-    note: isSkipped ? 'It skips all of its tests.' : 'It finds no test.',
+    cause: base?.isSkipped ? 'nothing_passes' : 'tests_not_run',
+    note: 'It skips all of its tests.',
   };
 }
 
@@ -176,10 +179,15 @@ function notChecked(
   if (missing.length > 0) return { status, cause: 'preparation', note: missing.join(' ') };
   if (obstacle !== undefined) return { status, cause: obstacle.cause, note: obstacle.text };
   const [cause, note] = gap === undefined ? (['nothing_passes', ''] as const) : GAPS[gap];
+  const lines = output
+    .trim()
+    .split('\n')
+    .filter((line) => !NO_MESSAGE.test(line));
   const error =
     firstError ??
-    Object.values(errors).find((line) => !line.endsWith('|-') && !NAMES_A_TEST.test(line)) ??
-    output.trim().split('\n').at(-1);
+    Object.values(errors).find((line) => !NO_MESSAGE.test(line) && !NAMES_A_TEST.test(line)) ??
+    lines.findLast((line) => /error/i.test(line)) ??
+    lines.at(-1);
   return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
 }
 

@@ -2,6 +2,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type HandlerOf } from '@whoosh/bus';
 import { environments, organisations, upkeep } from '@whoosh/contracts';
+import { type CheckCause, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { type ForgeRepository } from '@whoosh/forge';
 import { filesToRead, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
 import { isoTime } from '@whoosh/stdx';
@@ -61,16 +62,23 @@ async function recognise(remote: ForgeRepository, now: string): Promise<Recognis
 
 export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared): void {
   bus.serve(organisations.listTrials, async () => {
-    const { rows } = await sql<organisations.Trial>`
-      select distinct on (repository_id) repository_id, status from (
-        select repository_id, 'queued' as status, 'infinity'::timestamptz as at from repository_trials
+    const { rows } = await sql<organisations.Trial & { causes: CheckCause[] | null }>`
+      select distinct on (repository_id) repository_id, status, causes from (
+        select repository_id, 'queued' as status, 'infinity'::timestamptz as at, null::jsonb as causes from repository_trials
         union all
         select repository_id,
-          case when status = 'passed' and report -> 'checks' = '[]' then 'no_checks' when status = 'outdated' then 'failed' else status end,
-          created_at
+          case when status = 'passed' and not jsonb_path_exists(report, '$.checks[*] ? (!exists(@.has_no_tests))') then 'no_checks'
+            when status = 'outdated' then 'failed' else status end,
+          created_at,
+          (select jsonb_path_query_array(report, '$.checks[*].cause') from repositories
+            where repositories.id = repository_id and problems -> 'setup' is null)
         from environment_runs where ${IS_TRIAL}
       ) as each order by repository_id, at desc`.execute(db);
-    return { items: rows };
+    // A trial with a problem of the setup is outdated once a later run has removed the mark "not set up".
+    const current = rows.filter(
+      ({ causes }) => !causes?.some((cause) => isSetupProblem({ status: 'could_not_run', cause })),
+    );
+    return { items: current.map(({ causes: _, ...trial }) => trial) };
   });
   const mayStart = (now: number) => sql<boolean>`due_at <= ${new Date(now)}
     and (select count(*) from environment_runs where not is_released and ${IS_TRIAL}) < ${TRIALS_AT_ONCE_MAX}`;

@@ -228,7 +228,7 @@ describe('a row and its status', () => {
       { rounds: [{ checks: [{ ...PASSED, name: 'lint' }, FAILED] }] },
     ],
     [
-      '**Not checked:** `test`, because no test has run',
+      '**Not checked:** `test`, because no test has run<br>Add a test, or name the right command under `checks` in `.whoosh.yaml`',
       'pending',
       { rounds: [{ checks: [{ ...PASSED, has_no_tests: true }] }] },
     ],

@@ -1,6 +1,12 @@
 /** What checks, proof and review say about the head. Each verdict is a row of the table and a commit status, so the two cannot disagree. */
 import { type proof } from '@whoosh/contracts';
-import { isBlocking, lacksCheck, PROOF_CAUSES } from '@whoosh/contracts/check-verdicts';
+import {
+  causeOf,
+  CHECK_CAUSES,
+  isBlocking,
+  lacksCheck,
+  PROOF_CAUSES,
+} from '@whoosh/contracts/check-verdicts';
 import { type CommitStatus } from '@whoosh/forge';
 import { RUNNER_ADVICE } from '../../repositories/domain/warnings.ts';
 import { checkGroups } from './checks-text.ts';
@@ -37,9 +43,13 @@ export function checksVerdict(
       : checks.some(lacksCheck) && !hasPassedCi(ci)
         ? 'pending'
         : 'success';
-    const standIn =
-      state === 'success' && checks.some(lacksCheck) ? ['CI stands in where WHOOSH has no check'] : [];
-    return worstOf(verdict(state, ...checkGroups(checks, style), ...standIn), inGitea);
+    const gap = checks.filter(lacksCheck).map(causeOf)[0];
+    const advice =
+      gap &&
+      (hasPassedCi(ci)
+        ? 'CI stands in where WHOOSH has no check'
+        : style.text(CHECK_CAUSES[gap].nextStep.slice(0, -1)));
+    return worstOf(verdict(state, ...checkGroups(checks, style), ...(advice ? [advice] : [])), inGitea);
   }
   const label = style.strong('Not checked:');
   if (hasChecks)

@@ -33,7 +33,7 @@ export function readJunit(text: string): TestReport | undefined {
     const isWhole =
       NO_SINGLE_TEST.test(name) ||
       SCRIPT_FILE.test(name) ||
-      /^(?:collection failure|failed on setup)/.test(message);
+      /^(?:collection failure|internal error|failed on setup)/.test(message);
     failures.push({ name: title, [isWhole ? 'detail' : 'message']: `${message}\n${problem.text}` });
   };
   try {

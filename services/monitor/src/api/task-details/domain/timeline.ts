@@ -146,7 +146,7 @@ function checksEntries({ id, attempt, at, checks }: ResultRecord): Entry[] {
   const those = checks.filter((check) => checksVerdict([check], true) === verdict);
   return verdict === 'failed'
     ? [{ ...base, tone: 'bad', text: `Checks failed: ${names(those)}.` }]
-    : [{ ...base, text: `Checks unknown, because they prove nothing about the change: ${names(those)}.` }];
+    : [{ ...base, text: `Not checked, or failing as on the base: ${names(those)}.` }];
 }
 
 function feedbackEntry(feedback: FeedbackRecord, of: AttemptRecord | undefined): Entry {

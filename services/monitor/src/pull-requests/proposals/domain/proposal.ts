@@ -27,9 +27,6 @@ export function proposalText(report: environments.RunReport, hasPassed: boolean)
   const body = [
     `This file writes down what WHOOSH has recognised in this repository, so that you can change it. WHOOSH has run these steps on ${code(branch)} at ${commit}, without a model.`,
     verdict(checks, hasPassed),
-    checks.length === 0
-      ? ''
-      : 'The checks in this file count for the whole repository. If a project is missing, add its tests before you merge.',
     list('Recognised', recognised),
     list(
       'Steps',
