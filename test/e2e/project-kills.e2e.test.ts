@@ -97,7 +97,7 @@ test(`each service is killed in these stages of a project, a step that breaks an
   expect(topics).toEqual([...new Set(topics)]);
   const work = (await project.turns()).filter(({ kind }) => !kind.includes('/'));
   const round = ['executor', 'reviewer'];
-  // In its first round, the agent of b gets three more turns for the failed criterion.
-  const broken = [...Array<string>(3).fill('executor'), ...round];
+  // In its first round, the agent of b gets one more turn for the failed criterion, and changes nothing in it.
+  const broken = ['executor', ...round];
   expect(work.map(({ kind }) => kind)).toEqual([...round, ...broken, ...round, 'trial']);
 }, 900_000);

@@ -5,7 +5,7 @@ import { HiddenParts, labelOf, type Range } from './hidden-parts.ts';
 const MAY_HIDE = /[<[&|{]|```|~~~/;
 /** Matches up to the end of the address. A title can follow. */
 const DEFINITION = /^([^[]*)\[((?:\\.|[^\]\\])*)\]:\s*(?:<[^>]*>|\S*)/s;
-/** Of the words after an opening fence, only the language has an effect. */
+/** Gitea uses only the first word after an opening fence, which names the language. */
 const FENCE_WORDS = /^[^`~]*[`~]+[ \t]*(?:[\w+#.-]{1,20}(?![\w+#.-]))?[ \t]*([^\n]*)/dg;
 const DIAGRAM_COMMENT = /^[ \t]*(%%.*)/dgm;
 const HEADING_ATTRIBUTES = /(\{\s*(?:[#.]|[\w:-]+\s*=)(?:"[^"\n]*"|[^{}"\n])*\})[ \t#]*$/dgm;
