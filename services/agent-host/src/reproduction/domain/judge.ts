@@ -116,6 +116,9 @@ function findDoubt(base: Outcome, tested: Outcome, failure: string): string | un
   const isOnBase = obstacle?.signs.some((sign) => base.obstacle?.signs.includes(sign));
   if (obstacle && (isOnBase || obstacle.cause === 'service'))
     return `The test needs something that this environment does not have. ${obstacle.text}`;
+  // The first test of a repository has no other one beside it. pytest and Jest fail when they find no test.
+  const isFirstTest = !countTests(base)?.failed && !base.isSkipped && base.obstacle === undefined;
+  if (isFirstTest && obstacle === undefined) return undefined;
   // A runner can stop at the first failure, or count whole packages. So a test that passes without the new one counts too.
   if (countTests(tested)?.passed === 0 && !countTests(base)?.passed)
     return 'No test passes here, so the failure shows nothing. It counts only beside a test that passes.';
