@@ -78,7 +78,7 @@ export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared)
     const current = rows.filter(
       ({ causes }) => !causes?.some((cause) => isSetupProblem({ status: 'could_not_run', cause })),
     );
-    return { items: current.map(({ causes: _, ...trial }) => trial) };
+    return { items: current.map(({ repository_id: id, status }) => ({ repository_id: id, status })) };
   });
   const mayStart = (now: number) => sql<boolean>`due_at <= ${new Date(now)}
     and (select count(*) from environment_runs where not is_released and ${IS_TRIAL}) < ${TRIALS_AT_ONCE_MAX}`;
