@@ -6,10 +6,10 @@ const SECONDS: Readonly<Record<string, number>> = {
   test: 830,
   'test-slow': 2_315,
   'test-page': 285,
-  'test-swarm': 900,
+  'test-swarm': 1000,
   'test-observability': 350,
   'test-k8s': 150,
-  'test-install': 400,
+  'test-install': 620,
   'test-bench': 700,
 };
 
