@@ -4,9 +4,9 @@ import { assert } from '@whoosh/stdx';
 import { type StartEnv } from './config.ts';
 import { type HostWork } from './host-work.ts';
 import { PollTimer } from './poll-timer.ts';
-import { type Activity } from './domain/activity.ts';
-import { sendHeartbeats } from './heartbeats.ts';
-import { StatusClaims } from './status-claims.ts';
+import { type Activity } from './status/domain/activity.ts';
+import { sendHeartbeats } from './status/heartbeats.ts';
+import { StatusClaims } from './status/status-claims.ts';
 
 /**
  * Runs one round of work on a task, one member of a council, or one run without a coding agent: registers, works, submits the result, and claims `completed` until the

@@ -1,7 +1,7 @@
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from './config.ts';
-import { type Activity } from './domain/activity.ts';
+import { type Activity } from './status/domain/activity.ts';
 import { type PollTimer } from './poll-timer.ts';
 
 /** What every kind of work needs. */

@@ -4,12 +4,24 @@ import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { inSpan, type Log } from '@whoosh/lifecycle/telemetry';
-import { openCache } from './cache/cache.ts';
-import { openRoom } from './checks/room.ts';
+import { type Isolation } from '@whoosh/verifier/isolation';
 import { endAgentPrograms } from './coding-agent/environment.ts';
 import { startAgent } from './coding-agent/start-agent.ts';
 import { type Env } from './config.ts';
-import { type Activity } from './domain/activity.ts';
+import { readAttachment, uploadScreenshot } from './git/attachments.ts';
+import { openRepository } from './git/open-repository.ts';
+import { trustedInstalls } from './installs/trusted-installs.ts';
+import { answerRound } from './kinds/answer.ts';
+import { executeRound } from './kinds/change/executor.ts';
+import { planRound } from './kinds/plan.ts';
+import { reproduceRound } from './kinds/reproduction.ts';
+import { reviewInTurn } from './kinds/review/early-review.ts';
+import { reviewRound } from './kinds/review/reviewer.ts';
+import { trialRound } from './kinds/trial/trial-round.ts';
+import { FolderLimit } from './machine/folder-limit.ts';
+import { openIsolation } from './machine/open-isolation.ts';
+import { sandboxNotices } from './machine/sandbox-notices.ts';
+import { openCache, openRunSlots } from './machine/shared-resources.ts';
 import {
   type ExecutorResult,
   fitResult,
@@ -17,29 +29,17 @@ import {
   readableBy,
   type ReviewResult,
   withKnownCause,
-} from './domain/fit-submission.ts';
-import { isTrial, mayPush } from './domain/goal.ts';
-import { trustedInstalls } from './environment/trusted-installs.ts';
-import { readAttachment, uploadScreenshot } from './git/attachments.ts';
-import { openRepository } from './git/open-repository.ts';
+} from './results/fit-submission.ts';
+import { isTrial, mayPush } from './round/domain/goal.ts';
+import { checksOfFailure, type FailedRound, failureOf } from './round/reason-of.ts';
+import { RoundFolder } from './round/round-folder.ts';
+import { roundReport } from './round/round-report.ts';
+import { RoundTimer } from './round/round-timer.ts';
+import { type Round } from './round/round.ts';
+import { workingTimeOf } from './round/working-time-of.ts';
+import { type Activity } from './status/domain/activity.ts';
 import { Transcript } from './transcript/transcript.ts';
-import { trialRound } from './trial/trial-round.ts';
-import { answerRound } from './work/answerer.ts';
-import { reviewInTurn } from './work/early-review.ts';
-import { executeRound } from './work/executor.ts';
-import { reviewRound } from './work/reviewer.ts';
-import { checksOfFailure, type FailedRound, failureOf } from './work/reason-of.ts';
-import { FolderLimit } from './work/folder-limit.ts';
-import { type Round } from './work/round.ts';
-import { RoundFolder } from './work/round-folder.ts';
-import { RoundTimer } from './work/round-timer.ts';
-import { roundReport } from './work/round-report.ts';
-import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
-import { openSandboxes } from './work/open-sandboxes.ts';
-import { sandboxNotices } from './work/sandbox-notices.ts';
-import { planRound } from './work/planner.ts';
-import { reproduceRound } from './work/reproducer.ts';
 
 /** After the stop signal, unfinished work is still pushed. The orchestrator kills the process after 6 s. */
 const SAVE_WITHIN_MS = 4_000;
@@ -87,19 +87,19 @@ async function workOnRound(options: RoundOptions): Promise<void> {
   const folder = join(env.WHOOSH_WORK_DIR, `${taskId}.${task.attempt}`, place.folder);
   await options.onFolder?.(folder);
   const cache = openCache(env, log);
-  const room = openRoom(env, cache);
+  const slots = openRunSlots(env, cache);
   const mibMax = env.WHOOSH_AGENT_DISK_MAX_MIB;
-  await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => room.close() });
+  await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => slots.close() });
   await using transcript = new Transcript({ agentId: session.agentId, rest, log });
   await using resources = new AsyncDisposableStack();
   try {
     const folderFull = limit.full;
     const answeredFeedback = task.candidate?.feedback ?? result?.feedback ?? 0;
     const readTask = () => withRetry(() => rest.work(taskId), signal, log);
-    const parts = { session, readTask, timer, cache, room, transcript, signal, folderFull, log };
+    const parts = { session, readTask, timer, cache, slots, transcript, signal, folderFull, log };
     const known = { task, answeredFeedback, ...parts };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
-    const submit = await workOf(() => openRound(options, place, known, resources), role, known);
+    const submit = await workOf(() => openRound({ ...options, limit }, place, known, resources), role, known);
     await withRetry(() => submit(session, common), signal, log).catch((cause: unknown) => {
       if (signal.aborted || !(cause instanceof RestError)) throw cause;
       log.warn({ err: cause }, 'result rejected');
@@ -138,7 +138,7 @@ type KnownRound = Pick<
   | 'readTask'
   | 'timer'
   | 'cache'
-  | 'room'
+  | 'slots'
   | 'transcript'
   | 'signal'
   | 'folderFull'
@@ -185,13 +185,15 @@ async function workOf(open: () => Promise<Round>, role: string, known: KnownRoun
     answers: [],
     feedback: answeredFeedback,
   });
+  let isolation: Isolation | undefined;
   const done = await open()
     .then(async (round): Promise<ExecutorResult> => {
+      ({ isolation } = round);
       const ended = await chooseWork(task)(round);
       return task.takes_times ? { ...ended, times: round.timer.read(round.workingTime) } : ended;
     })
     .catch((cause: unknown) => ({ ...failedResult(reason(cause)), checks: checksOfFailure(cause) }));
-  const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done)] };
+  const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done, isolation)] };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
   return ({ rest, taskId }, common, rejection) => {
@@ -216,7 +218,7 @@ function rejected(reason: string): FailedRound {
 }
 
 async function openRound(
-  { env, session, report }: RoundOptions,
+  { env, session, report, limit }: RoundOptions & { readonly limit: FolderLimit },
   { run, folder: folderName }: Place,
   known: KnownRound,
   resources: AsyncDisposableStack,
@@ -232,14 +234,15 @@ async function openRound(
   ]);
   const path = join(env.WHOOSH_WORK_DIR, `${task.task_id}.${task.attempt}`, folderName);
   const isTrusted = task.request?.pull?.is_trusted !== false;
-  resources.use(await openSandboxes({ env, folder: path, isTrusted, log }));
-  const folder = await RoundFolder.open(path, profile);
+  const isolation = resources.use(await openIsolation({ limit, env, folder: path, isTrusted, log }));
+  const folder = await RoundFolder.open(path, isolation, profile);
   const access = {
     endpoint,
     repository: async () => (await readTask()).repository,
     token: () => session.token,
   };
   const git = await openRepository({
+    isolation,
     cache,
     run,
     log,
@@ -254,6 +257,7 @@ async function openRound(
     ...known,
     number: env.WHOOSH_ROUND,
     profile,
+    isolation,
     folder,
     workingTime,
     git: resources.use(git),
@@ -261,7 +265,7 @@ async function openRound(
     env,
     run,
     secrets: () => [session.token, session.modelToken].filter((token) => token !== undefined),
-    startAgent: (agent) => startAgent({ env, session, folder, run, transcript, log }, agent),
+    startAgent: (agent) => startAgent({ env, session, folder, run, isolation, transcript, log }, agent),
     endPrograms: () => endAgentPrograms(run),
     readAttachment: (id) => readAttachment(access, id, { signal, log }),
     uploadScreenshot: (name, content) => uploadScreenshot(access, name, content, { signal, log }),

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { quietLog } from '@whoosh/testkit';
+import { noSandbox } from '@whoosh/verifier/isolation';
 import { expect, test } from 'vitest';
 import { AcpAgent } from '../src/coding-agent/acp-agent.ts';
 import { scriptedProfile } from './start-host.ts';
@@ -17,6 +18,7 @@ function place(steps: readonly Step[], change: Partial<AgentProfile> = {}, varia
   const updates: SessionUpdate[] = [];
   const start = (): Promise<AcpAgent> =>
     AcpAgent.start({
+      isolation: noSandbox(),
       profile,
       command: [process.execPath, ...profile.command.slice(1)],
       environment: { ...profile.variables, ...variables, HOME: folder.path },

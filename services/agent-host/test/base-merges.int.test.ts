@@ -4,8 +4,9 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
+import { GitRunner } from '@whoosh/verifier/git';
+import { noSandbox } from '@whoosh/verifier/isolation';
 import { expect, test } from 'vitest';
-import { GitRunner } from '../src/git/git-runner.ts';
 import { type Mirror } from '../src/git/mirror.ts';
 import { WorkRepository } from '../src/git/work-repository.ts';
 import { findMergedInto } from '../src/runs/check-head.ts';
@@ -30,6 +31,7 @@ test('only a merge or rebase that git would make by itself, and only one of the 
   const from = (start: string, script: string) => sh(`git checkout ${start}; ${script}`);
 
   const runner = new GitRunner({
+    isolation: noSandbox(),
     config: '/dev/null',
     run: 'test',
     signal: new AbortController().signal,

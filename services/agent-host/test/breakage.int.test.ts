@@ -1,9 +1,7 @@
 /** The search for what has broken the default branch, and the proof of its repair, with real git and real commands. */
 import { join } from 'node:path';
+import { findBreakage, proveRepair, readChange } from '@whoosh/verifier';
 import { expect, test } from 'vitest';
-import { readChange } from '../src/proof/read-change.ts';
-import { findBreakage } from '../src/reproduction/find-breakage.ts';
-import { proveRepair } from '../src/reproduction/prove-repair.ts';
 import { git, TestRepository } from './environment/test-repository.ts';
 import { checksOf, openRunner } from './prove-change.ts';
 

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { type Rest } from '@whoosh/deployed-agent';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { freePort } from '@whoosh/testkit';
+import { createChecks, createEnvironment } from '@whoosh/verifier';
+import { type Repository } from '@whoosh/verifier/git';
 import { afterEach, expect, test } from 'vitest';
-import { createChecks } from '../src/checks/checks.ts';
-import { createEnvironment } from '../src/environment/environment.ts';
+import { resultStore } from '../src/evidence/result-store.ts';
 import { git, TestRepository } from './environment/test-repository.ts';
 
 const NODE = JSON.stringify(process.execPath);
@@ -37,7 +38,7 @@ async function open(
   }));
   const repository = resources.use(new TestRepository({ checks, ...plan }, files));
   const options = repository.options();
-  const beside = resources.use(await repository.open());
+  const background = resources.use(await repository.open());
   const store = { results: new Map<string, string>(), isAway: false };
   const rest: Pick<Rest, 'baseResult' | 'storeBaseResult'> = {
     async baseResult({ commit, digest }) {
@@ -67,8 +68,9 @@ async function open(
         environment,
         source,
         folder,
-        sharing: { rest, id: 'task', treeOf, machine: [] },
-      }).run({ head: repository.commit(changed), base: repository.main }, beside),
+        store: resultStore(rest, 'task'),
+        repository: { treeOf } as Repository,
+      }).run({ head: repository.commit(changed), base: repository.main }, background),
   };
 }
 

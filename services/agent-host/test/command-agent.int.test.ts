@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
+import { noSandbox } from '@whoosh/verifier/isolation';
 import { expect, test } from 'vitest';
 import { type AgentEvent } from '../src/coding-agent/coding-agent.ts';
 import { CommandAgent } from '../src/coding-agent/command-agent.ts';
@@ -13,6 +14,7 @@ async function runTurn(script: string) {
   folders.defer(() => rm(folder, { recursive: true, force: true }));
   const events: AgentEvent[] = [];
   const agent = new CommandAgent({
+    isolation: noSandbox(),
     profile: builtinProfile(),
     command: ['sh', '-c', script],
     environment: { PATH: process.env['PATH'] ?? '' },

@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildInstall, type TrustedInstalls } from '@whoosh/verifier';
 import { expect, test } from 'vitest';
-import { buildInstall } from '../src/environment/install/build-install.ts';
-import { type TrustedInstalls } from '../src/environment/types.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
 
 const TOKEN = 'npm_s3cr3t/with+signs';

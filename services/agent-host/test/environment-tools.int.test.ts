@@ -10,7 +10,10 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { processesWith } from '@whoosh/lifecycle';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
 
-const DOWNLOAD = join(import.meta.dirname, '../src/environment/tools/download-micromamba.ts');
+const DOWNLOAD = join(
+  import.meta.dirname,
+  '../../../packages/verifier/src/environment/tools/download-micromamba.ts',
+);
 const INSTALL_TIMEOUT_MS = 300_000;
 /** A .tar.bz2 file whose `bin/micromamba` has the text "program". */
 const ARCHIVE = Buffer.from(

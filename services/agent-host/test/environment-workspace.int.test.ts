@@ -6,10 +6,11 @@ import { readProfiles } from '@whoosh/agent-profiles/read';
 import { processesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { quietLog, until } from '@whoosh/testkit';
+import { reservePort } from '@whoosh/verifier';
+import { acceptsConnections, noSandbox } from '@whoosh/verifier/isolation';
 import { CommandAgent } from '../src/coding-agent/command-agent.ts';
+import { sharedProfileVariables } from '../src/coding-agent/domain/variables.ts';
 import { endAgentPrograms, prepareAgent } from '../src/coding-agent/environment.ts';
-import { reservePort } from '../src/environment/services/ports.ts';
-import { acceptsConnections } from '../src/sandbox/inside/sockets.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
 
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../node_modules/.bin');
@@ -41,7 +42,7 @@ test("commands get the operator's programs, toolchains and mirrors, but no crede
   vi.stubEnv('PATH', `${OWN_PROGRAMS}:${home}/.cargo/bin:/usr/bin:/bin`);
   vi.stubEnv('GOPROXY', 'https://ada:hunter2@go.example.com,direct').stubEnv('GITEA_TOKEN', 'hunter2');
   const variables = { REGISTRY_TOKEN: 'for-setup', KEY: '{model_token}', URL: '{model_url}/v1' };
-  const workspace = await repository.open({ profile: { variables } });
+  const workspace = await repository.open({ variables: sharedProfileVariables({ variables }) });
 
   expect(
     await outputOf(workspace, 'cargo; echo; own; echo $GOPROXY $REGISTRY_TOKEN ${KEY-none} ${URL-none}'),
@@ -90,7 +91,13 @@ test("the coding agent and its helper run on WHOOSH's Node with the profile's se
   assert(known, 'the command gives a profile');
   const profile = { ...known, variables: { OPENAI_BASE_URL: '{model_url}' } };
   const { checkout } = workspace;
-  const place = { profile, checkout, home: join(dirname(checkout), 'home'), run: repository.run };
+  const place = {
+    profile,
+    isolation: noSandbox(),
+    checkout,
+    home: join(dirname(checkout), 'home'),
+    run: repository.run,
+  };
   const prepared = await prepareAgent({ ...place, workspace, model: { url: 'relay', key: 'key' } });
   const ignore = () => undefined;
   const agent = new CommandAgent({
@@ -207,8 +214,9 @@ test('a server that has overwritten its environment ends when its host is killed
   const { checkout } = await repository.open();
   using reserved = await reservePort();
   const line = `exec env -i ${NODE} server.cjs ${reserved.port}`;
-  const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../src/environment/run-command.ts')};
-    new Command(process.argv[1], { folder: '.', environment: {}, run: 'run' }).endWithHost();`;
+  const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../../../packages/verifier/src/environment/run-command.ts')};
+    const { noSandbox } = await import(${JSON.stringify(import.meta.resolve('@whoosh/verifier/isolation'))});
+    new Command(process.argv[1], { folder: '.', isolation: noSandbox(), environment: {}, run: 'run' }).endWithHost();`;
   const host = spawn(process.execPath, ['--input-type=module', '-e', script, line], {
     cwd: checkout,
     stdio: 'inherit',

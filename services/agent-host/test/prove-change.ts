@@ -1,14 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { createChecks } from '../src/checks/checks.ts';
-import { createEnvironment } from '../src/environment/environment.ts';
-import { type CheckoutSource } from '../src/environment/types.ts';
-import { GitRunner } from '../src/git/git-runner.ts';
+import { type CheckoutSource, createChecks, createEnvironment, prove, readChange } from '@whoosh/verifier';
+import { GitRunner } from '@whoosh/verifier/git';
 import { type Mirror } from '../src/git/mirror.ts';
 import { WorkRepository } from '../src/git/work-repository.ts';
-import { prove } from '../src/proof/prove.ts';
-import { readChange } from '../src/proof/read-change.ts';
 import { git, TestRepository } from './environment/test-repository.ts';
 
 export interface Example {
@@ -48,13 +44,13 @@ export async function openRunner(origin: TestRepository, timeoutMs?: number) {
   };
   const options = origin.options({ source, ...(timeoutMs && { timeoutMs }) });
   const environment = createEnvironment(options);
-  const checks = createChecks({ ...options, environment, folder: join(origin.folder, 'checks') });
+  const checks = createChecks({ ...options, environment, repository, folder: join(origin.folder, 'checks') });
   const all = origin.plan.checks;
   return {
     repository,
     checks,
     all,
-    beside: NOTHING_BESIDE,
+    background: NOTHING_BESIDE,
     [Symbol.asyncDispose]: () => environment[Symbol.asyncDispose](),
   };
 }
@@ -76,7 +72,7 @@ export async function proveChange({ checks: lines, base, change: files, plan, ti
     all,
     head,
     areNew: false,
-    beside: NOTHING_BESIDE,
+    background: NOTHING_BESIDE,
   });
   const runs = origin.transcript.filter(({ status }) => status === 'running').map(({ title }) => title);
   return { ...findings, results, note: findings.notes.join(' '), runs };

@@ -3,10 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
+import { Cache, createPythonLayer, findProgram, shellWord } from '@whoosh/verifier';
+import { noSandbox } from '@whoosh/verifier/isolation';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cache } from '../src/cache/cache.ts';
-import { findProgram, shellWord } from '../src/environment/programs.ts';
-import { createPythonLayer } from '../src/environment/python-layer.ts';
 
 test('a second home gets a working copy of the layer, unless its repository chooses a version', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'whoosh-python-'));
@@ -22,7 +21,13 @@ test('a second home gets a working copy of the layer, unless its repository choo
     const environment = { PATH: `${folder}:${process.env['PATH']}`, HOME: home };
     return createPythonLayer(
       home,
-      { folder: home, environment, run: folder, signal: new AbortController().signal },
+      {
+        isolation: noSandbox(),
+        folder: home,
+        environment,
+        run: folder,
+        signal: new AbortController().signal,
+      },
       cache,
     );
   };

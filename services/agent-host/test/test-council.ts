@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { agents, briefs, councils, type RequestOf } from '@whoosh/contracts';
 import { type Documents } from '@whoosh/repository-rules/plans';
-import { AUTHORS } from '../src/domain/council/documents.ts';
+import { AUTHORS } from '../src/council/domain/documents.ts';
 
 type NewArtifact = RequestOf<typeof councils.addArtifact>;
 type Vote = RequestOf<typeof councils.castVote>;

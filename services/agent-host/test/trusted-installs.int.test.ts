@@ -10,7 +10,7 @@ import { Rest } from '@whoosh/deployed-agent';
 import { sha256Hex } from '@whoosh/stdx';
 import { quietLog } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
-import { trustedInstalls } from '../src/environment/trusted-installs.ts';
+import { trustedInstalls } from '../src/installs/trusted-installs.ts';
 
 type Reply = (response: ServerResponse) => void;
 

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type assignments } from '@whoosh/contracts';
 import { withRemoteTrace } from '@whoosh/lifecycle/telemetry';
-import { type Activity } from '../domain/activity.ts';
+import { type Activity } from '../status/domain/activity.ts';
 import { type HostWork } from '../host-work.ts';
 import { type RoundOptions, runRound } from '../run-round.ts';
 import { withRetry } from '../with-retry.ts';

@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { type work } from '@whoosh/contracts';
-import { shellWord } from '../environment/programs.ts';
-import { type Workspace } from '../environment/types.ts';
+import { shellWord, type Workspace } from '@whoosh/verifier';
 import { type Checkout } from '../git/checkout.ts';
 
 const COMMIT_HOOKS = ['pre-commit', 'prepare-commit-msg', 'commit-msg'];

@@ -1,6 +1,6 @@
-import { RoundFailure } from '../domain/round-failure.ts';
+import { GitError } from '@whoosh/verifier/git';
+import { RoundFailure } from '../results/round-failure.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
-import { GitError } from '../git/git.ts';
 import { hasLfsObjects } from '../git/lfs.ts';
 import { type MergeConflicts } from './domain/conflicts.ts';
 import { hasSecrets, secretsBetween, secretsInLfs, squash } from './unpushed.ts';

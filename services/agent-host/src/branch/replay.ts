@@ -1,6 +1,5 @@
-import { type FileChange } from '../domain/diff.ts';
+import { type Commit, type FileChange } from '@whoosh/verifier/domain';
 import { type Snapshot } from '../git/checkout.ts';
-import { type Commit } from '../git/domain/commit-object.ts';
 import { UNKNOWN_AUTHOR } from '../git/open-repository.ts';
 import { type Remote } from '../git/remote.ts';
 import { type WorkRepository } from '../git/work-repository.ts';

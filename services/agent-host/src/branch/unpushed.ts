@@ -1,7 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { secretsIn } from '@whoosh/stdx';
-import { parseDiff } from '../domain/diff.ts';
-import { type Commit } from '../git/domain/commit-object.ts';
+import { type Commit, parseDiff } from '@whoosh/verifier/domain';
 import { newLfsObjects } from '../git/lfs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { referenceOf, type ReplayParts } from './replay.ts';

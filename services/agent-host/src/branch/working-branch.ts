@@ -1,11 +1,9 @@
 import { type work } from '@whoosh/contracts';
 import { saysUnfinished } from '@whoosh/contracts/sentences';
-import { assert } from '@whoosh/stdx';
-import { type FileChange } from '../domain/diff.ts';
-import { pathList } from '../domain/path-list.ts';
-import { isProposal, mergedProposals } from '../domain/proposals.ts';
+import { assert, pathList } from '@whoosh/stdx';
+import { type FileChange, type MergedTree } from '@whoosh/verifier/domain';
 import { type Snapshot } from '../git/checkout.ts';
-import { type MergedTree } from '../git/domain/merge-output.ts';
+import { isProposal, mergedProposals } from '../rules/proposals.ts';
 import { type AllowedTree, allowedTree } from './allowed-changes.ts';
 import { type BaseBranch } from './base-branch.ts';
 import { type MergeConflicts, undoneChanges } from './domain/conflicts.ts';

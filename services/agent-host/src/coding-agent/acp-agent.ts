@@ -7,19 +7,17 @@ import {
   ndJsonStream,
   PROTOCOL_VERSION,
 } from '@agentclientprotocol/sdk';
-import { type Adapter } from '../domain/adapters/adapter.ts';
-import { adapterNamed, adapterOfCommand, startNotice } from '../domain/adapters/adapters.ts';
-import { decidePermission } from '../domain/permission/permission.ts';
+import { isBuiltin } from '@whoosh/agent-profiles';
 import { serveHook } from './acp/codex-hook.ts';
 import { openSession, type Session } from './acp/open-session.ts';
 import { Permissions } from './acp/permissions.ts';
 import { announcesSteering, steerSession } from './acp/steering.ts';
 import { UpdateReader } from './acp/update-reader.ts';
 import { AgentUnusable, type CodingAgent, type CodingAgentOptions, type TurnEnd } from './coding-agent.ts';
+import { type Adapter } from './domain/adapters/adapter.ts';
+import { adapterNamed, adapterOfCommand, startNotice } from './domain/adapters/adapters.ts';
+import { decidePermission } from './domain/permission/permission.ts';
 import { type Program, startProgram } from './program.ts';
-import { files } from '../sandbox/files.ts';
-import { sandboxOf } from '../sandbox/sandboxes.ts';
-import { isBuiltin } from '@whoosh/agent-profiles';
 
 /** Some agents load a large program first, on a busy machine. */
 const START_MINUTES_MAX = 5;
@@ -118,20 +116,22 @@ export class AcpAgent implements CodingAgent {
 
   static async #launch(options: CodingAgentOptions, adapter: Adapter | undefined): Promise<AcpAgent> {
     const { arguments: added = [], variables, files: texts = {} } = adapter?.launch?.(options) ?? {};
-    for (const [path, text] of Object.entries(texts)) await files.write(path, text, { mode: 0o600 });
-    const sandbox = sandboxOf(options.checkout);
+    for (const [path, text] of Object.entries(texts))
+      await options.isolation.files.write(path, text, { mode: 0o600 });
+    const sandbox = options.isolation.sandboxOf(options.checkout);
     const permissions = new Permissions(options, adapter);
     using resources = new DisposableStack();
     const hook = adapter?.hasHook
       ? resources.use(await serveHook((call) => permissions.judge(call)))
       : undefined;
-    if (hook !== undefined) resources.use(await sandbox?.forward(hook.port));
+    if (hook !== undefined) resources.use(await sandbox.forward(hook.port));
     const sockets = adapter?.socketsVariable && {
       [adapter.socketsVariable]: sandbox
         ? '/tmp'
         : resources.use(mkdtempDisposableSync('/tmp/whoosh-sockets-')).path,
     };
     const program = await startProgram({
+      isolation: options.isolation,
       command: [...options.command, ...added],
       environment: { ...options.environment, ...variables, ...hook?.variables, ...sockets },
       checkout: options.checkout,

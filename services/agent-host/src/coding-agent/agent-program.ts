@@ -1,9 +1,9 @@
 /** A coding agent has the PATH of the repository, which may have an old Node or a program with the agent's name. */
 import { constants, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { AGENT_PROGRAMS } from '../domain/adapters/adapters.ts';
-import { findProgram, shellWord } from '../environment/programs.ts';
-import { files } from '../sandbox/files.ts';
+import { findProgram, shellWord } from '@whoosh/verifier';
+import { type Files } from '@whoosh/verifier/isolation';
+import { AGENT_PROGRAMS } from './domain/adapters/adapters.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
 
@@ -33,6 +33,7 @@ export async function pinCommand(
  * start, such as `pi` for `pi-acp`.
  */
 export async function writeAgentPrograms(
+  files: Files,
   folder: string,
   {
     command,

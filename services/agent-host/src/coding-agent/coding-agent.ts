@@ -2,7 +2,8 @@ import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Failure } from '@whoosh/agent-profiles/providers';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Workspace } from '../environment/types.ts';
+import { type Workspace } from '@whoosh/verifier';
+import { type Isolation } from '@whoosh/verifier/isolation';
 
 /** How a turn ended. The text is the agent's last message. */
 export interface TurnEnd {
@@ -45,6 +46,7 @@ export interface CodingAgentOptions {
   readonly readableFolders?: readonly string[];
   /** The agent may neither write files nor run programs, apart from a few that read. */
   readonly onlyReads?: boolean;
+  readonly isolation: Isolation;
   readonly checkout: string;
   readonly home: string;
   readonly temporary?: string;

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { fill } from '../domain/fill.ts';
-import { withHistory } from '../domain/follow-ups.ts';
+import { fill } from '@whoosh/stdx';
+import { withHistory } from '../prompts/follow-ups.ts';
 import { AgentUnusable, type CodingAgent, type CodingAgentOptions, type TurnEnd } from './coding-agent.ts';
 import { startProgram } from './program.ts';
-import { files } from '../sandbox/files.ts';
 
 const MESSAGE_CHARACTERS_MAX = 200_000;
 /** One argument of a process can have 128 KiB on Linux. */
@@ -26,7 +25,7 @@ export class CommandAgent implements CodingAgent {
     this.#first ??= text;
     onUpdate({ sessionUpdate: 'user_message_chunk', content: { type: 'text', text: prompt } });
     const prompt_file = join(home, 'prompt.md');
-    await files.write(prompt_file, prompt, { mode: 0o600 });
+    await this.#options.isolation.files.write(prompt_file, prompt, { mode: 0o600 });
     const isShort = Buffer.byteLength(prompt) < ARGUMENT_BYTES_MAX;
     const values = { prompt: isShort ? prompt : `Read the file ${prompt_file} and follow it.`, prompt_file };
     const program = await startProgram({

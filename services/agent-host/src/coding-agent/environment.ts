@@ -3,14 +3,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type AgentProfile, OPERATOR_PATH_FILE } from '@whoosh/agent-profiles';
 import { killProcessesWith } from '@whoosh/lifecycle';
-import { agentVariables } from '../domain/environment/variables.ts';
-import { shellWord } from '../environment/programs.ts';
-import { fill } from '../domain/fill.ts';
-import { toolEnvironment } from '../environment/machine.ts';
+import { fill } from '@whoosh/stdx';
+import { shellWord, toolEnvironment } from '@whoosh/verifier';
+import { type Isolation } from '@whoosh/verifier/isolation';
 import { writeAgentPrograms } from './agent-program.ts';
 import { type AgentStart, type CodingAgentOptions } from './coding-agent.ts';
-import { files } from '../sandbox/files.ts';
-import { temporaryFolder } from '../sandbox/temporary-folders.ts';
+import { agentVariables } from './domain/variables.ts';
 
 /** The program of the built-in agent. It is a process of its own, as every coding agent. */
 const BUILTIN = fileURLToPath(new URL('../../../agent-sim/src/builtin-agent.ts', import.meta.url));
@@ -28,6 +26,7 @@ const GIT_IDENTITY = {
 
 export interface AgentPlace {
   readonly profile: AgentProfile;
+  readonly isolation: Isolation;
   readonly home: string;
   readonly checkout: string;
   /** Marks all processes of this agent: `<task>.<attempt>.<role>`. */
@@ -44,7 +43,8 @@ export type PreparedAgent = Pick<
 
 /** Writes the files of the profile into the agent's home folder, and returns its command and environment. */
 export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
-  const { profile, home, checkout, run, model, workspace } = place;
+  const { profile, home, checkout, run, model, workspace, isolation } = place;
+  const { files } = isolation;
   const values = {
     home,
     checkout,
@@ -56,7 +56,7 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
   const screenshots = join(home, 'tmp/screenshots');
   await files.makeFolder(join(home, 'tmp'));
   // Scripts of operators save their pictures in `$TMPDIR/screenshots`.
-  const alias = join(temporaryFolder(home), 'screenshots');
+  const alias = join(isolation.temporary.find(home), 'screenshots');
   if ((await files.exists(screenshots)) && (await files.status(alias)) === undefined)
     await files.link(alias, screenshots);
   for (const [name, content] of Object.entries(profile.files)) {
@@ -68,11 +68,15 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
     Object.entries(profile.variables).map(([name, value]) => [name, fill(value, values)]),
   );
   const command = profile.command.map((argument) => fill(argument, values));
-  const variables = agentVariables(toolEnvironment(home), workspace?.variables ?? GIT_IDENTITY, own);
+  const variables = agentVariables(
+    toolEnvironment(home, isolation),
+    workspace?.variables ?? GIT_IDENTITY,
+    own,
+  );
   const programPath = own['PATH'] ?? process.env['PATH'];
   const programs = join(home, '.whoosh/bin');
   const toolPath = variables['PATH'] ?? '';
-  await writeAgentPrograms(programs, { command, path: programPath, toolPath });
+  await writeAgentPrograms(files, programs, { command, path: programPath, toolPath });
   await files.write(join(home, OPERATOR_PATH_FILE), `export PATH=${shellWord(programPath ?? toolPath)}\n`);
   return {
     command,

@@ -1,5 +1,5 @@
 import { classifyAgentError, type Failure } from '@whoosh/agent-profiles/providers';
-import { isPassing, ModelFailure } from '../domain/failed-call.ts';
+import { isPassing, ModelFailure } from './domain/failed-call.ts';
 import { AgentUnusable, type CodingAgent, ProviderUnavailable, type TurnEnd } from './coding-agent.ts';
 import { type ModelCalls } from './model-calls.ts';
 

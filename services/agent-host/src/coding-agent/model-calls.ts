@@ -8,10 +8,10 @@ import { type usage } from '@whoosh/contracts';
 import { AwakeTime } from '@whoosh/lifecycle';
 import { type Failure, findModelRoute, RELAY_HEADERS } from '@whoosh/agent-profiles/providers';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { isAnswerOfProxy, RELAY_UNREACHABLE, repeatAfterMs } from '../domain/failed-call.ts';
+import { type Sandbox, UNCONFINED } from '@whoosh/verifier/isolation';
 import { type ProviderWatcher } from './coding-agent.ts';
+import { isAnswerOfProxy, RELAY_UNREACHABLE, repeatAfterMs } from './domain/failed-call.ts';
 import { RelayAnswer } from './relay-answer.ts';
-import { sandboxOf } from '../sandbox/sandboxes.ts';
 
 /** An agent can cure some errors itself, such as a conversation that is too long. But some repeat any refused call for an hour. */
 const FAILURES_IN_A_ROW_MAX = 5;
@@ -70,13 +70,13 @@ export class ModelCalls implements AsyncDisposable {
     this.#relay = relay;
   }
 
-  /** @param checkout where the agent works */
-  static async start(relay: ModelRelay, checkout: string = '/'): Promise<ModelCalls> {
+  /** @param sandbox where the agent works */
+  static async start(relay: ModelRelay, sandbox: Sandbox = UNCONFINED): Promise<ModelCalls> {
     const calls = new ModelCalls(relay);
     calls.#server.listen(0, '127.0.0.1');
     await once(calls.#server, 'listening');
-    const forwarded = await sandboxOf(checkout)
-      ?.forward((calls.#server.address() as AddressInfo).port)
+    const forwarded = await sandbox
+      .forward((calls.#server.address() as AddressInfo).port)
       .catch((cause: unknown) => {
         calls.#server.close();
         throw cause;

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { type Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { missingProgram } from '@whoosh/agent-profiles';
+import { VerifierError } from '@whoosh/verifier';
+import { type StartedProcess } from '@whoosh/verifier/isolation';
 import { pinCommand } from './agent-program.ts';
 import { AgentUnusable, type CodingAgentOptions } from './coding-agent.ts';
-import { type StartedProcess, startProcess } from '../sandbox/sandboxes.ts';
-import { RoundFailure } from '../domain/round-failure.ts';
 
 const OUTPUT_CHARACTERS_MAX = 4_000;
 const CLOSE_TIMEOUT_MS = 1_000;
@@ -23,13 +23,17 @@ export interface Program {
 export async function startProgram({
   command,
   environment,
+  isolation,
   checkout,
   programPath = environment['PATH'],
-}: Pick<CodingAgentOptions, 'command' | 'environment' | 'checkout' | 'programPath'>): Promise<Program> {
+}: Pick<
+  CodingAgentOptions,
+  'command' | 'environment' | 'checkout' | 'isolation' | 'programPath'
+>): Promise<Program> {
   const [program, ...args] = (await pinCommand(command, programPath)) ?? [];
   if (program === undefined) throw new AgentUnusable(missingProgram({ command: [...command] }));
   const launch = { program, args, cwd: checkout, env: environment, hasInput: true };
-  const child = startProcess(checkout, launch, { isLeader: true }) as Program['child'];
+  const child = isolation.sandboxOf(checkout).spawn(launch, { isLeader: true }) as Program['child'];
   let errors = '';
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     errors = (errors + chunk).slice(-OUTPUT_CHARACTERS_MAX);
@@ -43,7 +47,7 @@ export async function startProgram({
   try {
     await once(child, 'spawn');
   } catch (cause) {
-    if (cause instanceof RoundFailure) throw new AgentUnusable(cause.message, { cause });
+    if (cause instanceof VerifierError) throw new AgentUnusable(cause.message, { cause });
     throw new AgentUnusable(missingProgram({ command: [...command] }), { cause });
   }
   const closed = once(child, 'close');

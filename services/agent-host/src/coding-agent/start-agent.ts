@@ -1,6 +1,7 @@
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Isolation } from '@whoosh/verifier/isolation';
 import { type Env } from '../config.ts';
 import { type Transcript } from '../transcript/transcript.ts';
 import { AcpAgent } from './acp-agent.ts';
@@ -10,7 +11,6 @@ import { prepareAgent } from './environment.ts';
 import { LimitedAgent } from './limited-agent.ts';
 import { mcpNotices } from './mcp-notices.ts';
 import { ModelCalls } from './model-calls.ts';
-import { temporaryFolder } from '../sandbox/temporary-folders.ts';
 
 export interface AgentPlace {
   readonly env: Pick<Env, 'WHOOSH_AGENT_PROFILE' | 'WHOOSH_ENDPOINT'>;
@@ -18,13 +18,14 @@ export interface AgentPlace {
   readonly folder: { readonly home: string; readonly checkout: string };
   /** Marks all processes of this agent: `<task>.<attempt>.<role>`. */
   readonly run: string;
+  readonly isolation: Isolation;
   readonly transcript: Transcript;
   readonly log: Log;
 }
 
 /** Starts the coding agent of the profile in its folder. */
 export async function startAgent(
-  { env, session, folder, run, transcript, log }: AgentPlace,
+  { env, session, folder, isolation, run, transcript, log }: AgentPlace,
   { watcher, workspace, ...agent }: AgentStart,
 ): Promise<CodingAgent> {
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
@@ -40,13 +41,15 @@ export async function startAgent(
       transcript.add({ kind: 'error', text });
     };
     const relay = { url: endpoint, provider, endpoint: profile.endpoint, token: () => session.modelToken };
-    calls = resources.use(await ModelCalls.start({ ...relay, watcher, onRemoved, log }, checkout));
+    calls = resources.use(
+      await ModelCalls.start({ ...relay, watcher, onRemoved, log }, isolation.sandboxOf(checkout)),
+    );
   }
   for (const text of await mcpNotices(profile)) {
     log.warn({ notice: text }, 'MCP server not usable');
     transcript.add({ kind: 'error', text });
   }
-  const prepared = await prepareAgent({ profile, home, checkout, run, model: calls, workspace });
+  const prepared = await prepareAgent({ profile, isolation, home, checkout, run, model: calls, workspace });
   const onUpdate: CodingAgentOptions['onUpdate'] = (update) => transcript.read(update);
   const onEvent: CodingAgentOptions['onEvent'] = (event) => {
     // Nobody sees the calls of an agent with its own login. A tool shows that its provider answers; a new process only tries again.
@@ -64,7 +67,8 @@ export async function startAgent(
     profile,
     checkout,
     home,
-    temporary: temporaryFolder(home),
+    isolation,
+    temporary: isolation.temporary.find(home),
     log,
   };
   const started = profile.protocol === 'acp' ? await AcpAgent.start(options) : new CommandAgent(options);

@@ -3,7 +3,7 @@ import { saysNoObjection } from '@whoosh/contracts/sentences';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { type Documents } from '@whoosh/repository-rules/plans';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Activity } from '../domain/activity.ts';
+import { type Activity } from '../status/domain/activity.ts';
 import {
   type Assignment,
   holdsSeat,
@@ -11,12 +11,12 @@ import {
   isVoter,
   nextAssignment,
   unjudgedVersions,
-} from '../domain/council/assignment.ts';
-import { type ArtifactKind, artifactOf, authorOf } from '../domain/council/documents.ts';
-import { hasDrafterVote } from '../domain/council/drafts.ts';
-import { phaseAnswer, type Vote } from '../domain/council/member-answer.ts';
-import { mayAsk } from '../domain/council/prompts.ts';
-import { owedReviewItems } from '../domain/council/review-items.ts';
+} from './domain/assignment.ts';
+import { type ArtifactKind, artifactOf, authorOf } from './domain/documents.ts';
+import { hasDrafterVote } from './domain/drafts.ts';
+import { phaseAnswer, type Vote } from './domain/member-answer.ts';
+import { mayAsk } from './domain/prompts.ts';
+import { owedReviewItems } from './domain/review-items.ts';
 import { withRetry } from '../with-retry.ts';
 import { type Input, readInput } from './planning-input.ts';
 import { type PollTimer } from '../poll-timer.ts';

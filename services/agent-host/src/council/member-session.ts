@@ -1,6 +1,6 @@
 import { councils } from '@whoosh/contracts';
 import { type Documents } from '@whoosh/repository-rules/plans';
-import { councilPrompt, type CouncilPrompt } from '../domain/council/prompts.ts';
+import { councilPrompt, type CouncilPrompt } from './domain/prompts.ts';
 import { type Workplace } from './workplace.ts';
 
 /** What a turn needs from its checkout and its coding agent. */

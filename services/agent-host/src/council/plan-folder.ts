@@ -13,14 +13,19 @@ import {
   writeGateTests,
 } from '@whoosh/repository-rules/plans';
 import { decodeFile, encodingOf } from '@whoosh/stdx';
-import { type ArtifactKind, fileOf } from '../domain/council/documents.ts';
-import { files } from '../sandbox/files.ts';
+import { type Files } from '@whoosh/verifier/isolation';
+import { type ArtifactKind, fileOf } from './domain/documents.ts';
 
 /** Running a test leaves these behind. */
 const CACHE = /(^|\/)(__pycache__|\.pytest_cache|node_modules|\.DS_Store)(\/|$)/;
 
 /** Replaces the plan in a checkout in which no agent has worked. Other files of the folder stay. */
-export async function writePlan(checkout: string, folder: string, documents: Documents): Promise<void> {
+export async function writePlan(
+  files: Files,
+  checkout: string,
+  folder: string,
+  documents: Documents,
+): Promise<void> {
   let parent = checkout;
   for (const name of folder.split('/')) {
     parent = join(parent, name);
@@ -46,6 +51,7 @@ export interface WrittenPlan {
 }
 
 export async function readWrittenPlan(
+  files: Files,
   checkout: string,
   folder: string,
   kinds: readonly ArtifactKind[] = councils.ARTIFACT_KINDS,
@@ -54,24 +60,27 @@ export async function readWrittenPlan(
   const documents: Partial<Record<ArtifactKind, string>> = {};
   for (const kind of kinds) {
     for (const name of FILE_NAMES[kind]) {
-      const text = decode(await readPlain(join(root, name)));
+      const text = decode(await readPlain(files, join(root, name)));
       if (text.trim() !== '') documents[kind] ??= text;
     }
   }
   const { value, problems } = readGateTests(documents.gate_tests);
   if (!value.isExecutable || problems.length > 0) return { documents, leftOut: [] };
-  const { texts, leftOut } = await readTestFiles(join(root, TESTS_FOLDER));
+  const { texts, leftOut } = await readTestFiles(files, join(root, TESTS_FOLDER));
   if (Object.keys(texts).length > 0)
     documents.gate_tests = writeGateTests(value.tests, { ...value.files, ...texts });
   return { documents, leftOut: leftOut.map((text) => ({ kind: 'gate_tests', text })) };
 }
 
-async function readTestFiles(root: string): Promise<{ texts: Record<string, string>; leftOut: string[] }> {
-  const names = (await listFiles(root, '')).filter((name) => !CACHE.test(name)).toSorted();
+async function readTestFiles(
+  files: Files,
+  root: string,
+): Promise<{ texts: Record<string, string>; leftOut: string[] }> {
+  const names = (await listFiles(files, root, '')).filter((name) => !CACHE.test(name)).toSorted();
   const texts = new Map<string, string>();
   const leftOut: string[] = [];
   for (const name of names.slice(0, TEST_FILES_MAX)) {
-    const bytes = await readPlain(join(root, name));
+    const bytes = await readPlain(files, join(root, name));
     const shown = JSON.stringify(`${TESTS_FOLDER}/${name}`);
     if (bytes === undefined) leftOut.push(`${shown} is left out, because it is a link or too large.`);
     else if (!isUtf8(bytes) || bytes.includes(0))
@@ -85,14 +94,16 @@ async function readTestFiles(root: string): Promise<{ texts: Record<string, stri
   return { texts: Object.fromEntries(texts), leftOut };
 }
 
-async function listFiles(root: string, folder: string): Promise<string[]> {
+async function listFiles(files: Files, root: string, folder: string): Promise<string[]> {
   const names: string[] = [];
   for (const { name, kind } of await files.list(join(root, folder)))
-    names.push(...(kind === 'folder' ? await listFiles(root, join(folder, name)) : [join(folder, name)]));
+    names.push(
+      ...(kind === 'folder' ? await listFiles(files, root, join(folder, name)) : [join(folder, name)]),
+    );
   return names;
 }
 
-async function readPlain(path: string): Promise<Buffer | undefined> {
+async function readPlain(files: Files, path: string): Promise<Buffer | undefined> {
   if ((await files.realPath(dirname(path))) !== dirname(path)) return undefined;
   return await files.readOwn(path, councils.ARTIFACT_BYTES_MAX).catch(() => undefined);
 }

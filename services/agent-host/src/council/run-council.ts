@@ -1,20 +1,19 @@
 import { join } from 'node:path';
 import { councils } from '@whoosh/contracts';
 import { killProcessesWith } from '@whoosh/lifecycle';
-import { assert } from '@whoosh/stdx';
+import { assert, publishable } from '@whoosh/stdx';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
-import { publishable } from '../domain/fit-submission.ts';
-import { limited } from '../domain/marked.ts';
 import { type HostWork } from '../host-work.ts';
+import { FolderLimit } from '../machine/folder-limit.ts';
+import { openIsolation } from '../machine/open-isolation.ts';
+import { limited } from '../prompts/marked.ts';
+import { RoundFolder } from '../round/round-folder.ts';
+import { workingTimeOf } from '../round/working-time-of.ts';
 import { Transcript } from '../transcript/transcript.ts';
 import { withRetry } from '../with-retry.ts';
-import { FolderLimit } from '../work/folder-limit.ts';
-import { RoundFolder } from '../work/round-folder.ts';
-import { workingTimeOf } from '../work/working-time-of.ts';
 import { CouncilMember } from './council-member.ts';
 import { type Input } from './planning-input.ts';
 import { Workplace } from './workplace.ts';
-import { openSandboxes } from '../work/open-sandboxes.ts';
 
 /** A new start helps after a crash, but not against a rejected key, a missing program or an empty budget. */
 const STARTS_MAX = 2;
@@ -39,10 +38,18 @@ export async function runCouncil(options: HostWork): Promise<void> {
   });
   await using transcript = new Transcript({ agentId, rest, log });
   try {
-    await using _sandboxes = await openSandboxes({ env, folder: path, log });
-    const folder = await RoundFolder.open(path, env.WHOOSH_AGENT_PROFILE);
+    await using isolation = await openIsolation({ limit, env, folder: path, log });
+    const folder = await RoundFolder.open(path, isolation, env.WHOOSH_AGENT_PROFILE);
     const workingTime = await workingTimeOf(session, signal, log);
-    const place = { ...options, repository: task.repository, folder, run, transcript, workingTime };
+    const place = {
+      ...options,
+      repository: task.repository,
+      isolation,
+      folder,
+      run,
+      transcript,
+      workingTime,
+    };
     const openWorkplace = (input: Input) =>
       Workplace.open({ ...place, signal: AbortSignal.any([signal, limit.full]) }, input);
     for (let start = 1; ; start += 1) {

@@ -2,9 +2,9 @@
 import { councils } from '@whoosh/contracts';
 import { type Documents, type Problem } from '@whoosh/repository-rules/plans';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
-import { unjudgedVersions } from '../domain/council/assignment.ts';
-import { draftsFor, mayDraft } from '../domain/council/drafts.ts';
-import { affectedKinds, type ArtifactKind } from '../domain/council/documents.ts';
+import { unjudgedVersions } from './domain/assignment.ts';
+import { draftsFor, mayDraft } from './domain/drafts.ts';
+import { affectedKinds, type ArtifactKind } from './domain/documents.ts';
 import {
   fitText,
   type MemberAnswer,
@@ -13,11 +13,11 @@ import {
   type PhaseResult,
   readMemberAnswer,
   type Vote,
-} from '../domain/council/member-answer.ts';
-import { owedReviewItems, withAnswers } from '../domain/council/review-items.ts';
-import { doubtsAboutForm, findProblems, type PlanContext, sizeProblem } from '../domain/council/problems.ts';
-import { type CouncilPrompt, followUpPrompt, isWriting, listOf } from '../domain/council/prompts.ts';
-import { noResult } from '../domain/no-result.ts';
+} from './domain/member-answer.ts';
+import { owedReviewItems, withAnswers } from './domain/review-items.ts';
+import { doubtsAboutForm, findProblems, type PlanContext, sizeProblem } from './domain/problems.ts';
+import { type CouncilPrompt, followUpPrompt, isWriting, listOf } from './domain/prompts.ts';
+import { noResult } from '../results/no-result.ts';
 import { readWrittenPlan, writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
 import { type MemberSession, type Place } from './member-session.ts';
@@ -49,10 +49,13 @@ interface Opened extends CouncilPrompt {
 export async function takeTurn(place: Place, session: MemberSession, turn: Turn): Promise<TurnResult> {
   const { assignment, council, role, input, answers, artifacts } = turn;
   const { folder, steps } = input;
-  const present = input.plan_number > 1 ? (await readWrittenPlan(place.checkout, folder)).documents : {};
+  const present =
+    input.plan_number > 1
+      ? (await readWrittenPlan(place.isolation.files, place.checkout, folder)).documents
+      : {};
   const newest = { ...present, ...artifacts };
   const drafts = isWriting(assignment) ? draftsFor(role, answers) : {};
-  await writePlan(place.checkout, folder, { ...newest, ...drafts });
+  await writePlan(place.isolation.files, place.checkout, folder, { ...newest, ...drafts });
   const context = { folder, present, steps };
   const points = withAnswers(input.points, answers);
   const votesToo = isWriting(assignment) && (input.plan_number > 1 || assignment.phase === 'revise');
@@ -162,13 +165,14 @@ async function readDraft(
       answer.votes.some(({ artifact, vote }) => artifact === one && vote === 'yes'),
   );
   if (kind === undefined || !mayDraft(assignment, input.plan_number)) return undefined;
-  const content = (await readWrittenPlan(place.checkout, context.folder, [kind])).documents[kind];
+  const content = (await readWrittenPlan(place.isolation.files, place.checkout, context.folder, [kind]))
+    .documents[kind];
   const isValid = !findProblems({ ...all, [kind]: content }, context).some((one) => one.kind === kind);
   return isValid && content !== all[kind] ? councils.Draft.safeParse({ kind, content }).data : undefined;
 }
 
 async function readOwn({ place, context, assignment: { kinds } }: Opened) {
-  const written = await readWrittenPlan(place.checkout, context.folder, kinds);
+  const written = await readWrittenPlan(place.isolation.files, place.checkout, context.folder, kinds);
   const unusable = kinds.flatMap((kind): Problem[] => {
     const content = written.documents[kind];
     const text = content === undefined ? MISSING : sizeProblem(content);

@@ -3,26 +3,23 @@ import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
 import { type Check, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
-import { openCache } from '../cache/cache.ts';
+import { createEnvironment, endsPreparation, planOf, runCommand, showCommand } from '@whoosh/verifier';
+import { type Isolation } from '@whoosh/verifier/isolation';
+import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { endAgentPrograms } from '../coding-agent/environment.ts';
 import { startAgent } from '../coding-agent/start-agent.ts';
-import { type ArtifactKind } from '../domain/council/documents.ts';
-import { doubtAbout, outputOf } from '../domain/council/problems.ts';
-import { type CouncilPrompt } from '../domain/council/prompts.ts';
-import { createEnvironment } from '../environment/environment.ts';
-import { runCommand } from '../environment/run-command.ts';
-import { endsPreparation, showCommand } from '../environment/shown-command.ts';
 import { type OpenRepository, openRepository } from '../git/open-repository.ts';
 import { type HostWork } from '../host-work.ts';
+import { openCache } from '../machine/shared-resources.ts';
+import { type RoundFolder } from '../round/round-folder.ts';
+import { type WorkingTime } from '../round/working-time.ts';
 import { type Transcript } from '../transcript/transcript.ts';
-import { planOf } from '../work/read-plan.ts';
-import { type RoundFolder } from '../work/round-folder.ts';
-import { TurnLimit, Turns } from '../work/turns.ts';
-import { type WorkingTime } from '../work/working-time.ts';
+import { TurnLimit, Turns } from '../turns/turns.ts';
+import { type ArtifactKind } from './domain/documents.ts';
+import { doubtAbout, outputOf } from './domain/problems.ts';
+import { type CouncilPrompt } from './domain/prompts.ts';
 import { writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
-import { files } from '../sandbox/files.ts';
-import { enclose, sandboxOf } from '../sandbox/sandboxes.ts';
 
 /** Then the first council works without the files of the repository. */
 const CHECKOUT_WITHIN_MS = 300_000;
@@ -36,6 +33,7 @@ const GUIDES = ['AGENTS.md', 'CLAUDE.md', 'CONTRIBUTING.md'];
 export interface WorkplaceOptions extends Omit<HostWork, 'polls'> {
   readonly repository: string | null;
   readonly folder: RoundFolder;
+  readonly isolation: Isolation;
   /** Marks all processes of the member. */
   readonly run: string;
   readonly transcript: Transcript;
@@ -50,6 +48,7 @@ interface Source {
 /** A new checkout and a new process of the coding agent for one turn. The agent starts only when it is needed. */
 export class Workplace implements AsyncDisposable {
   readonly checkout: string;
+  readonly isolation: Isolation;
   files: CouncilPrompt['files'] = 'empty';
   /** The `.whoosh.yaml` that stays, whatever the plan proposes. */
   rulesFile: string | undefined;
@@ -64,6 +63,7 @@ export class Workplace implements AsyncDisposable {
   private constructor(options: WorkplaceOptions, input: Input) {
     this.#options = options;
     this.#input = input;
+    this.isolation = options.isolation;
     this.checkout = options.folder.checkout;
   }
 
@@ -117,30 +117,30 @@ export class Workplace implements AsyncDisposable {
    * will build.
    */
   async tryOut(documents: Documents, kinds: readonly ArtifactKind[]): Promise<Problem[]> {
-    const { folder, run, signal, transcript } = this.#options;
+    const { folder, run, signal, transcript, isolation } = this.#options;
     const { plan } = readPlan(documents);
     const hasTests = kinds.includes('gate_tests') && plan.tests.length > 0;
     const proposes =
       kinds.includes('scaffold_plan') && this.rulesFile === undefined && plan.rulesFile !== null;
     if (!hasTests && !proposes) return [];
-    await using _sandbox = await enclose({ writable: [folder.checks] });
+    await using _sandbox = await isolation.openSandbox({ writable: [folder.checks] });
     const checkout = join(folder.checks, 'checkout');
     await this.#checkOut(checkout);
-    await writePlan(checkout, this.#input.folder, documents);
+    await writePlan(isolation.files, checkout, this.#input.folder, documents);
     await using environment = await this.#toolsOf(this.rulesFile ?? plan.rulesFile ?? '');
     const workspace = await environment?.open({ checkout, home: join(folder.checks, 'home') });
     const failed = workspace?.steps.find(endsPreparation);
     if (failed !== undefined && proposes)
       return [{ kind: 'scaffold_plan', text: `Its tools cannot be installed:\n${outputOf(failed.output)}` }];
     if (workspace === undefined || !hasTests) return [];
-    const place = { folder: checkout, environment: workspace.variables, run, signal };
+    const place = { folder: checkout, isolation, environment: workspace.variables, run, signal };
     const facts = { ...this.#input, isBuilt: this.#input.steps.some(({ status }) => status === 'merged') };
     const limit = AbortSignal.timeout(ALL_TESTS_WITHIN_MS);
     const doubts: Problem[] = [];
     for (const line of new Set(plan.tests.map((test) => test.run))) {
       if (limit.aborted) break;
       const shown = { name: 'acceptance test', run: line };
-      const display = { transcript, label: 'before its step is built' };
+      const display = { transcript, isolation, label: 'before its step is built' };
       const result = await showCommand(display, shown, () => runCommand(line, place, TEST_WITHIN_MS));
       const text = doubtAbout({ run: line, ...result }, facts);
       if (text !== undefined) doubts.push({ kind: 'gate_tests', text });
@@ -152,7 +152,7 @@ export class Workplace implements AsyncDisposable {
     await this.#resources.disposeAsync();
     await endAgentPrograms(this.#options.run);
     // The next turn has another relay.
-    await sandboxOf(this.checkout)?.stop();
+    await this.isolation.sandboxOf(this.checkout).stop();
   }
 
   /** The member may read the repository, and the relay accepts no push from it. */
@@ -164,7 +164,15 @@ export class Workplace implements AsyncDisposable {
     const remote = { endpoint, repository: () => Promise.resolve(name), token: () => session.token };
     const limit = new AbortController();
     using _timer = setTimeout(() => limit.abort(new Error('the fetch took too long')), CHECKOUT_WITHIN_MS);
-    const place = { folder: folder.path, cache: openCache(env, log), remote, facts: undefined, run, log };
+    const place = {
+      folder: folder.path,
+      isolation: this.isolation,
+      cache: openCache(env, log),
+      remote,
+      facts: undefined,
+      run,
+      log,
+    };
     const git = await openRepository({ ...place, signal: AbortSignal.any([signal, limit.signal]) });
     const { repository } = this.#resources.use(git);
     const named = branch === '' ? undefined : (await repository.fetch([branch])).get(branch);
@@ -187,8 +195,8 @@ export class Workplace implements AsyncDisposable {
       await this.#source.git.source.checkOut(folder, this.#source.commit);
       return;
     }
-    await files.remove(folder);
-    await files.makeFolder(folder);
+    await this.isolation.files.remove(folder);
+    await this.isolation.files.makeFolder(folder);
   }
 
   /** Undefined when the rules are invalid. */
@@ -206,12 +214,9 @@ export class Workplace implements AsyncDisposable {
       repositoryKey: git?.key ?? '',
       defaultBranch: undefined,
       source: git?.source ?? { checkOut: () => Promise.resolve([]), restore: () => Promise.resolve([]) },
-      installs: {
-        request: () => Promise.resolve({ state: 'unavailable', reason: 'a council installs nothing' }),
-      },
       cache: openCache(env, log),
       folder: folder.environment,
-      profile: env.WHOOSH_AGENT_PROFILE,
+      variables: sharedProfileVariables(env.WHOOSH_AGENT_PROFILE),
       gitConfig: git?.gitConfig,
       timeoutMs: TOOLS_WITHIN_MS,
     });

@@ -1,18 +1,15 @@
 import { join, resolve } from 'node:path';
+import { type MergedTree } from '@whoosh/verifier/domain';
+import { GitError, type GitOptions, type GitRunner, lfsNotice, usesLfs } from '@whoosh/verifier/git';
+import { type Files } from '@whoosh/verifier/isolation';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { EXCLUDED, isAgentFile } from './domain/ignored.ts';
-import { type MergedTree } from './domain/merge-output.ts';
-import { lfsNotice, lfsServerNotice } from './domain/missing-files.ts';
-import { type GitRunner } from './git-runner.ts';
-import { GitError, type GitOptions } from './git.ts';
-import { usesLfs } from './lfs.ts';
+import { lfsServerNotice } from './domain/missing-files.ts';
 import { type Mirror } from './mirror.ts';
 import { addNestedRepositories } from './nested-repositories.ts';
 import { readHead, readSmallFile } from './read-head.ts';
 import { Submodules } from './submodules.ts';
 import { type WorkRepository } from './work-repository.ts';
-import { files } from '../sandbox/files.ts';
-import { hasSandboxes } from '../sandbox/sandboxes.ts';
 
 export interface CheckoutParts {
   readonly repository: WorkRepository;
@@ -61,6 +58,7 @@ export class Checkout {
   readonly #branches: Branches;
   readonly #parts: CheckoutParts;
   readonly #gitFolder: string;
+  readonly #files: Files;
   /** For snapshots, which leave the index of the agent as it is. */
   readonly #index: Readonly<Record<'GIT_INDEX_FILE', string>>;
 
@@ -74,6 +72,7 @@ export class Checkout {
     this.folder = folder;
     this.#branches = branches;
     this.#parts = parts;
+    this.#files = parts.git.isolation.files;
     this.#gitFolder = join(folder, '.git');
     this.#index = { GIT_INDEX_FILE: `${folder}.index` };
     this.submodules = new Submodules(folder, parts);
@@ -81,15 +80,15 @@ export class Checkout {
 
   /** Replaces the folder. Returns what is missing in it. */
   async create(commit: string): Promise<readonly string[]> {
-    await files.remove(this.folder);
-    await files.makeFolder(this.folder);
+    await this.#files.remove(this.folder);
+    await this.#files.makeFolder(this.folder);
     await this.#init(commit);
     return await this.#fill(commit, {});
   }
 
   /** Repairs what the agent or an earlier version has changed in `.git`. Only while nothing else runs git in the checkout. */
   async repair(commit: string): Promise<void> {
-    await files.remove(join(this.#gitFolder, 'index.lock')).catch(() => undefined);
+    await this.#files.remove(join(this.#gitFolder, 'index.lock')).catch(() => undefined);
     const [known, origin] = await Promise.all([
       this.#find(`${commit}^{tree}`),
       (await this.#hasOwnConfig())
@@ -97,15 +96,15 @@ export class Checkout {
         : this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
     ]);
     if (known !== undefined && origin !== '') return;
-    await files.remove(this.#gitFolder);
+    await this.#files.remove(this.#gitFolder);
     await this.#init(commit);
     await this.moveTo(commit);
   }
 
   async snapshot(): Promise<Snapshot> {
     const { repository } = this.#parts;
-    const head = (await readHead(this.#gitFolder)) ?? (await this.#find('HEAD'));
-    const mergeHead = (await files.exists(join(this.#gitFolder, 'MERGE_HEAD')))
+    const head = (await readHead(this.#files, this.#gitFolder)) ?? (await this.#find('HEAD'));
+    const mergeHead = (await this.#files.exists(join(this.#gitFolder, 'MERGE_HEAD')))
       ? await this.#find('MERGE_HEAD')
       : undefined;
     const tree = await this.#stage();
@@ -170,7 +169,7 @@ export class Checkout {
 
   /** What `git status` prints during a rebase, or while git knows of conflicts. Then the files are not what the agent means. */
   async unfinished(): Promise<string | undefined> {
-    const isRebasing = (await files.list(this.#gitFolder)).some(({ name }) =>
+    const isRebasing = (await this.#files.list(this.#gitFolder)).some(({ name }) =>
       ['rebase-merge', 'rebase-apply'].includes(name),
     );
     const isUnfinished = isRebasing || (await this.#run(['ls-files', '--unmerged'])) !== '';
@@ -179,7 +178,7 @@ export class Checkout {
 
   /** Puts the branch and the index at a commit, and keeps the files. */
   async moveTo(commit: string, staged: string = commit): Promise<void> {
-    await Promise.all(UNFINISHED.map((name) => files.remove(join(this.#gitFolder, name))));
+    await Promise.all(UNFINISHED.map((name) => this.#files.remove(join(this.#gitFolder, name))));
     await this.#moveRefs(commit);
     await this.#run(['read-tree', '--reset', staged]);
   }
@@ -200,7 +199,7 @@ export class Checkout {
       ),
     ]);
     await this.#run(['update-index', '-z', '--index-info'], { input: entries.join('') });
-    await files.write(join(this.#gitFolder, 'MERGE_HEAD'), `${theirs}\n`);
+    await this.#files.write(join(this.#gitFolder, 'MERGE_HEAD'), `${theirs}\n`);
   }
 
   /** Undoes changes of tracked files, and returns their paths. */
@@ -221,7 +220,7 @@ export class Checkout {
     const found = await Promise.all(
       names.map(async (name) => {
         const path = join(folder, name);
-        const hook = await files.readProgram(this.folder, path);
+        const hook = await this.#files.readProgram(this.folder, path);
         // The host uploads the files of Git LFS by itself.
         const isOwn = hook !== undefined && !/^#!.*\ncommand -v git-lfs.*\ngit lfs \S+ "\$@"\s*$/.test(hook);
         return isOwn ? [path] : [];
@@ -233,7 +232,8 @@ export class Checkout {
   /** Whether nobody has changed the settings of the checkout. Then git need not be asked for them. */
   async #hasOwnConfig(): Promise<boolean> {
     return (
-      this.#config !== undefined && this.#config === (await readSmallFile(join(this.#gitFolder, 'config')))
+      this.#config !== undefined &&
+      this.#config === (await readSmallFile(this.#files, join(this.#gitFolder, 'config')))
     );
   }
 
@@ -244,15 +244,15 @@ export class Checkout {
       checkout: this.folder,
     });
     const write = (path: string, text: string, flag?: 'a') =>
-      files.write(join(this.#gitFolder, path), text, flag && { flag });
+      this.#files.write(join(this.#gitFolder, path), text, flag && { flag });
     // In a sandbox, the host's repository is read-only.
-    const lfsFolder = join(hasSandboxes() ? this.#gitFolder : repository.folder, 'lfs');
+    const lfsFolder = join(this.#parts.git.isolation.isConfined ? this.#gitFolder : repository.folder, 'lfs');
     const fetched = [...mirror.refs].map(
       ([ref, id]) => [ref.replace(/^refs\/heads\//, 'refs/remotes/origin/'), id] as const,
     );
     const refs = [...new Map([...fetched, ...this.#refsAt(commit)])].map(([ref, id]) => `${id} ${ref}\n`);
     await Promise.all([
-      files.makeFolder(join(this.#gitFolder, 'hooks')),
+      this.#files.makeFolder(join(this.#gitFolder, 'hooks')),
       write('config', localConfig(origin, lfsFolder), 'a'),
       write('objects/info/alternates', `${join(repository.folder, 'objects')}\n${mirror.objects}\n`),
       write('info/exclude', EXCLUDED),
@@ -262,7 +262,7 @@ export class Checkout {
       repository.branches.has(main) &&
         write('refs/remotes/origin/HEAD', `ref: refs/remotes/origin/${main}\n`),
     ]);
-    this.#config = await readSmallFile(join(this.#gitFolder, 'config'));
+    this.#config = await readSmallFile(this.#files, join(this.#gitFolder, 'config'));
   }
 
   #refsAt(commit: string): (readonly [ref: string, id: string])[] {
@@ -282,7 +282,7 @@ export class Checkout {
       .map(([ref, id]) => `update ${ref} ${id}\n`)
       .join('');
     await this.#run(['update-ref', '--stdin'], { input });
-    await files.write(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${this.#branches.own}\n`);
+    await this.#files.write(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${this.#branches.own}\n`);
   }
 
   /** Writes the files of a tree, with those of Git LFS and of submodules. */
@@ -312,15 +312,15 @@ export class Checkout {
     const env = this.#index;
     await this.#copyIndex(env.GIT_INDEX_FILE);
     const run = (args: readonly string[], options?: GitOptions) => this.#run(args, { ...options, env });
-    await addNestedRepositories(this.folder, await this.submodules.paths(), run);
+    await addNestedRepositories(this.#files, this.folder, await this.submodules.paths(), run);
     await run(['add', '--all', '.']);
     return objectId(await run(['write-tree', '--missing-ok']));
   }
 
   async #copyIndex(copy: string): Promise<void> {
-    await Promise.all([copy, `${copy}.lock`].map((path) => files.remove(path)));
+    await Promise.all([copy, `${copy}.lock`].map((path) => this.#files.remove(path)));
     // Git compares the content of files that are as new as the index, so the copy keeps its time.
-    await files.copy(join(this.#gitFolder, 'index'), copy);
+    await this.#files.copy(join(this.#gitFolder, 'index'), copy);
   }
 
   async #find(name: string): Promise<string | undefined> {

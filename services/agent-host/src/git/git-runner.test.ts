@@ -1,7 +1,8 @@
 import { quietLog } from '@whoosh/testkit';
+import { GitError, GitRunner } from '@whoosh/verifier/git';
+import { noSandbox } from '@whoosh/verifier/isolation';
 import { afterEach, expect, test, vi } from 'vitest';
-import { GitRunner } from './git-runner.ts';
-import { GitError } from './git.ts';
+import { isWorthRepeating } from './domain/transfer-problem.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -11,6 +12,8 @@ test('while Gitea is unavailable, the transfers of a round together are repeated
   vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] });
   const log = quietLog();
   const runner = new GitRunner({
+    isolation: noSandbox(),
+    isWorthRepeating,
     config: '/dev/null',
     run: 'test',
     signal: new AbortController().signal,

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type FileChange, isFile } from '../domain/diff.ts';
+import { type FileChange, isFile } from '@whoosh/verifier/domain';
+import { usesLfs } from '@whoosh/verifier/git';
 import { type WorkRepository } from './work-repository.ts';
 
 /** Each pointer is smaller, says the specification of Git LFS. */
@@ -13,13 +14,6 @@ const STORE = 'lfs/objects';
 /** Whether this round has stored a file of Git LFS. */
 export function hasLfsObjects(repository: WorkRepository): boolean {
   return existsSync(join(repository.folder, STORE));
-}
-
-export async function usesLfs(repository: WorkRepository, tree: string): Promise<boolean> {
-  if (!repository.mayHave(tree, '.gitattributes')) return false;
-  const args = ['grep', '--quiet', 'filter=lfs', tree, '--', ':(glob)**/.gitattributes'];
-  const search = async () => String((await repository.answer(args, { accept: [0, 1] })).code);
-  return (await repository.known.ask('lfs', [repository.known.tree(tree) ?? tree], search)) === '0';
 }
 
 /** Changed files of a tree that belong into Git LFS, but are no pointers. This happens on a machine without git-lfs. */

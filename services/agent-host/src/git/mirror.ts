@@ -1,10 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { glob, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CacheEntry } from '../cache/cache.ts';
+import { type CacheEntry } from '@whoosh/verifier';
+import { GitError, type GitOptions, type GitRunner } from '@whoosh/verifier/git';
 import { type Origin } from './domain/git-config.ts';
-import { type GitRunner } from './git-runner.ts';
-import { GitError, type GitOptions } from './git.ts';
 
 const FETCH = ['fetch', '--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
 /** A round that waits for its provider still needs the commits that people have replaced meanwhile. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { encodePaths } from './domain/path-bytes.ts';
-import { type GitOptions } from './git.ts';
-import { files, staysInside } from '../sandbox/files.ts';
+import { encodePaths } from '@whoosh/verifier/domain';
+import { type GitOptions } from '@whoosh/verifier/git';
+import { type Files, staysInside } from '@whoosh/verifier/isolation';
 
 const EMPTY_FILE = 'e69de29bb2d1d6434b8b29ae775ad8c2e48c5391';
 
@@ -10,6 +10,7 @@ const EMPTY_FILE = 'e69de29bb2d1d6434b8b29ae775ad8c2e48c5391';
  * fail when they have no commit. It adds the files of a folder that has an entry in the index, and removes an entry without a file.
  */
 export async function addNestedRepositories(
+  files: Files,
   checkout: string,
   submodules: readonly string[],
   run: (args: readonly string[], options?: GitOptions) => Promise<string>,
@@ -25,7 +26,7 @@ export async function addNestedRepositories(
       .flatMap((entry) => /^160000 \w+ \d\t(.*)$/s.exec(entry)?.[1] ?? /^(.*)\/$/s.exec(entry)?.[1] ?? []);
     const folders: string[] = [];
     for (const folder of candidates)
-      if (!known.has(folder) && staysInside(folder) && (await isRepository(join(checkout, folder))))
+      if (!known.has(folder) && staysInside(folder) && (await isRepository(files, join(checkout, folder))))
         folders.push(folder);
     if (folders.length === 0) return;
     for (const folder of folders) known.add(folder);
@@ -35,7 +36,7 @@ export async function addNestedRepositories(
 }
 
 /** Submodules and other working trees have a file `.git`. */
-async function isRepository(folder: string): Promise<boolean> {
+async function isRepository(files: Files, folder: string): Promise<boolean> {
   const path = join(folder, '.git');
   return (await files.status(path, encodePaths(path)))?.kind === 'folder';
 }

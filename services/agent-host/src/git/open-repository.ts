@@ -3,18 +3,17 @@ import { join } from 'node:path';
 import { type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Cache } from '../cache/cache.ts';
-import { findProgram } from '../environment/programs.ts';
-import { type CheckoutSource } from '../environment/types.ts';
+import { type Cache, type CheckoutSource, findProgram } from '@whoosh/verifier';
+import { type Author } from '@whoosh/verifier/domain';
+import { git, GitRunner } from '@whoosh/verifier/git';
+import { type Isolation } from '@whoosh/verifier/isolation';
 import { type Branches, Checkout } from './checkout.ts';
-import { type Author, globalConfig } from './domain/git-config.ts';
-import { GitRunner } from './git-runner.ts';
-import { git } from './git.ts';
+import { globalConfig } from './domain/git-config.ts';
+import { isWorthRepeating } from './domain/transfer-problem.ts';
 import { LocalRelay, type RemoteAccess } from './local-relay.ts';
 import { Mirror } from './mirror.ts';
 import { Remote } from './remote.ts';
 import { WorkRepository } from './work-repository.ts';
-import { share } from '../sandbox/sandboxes.ts';
 
 /** For a monitor of an earlier version, and one whose token may not read its user. */
 export const UNKNOWN_AUTHOR: Author = { name: 'WHOOSH', email: 'whoosh@localhost' };
@@ -24,6 +23,7 @@ export interface RepositoryOptions {
   /** The folder of the round. */
   readonly folder: string;
   readonly cache: Cache;
+  readonly isolation: Isolation;
   readonly remote: RemoteAccess;
   readonly facts: work.GitFacts | undefined;
   /** By default, checkouts are on the default branch. */
@@ -51,7 +51,7 @@ export interface OpenRepository extends AsyncDisposable {
 
 /** Connects the git of one round: the local relay, the mirror in the cache, and the host's own repository. It fetches nothing yet. */
 export async function openRepository(options: RepositoryOptions): Promise<OpenRepository> {
-  const { folder, cache, facts, mayPush = true, run, signal, log } = options;
+  const { folder, cache, facts, isolation, mayPush = true, run, signal, log } = options;
   const {
     author = UNKNOWN_AUTHOR,
     server_urls: serverUrls = [UNKNOWN_SERVER],
@@ -65,7 +65,7 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
   const own = join(folder, 'host.gitconfig');
   const config = globalConfig({ author, serverUrls, relayUrl: relay.url('read'), hasLfs });
   await writeFile(own, config, { mode: 0o600 });
-  const runner = new GitRunner({ config: own, run, signal, log });
+  const runner = new GitRunner({ config: own, isolation, isWorthRepeating, run, signal, log });
   const origin = { url: `${serverUrl}${relay.name}.git`, isPartial: !cache.isShared };
   const key = facts?.repository_id ?? `${options.remote.endpoint} ${relay.name}`;
   const mirror = new Mirror(
@@ -77,7 +77,7 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
   const repository = await WorkRepository.open(join(folder, 'repository.git'), origin, mirror, runner);
   await mkdir(mirror.folder, { recursive: true });
   resources.use(
-    share({
+    isolation.share({
       readable: [own, repository.folder, mirror.folder],
       ports: [Number(new URL(relay.url('read')).port)],
     }),

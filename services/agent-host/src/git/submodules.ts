@@ -1,8 +1,7 @@
 import { join } from 'node:path';
+import { GitError, type GitRunner } from '@whoosh/verifier/git';
+import { staysInside } from '@whoosh/verifier/isolation';
 import { submoduleNotice } from './domain/missing-files.ts';
-import { type GitRunner } from './git-runner.ts';
-import { GitError } from './git.ts';
-import { files, staysInside } from '../sandbox/files.ts';
 
 /** A submodule can be on a host that never answers. So an outage does not get the patience that the own repository gets. */
 const ATTEMPTS_MAX = 2;
@@ -24,7 +23,7 @@ export class Submodules {
 
   /** As `.gitmodules` names them now. */
   async paths(): Promise<readonly string[]> {
-    if (!(await files.exists(join(this.#folder, '.gitmodules')))) return [];
+    if (!(await this.#git.isolation.files.exists(join(this.#folder, '.gitmodules')))) return [];
     const args = ['config', '--file', '.gitmodules', '-z', '--get-regexp', String.raw`^submodule\..*\.path$`];
     const { output } = await this.#git.once(args, {
       checkout: this.#folder,
@@ -70,7 +69,7 @@ export class Submodules {
   /** Undefined when the submodule is not checked out, or the command fails. */
   async #inside(path: string, args: readonly string[]): Promise<string | undefined> {
     const cwd = join(this.#folder, path);
-    if (!staysInside(path) || !(await files.exists(join(cwd, '.git')))) return undefined;
+    if (!staysInside(path) || !(await this.#git.isolation.files.exists(join(cwd, '.git')))) return undefined;
     const { code, output } = await this.#git.once(args, {
       checkout: this.#folder,
       cwd,

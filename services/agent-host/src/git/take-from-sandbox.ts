@@ -7,9 +7,7 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { settleAll } from '@whoosh/lifecycle';
-import { files } from '../sandbox/files.ts';
-import { startProcess } from '../sandbox/sandboxes.ts';
-import { type GitRunner } from './git-runner.ts';
+import { type GitRunner } from '@whoosh/verifier/git';
 
 const LFS_OBJECT = /^lfs\/objects\/([0-9a-f]{2})\/([0-9a-f]{2})\/(\1\2[0-9a-f]{60})$/;
 
@@ -35,17 +33,24 @@ export async function takeFromSandbox({ git, checkout, repositories, commit, kno
       .once(['unpack-objects', '-q'], { cwd: own, env: { GIT_DIR: own }, input: pack })
       .finally(() => pack.unpipe().resume()),
   ]);
-  for (const path of await files.glob(gitFolder, ['lfs/objects/*/*/*'])) {
+  for (const path of await git.isolation.files.glob(gitFolder, ['lfs/objects/*/*/*'])) {
     const id = LFS_OBJECT.exec(path)?.[3];
     if (id !== undefined && !repositories.some((folder) => existsSync(join(folder, path))))
-      await takeLfsObject(join(gitFolder, path), join(own, path), id, git.signal);
+      await takeLfsObject(join(gitFolder, path), join(own, path), id, git);
   }
 }
 
 /** A file with another content stays behind, and counts as missing. */
-async function takeLfsObject(from: string, to: string, id: string, signal: AbortSignal): Promise<void> {
+async function takeLfsObject(
+  from: string,
+  to: string,
+  id: string,
+  { isolation, signal }: GitRunner,
+): Promise<void> {
   await mkdir(dirname(to), { recursive: true });
-  const reader = startProcess(from, { program: 'cat', args: [from], cwd: '/', env: {}, hasInput: false });
+  const reader = isolation
+    .sandboxOf(from)
+    .spawn({ program: 'cat', args: [from], cwd: '/', env: {}, hasInput: false });
   const hash = createHash('sha256');
   reader.stdout.on('data', (chunk: Buffer) => hash.update(chunk));
   await Promise.all([

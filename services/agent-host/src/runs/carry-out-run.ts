@@ -6,22 +6,22 @@ import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { openCache } from '../cache/cache.ts';
-import { openRoom } from '../checks/room.ts';
+import { readCommitRules } from '@whoosh/verifier';
+import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { type StartEnv } from '../config.ts';
-import { type Activity } from '../domain/activity.ts';
-import { checkImage } from '../environment/image.ts';
 import { openRepository } from '../git/open-repository.ts';
+import { FolderLimit } from '../machine/folder-limit.ts';
+import { checkImage } from '../machine/image.ts';
+import { isIsolated, openIsolation } from '../machine/open-isolation.ts';
+import { openCache, openRunSlots } from '../machine/shared-resources.ts';
+import { reasonOf } from '../round/reason-of.ts';
+import { type Activity } from '../status/domain/activity.ts';
 import { withRetry } from '../with-retry.ts';
-import { FolderLimit } from '../work/folder-limit.ts';
-import { readPlan } from '../work/read-plan.ts';
-import { reasonOf } from '../work/reason-of.ts';
 import { checkHead } from './check-head.ts';
 import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
 import { trySetup } from './try-setup.ts';
-import { isIsolated, openSandboxes } from '../work/open-sandboxes.ts';
 
 export interface RunOptions {
   readonly env: Readonly<StartEnv>;
@@ -66,13 +66,13 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
 
 async function workInFolder(options: RunOptions, id: string, folder: string): Promise<RunResult> {
   const { env, session, log } = options;
-  const room = openRoom(env, openCache(env, log));
+  const slots = openRunSlots(env, openCache(env, log));
   const mibMax = env.WHOOSH_AGENT_DISK_MAX_MIB;
-  await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => room.close() });
+  await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => slots.close() });
   const signal = AbortSignal.any([options.signal, limit.full]);
   const readWork = () => withRetry(() => session.rest.runWork(id), signal, log, READ_ATTEMPTS_MAX);
   try {
-    const result = await workOnBranch({ ...options, signal, room }, readWork, folder);
+    const result = await workOnBranch({ ...options, signal, slots, limit }, readWork, folder);
     signal.throwIfAborted();
     return result;
   } catch (cause) {
@@ -83,7 +83,15 @@ async function workInFolder(options: RunOptions, id: string, folder: string): Pr
 }
 
 async function workOnBranch(
-  { env, session, room, report, signal, log }: RunOptions & Pick<OpenRun, 'room'>,
+  {
+    env,
+    session,
+    slots,
+    limit,
+    report,
+    signal,
+    log,
+  }: RunOptions & Pick<OpenRun, 'slots'> & { readonly limit: FolderLimit },
   readWork: () => Promise<environments.RunWork>,
   folder: string,
 ): Promise<RunResult> {
@@ -95,20 +103,20 @@ async function workOnBranch(
   const branches = { base: branch, own: head?.pull ? branch : (head?.branch ?? branch) };
   const isTrusted = head?.pull?.is_trusted !== false;
   if (!isTrusted && !isIsolated(env)) return failedRun(NOT_ISOLATED);
-  const common = { cache: openCache(env, log), run: session.agentId, signal, log };
   const remote = {
     endpoint,
     repository: async () => (await readWork()).repository,
     token: () => session.token,
   };
   report({ state: 'planning', notes: 'fetches the repository' });
-  await using _sandboxes = await openSandboxes({ env, folder, isTrusted, log });
+  await using isolation = await openIsolation({ env, folder, limit, isTrusted, log });
+  const common = { cache: openCache(env, log), isolation, run: session.agentId, signal, log };
   await using opened = await openRepository({ ...common, folder, remote, facts: work.git, branches });
   const commit = (await opened.repository.fetch([branch, branches.own, work.git.default_branch])).get(branch);
   if (commit === undefined && head !== undefined) return failedRun(`The branch ${branch} does not exist.`);
   if (commit === undefined)
     return failedRun(`${work.repository} has no commit on its default branch \`${branch}\`. Push one first.`);
-  const rules = await readPlan(opened.repository, commit);
+  const rules = await readCommitRules(opened.repository, commit);
   if (typeof rules === 'string')
     return failedRun(`\`${RULES_FILE}\` on the branch ${branch} is invalid: ${rules}.`);
   const { problem, notice } = checkImage(rules.plan.image, env);
@@ -117,7 +125,7 @@ async function workOnBranch(
   const run: OpenRun = {
     work,
     session,
-    room,
+    slots,
     commit,
     rules,
     notices: [...rules.notices, ...(notice === undefined ? [] : [notice])],
@@ -128,7 +136,7 @@ async function workOnBranch(
       source: opened.source,
       gitConfig: opened.gitConfig,
       folder: join(folder, 'environment'),
-      profile,
+      variables: sharedProfileVariables(profile),
       timeoutMs: Math.min(minutesMax, rules.file.limits.turn_minutes ?? minutesMax) * MINUTE_MS,
       // The output is in the result. A transcript would store it in a stream of NATS.
       transcript: { add: () => undefined, newId },

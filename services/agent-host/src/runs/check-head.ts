@@ -2,24 +2,22 @@
  * Checks a head of a pull request that no agent has submitted. The rules are those of the base branch, as in a round. On the tip of the base
  * itself, only the acceptance tests run, or the search for a breakage.
  */
-import { join } from 'node:path';
 import { environments } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { createChecks } from '../checks/checks.ts';
-import { sharingOf } from '../checks/stored-results.ts';
-import { createEnvironment } from '../environment/environment.ts';
-import { trustedInstalls } from '../environment/trusted-installs.ts';
+import {
+  findBreakage,
+  findBrokenTests,
+  openVerifier,
+  planOfChange,
+  readCommitRules,
+  verifyChange,
+} from '@whoosh/verifier';
+import { resultStore } from '../evidence/result-store.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
-import { startEarly } from '../proof/start-early.ts';
-import { findBreakage } from '../reproduction/find-breakage.ts';
-import { unrunTests } from '../work/prover.ts';
-import { planOfChange, readPlan } from '../work/read-plan.ts';
+import { trustedInstalls } from '../installs/trusted-installs.ts';
+import { fetchUpdate } from '../round/dependency-update.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
-import { examinePull } from './examine-pull.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
-import { proveHead } from './prove-head.ts';
-
-const NO_WORKSPACE = { countBackground: () => Promise.resolve(0), stopBackground: () => Promise.resolve() };
 
 /** Its install is a run of its own on the default branch, so this process never has a secret. */
 export async function checkHead(
@@ -36,8 +34,8 @@ export async function checkHead(
     renewal,
   }: environments.RunHead,
 ): Promise<RunResult> {
-  const { work, session, room, commit: base, rules, options } = run;
-  const { folder, cache, signal, log } = options;
+  const { work, session, slots, commit: base, rules, options } = run;
+  const { cache, signal, log } = options;
   const isThere = pull
     ? await repository.fetchPull(pull.number, head)
     : repository.branches.get(branch) === head;
@@ -47,9 +45,12 @@ export async function checkHead(
   const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
   const checked = renewal ? await mergeForChecks(repository, head, base) : head;
   const plan = isTip ? rules.plan : await planOfChange(repository, checked, rules, order !== undefined);
-  await using environment = createEnvironment({
+  await using verifier = openVerifier({
     ...options,
-    plan,
+    repository,
+    slots,
+    store: pull?.is_trusted === false ? undefined : resultStore(session.rest, work.id),
+    plan: isTip && !wanted ? { ...plan, checks: [] } : plan,
     // The install of the default branch can contain what only the secrets of the repository give access to.
     defaultBranch:
       plan === rules.plan && pull?.is_trusted !== false
@@ -57,38 +58,27 @@ export async function checkHead(
         : undefined,
     installs: trustedInstalls({ session, signal, log }),
   });
-  const sharer = { rest: session.rest, id: work.id };
-  await using checks = createChecks({
-    ...options,
-    room,
-    repository,
-    sharing: pull?.is_trusted === false ? undefined : sharingOf(sharer, repository, options.profile),
-    plan: isTip && !wanted ? { ...plan, checks: [] } : plan,
-    environment,
-    folder: join(folder, 'checks'),
-  });
-  const runner = { repository, checks, all: plan.checks, beside: NO_WORKSPACE };
   if (wanted) {
-    const breakage = await findBreakage({ ...runner, needsSecrets: plan.secrets.length > 0 }, head, wanted);
+    const breakage = await findBreakage({ ...verifier, needsSecrets: plan.secrets.length > 0 }, head, wanted);
     await cache.trim(signal);
     const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
     return { outcome, reason: null, report: { ...emptyReport(run), breakage } };
   }
   const commits = { head: checked, base: await repository.mergeBase(base, checked), order };
-  const meanwhile =
-    (pull ?? renewal)?.proof && plan === rules.plan
-      ? startEarly({ repository, commits, all: plan.checks })
-      : undefined;
-  const { results, notices, head: tried } = await checks.run({ ...commits, meanwhile }, NO_WORKSPACE);
-  const proving = { ...runner, commits, head: tried, areNew: plan !== rules.plan };
-  const found = pull && (await examinePull(proving, results, pull));
-  const proof = renewal?.proof && (await proveHead(proving, results, renewal.proof));
+  if (renewal?.proof?.update) await fetchUpdate(repository, renewal.proof.update);
+  const evidence = await verifyChange(verifier, {
+    ...commits,
+    areNew: plan !== rules.plan,
+    proof: renewal?.proof ?? pull?.proof,
+  });
+  const { checks, proof, notices, run: tried } = evidence;
+  const failing = pull && !pull.proof && findBrokenTests(evidence);
   const merged =
     checked === head
       ? []
       : [`The checks have run on a merge of this commit with \`${baseBranch}\` at ${base.slice(0, 10)}.`];
   await cache.trim(signal);
-  const hasFailed = results.some(isBlocking);
+  const hasFailed = checks.some(isBlocking);
   return {
     outcome: hasFailed ? 'failed' : 'passed',
     reason: hasFailed ? 'A check has failed, or could not run.' : null,
@@ -96,10 +86,10 @@ export async function checkHead(
       ...emptyReport(run),
       branch: baseBranch,
       commit: head,
-      checks: [...results, ...unrunTests(proof)],
+      checks: [...checks],
       notices: [...run.notices, ...notices, ...merged],
       merged_into: mergedInto,
-      ...found,
+      ...(failing && { failing }),
       ...(proof && { proof }),
       ...(commits.base !== base && { base_state: 'ahead' }),
       ...(tried?.acceptance && { acceptance: [...tried.acceptance] }),
@@ -119,7 +109,7 @@ async function mergeForChecks(repository: WorkRepository, head: string, base: st
 async function readDefaultBranch({ work, commit: base, rules }: OpenRun, repository: WorkRepository) {
   const commit = repository.branches.get(work.git.default_branch);
   if (commit === undefined) return undefined;
-  const read = commit === base ? rules : await readPlan(repository, commit);
+  const read = commit === base ? rules : await readCommitRules(repository, commit);
   return typeof read === 'string' ? undefined : { commit, plan: read.plan };
 }
 

@@ -1,16 +1,14 @@
 import { type environments } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type Room } from '../checks/room.ts';
-import { type EnvironmentOptions } from '../environment/types.ts';
-import { type ReadPlan } from '../work/read-plan.ts';
+import { type CommitRules, type EnvironmentOptions, type RunSlots } from '@whoosh/verifier';
 
 /** A run whose default branch, or the base branch of its pull request, has been fetched, and has valid rules. */
 export interface OpenRun {
   readonly work: environments.RunWork;
   readonly session: Pick<AgentSession, 'rest' | 'token'>;
-  readonly room: Room;
+  readonly slots: RunSlots;
   readonly commit: string;
-  readonly rules: ReadPlan;
+  readonly rules: CommitRules;
   readonly notices: readonly string[];
   readonly options: Omit<EnvironmentOptions, 'installs' | 'defaultBranch'>;
 }

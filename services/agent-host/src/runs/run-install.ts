@@ -1,9 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RestError } from '@whoosh/deployed-agent';
-import { buildInstall } from '../environment/install/build-install.ts';
+import { buildInstall } from '@whoosh/verifier';
 import { withRetry } from '../with-retry.ts';
-import { uploadArchive } from '../environment/archive-transfer.ts';
+import { uploadArchive } from '../installs/archive-transfer.ts';
 import { failedRun, missingSecrets, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 

@@ -1,12 +1,9 @@
-import { join } from 'node:path';
 import { CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { proposedRulesFile } from '@whoosh/repository-rules';
-import { runChecksAlone } from '../checks/run-checks.ts';
-import { listUncovered } from '../checks/uncovered-code.ts';
-import { pathList } from '../domain/path-list.ts';
-import { createEnvironment } from '../environment/environment.ts';
-import { trustedInstalls } from '../environment/trusted-installs.ts';
+import { pathList } from '@whoosh/stdx';
+import { listUncovered, openVerifier } from '@whoosh/verifier';
 import { type WorkRepository } from '../git/work-repository.ts';
+import { trustedInstalls } from '../installs/trusted-installs.ts';
 import { type RunResult } from './domain/run-result.ts';
 import { setupResult } from './domain/setup-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
@@ -14,14 +11,14 @@ import { emptyReport, type OpenRun } from './open-run.ts';
 /** Prepares a checkout as a task would, and runs all checks once. Its install is a run of its own, so this process never has a secret. */
 export async function trySetup(run: OpenRun, repository: WorkRepository): Promise<RunResult> {
   const { session, commit, rules, options } = run;
-  const { plan, folder, cache, signal, log } = options;
-  await using environment = createEnvironment({
+  const { plan, cache, signal, log } = options;
+  await using verifier = openVerifier({
     ...options,
+    repository,
     defaultBranch: { commit, plan },
     installs: trustedInstalls({ session, signal, log }),
   });
-  const place = { ...options, environment, folder: join(folder, 'checks') };
-  const tried = await runChecksAlone(place, { commit, checks: plan.checks });
+  const tried = await verifier.checks.runOn({ commit, checks: plan.checks }, verifier.background);
   await cache.trim(signal);
   const uncovered = listUncovered(plan, await repository.paths(commit), tried);
   // Declared checks count for the whole repository, so they would make unchecked code green.

@@ -6,9 +6,14 @@ import { dirname, join } from 'node:path';
 import { deleteFolder, killProcessesWith } from '@whoosh/lifecycle';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { quietLog } from '@whoosh/testkit';
-import { Cache } from '../../src/cache/cache.ts';
-import { createEnvironment } from '../../src/environment/environment.ts';
-import { type CheckoutSource, type EnvironmentOptions, type Workspace } from '../../src/environment/types.ts';
+import {
+  Cache,
+  type CheckoutSource,
+  createEnvironment,
+  type EnvironmentOptions,
+  type Workspace,
+} from '@whoosh/verifier';
+import { noSandbox } from '@whoosh/verifier/isolation';
 import { type NewEntry } from '../../src/transcript/domain/entry.ts';
 
 const EMPTY_PLAN: EnvironmentPlan = {
@@ -94,7 +99,7 @@ export class TestRepository implements AsyncDisposable {
       installs: { request: () => Promise.resolve({ state: 'unavailable', reason: 'No runtime.' }) },
       cache: this.cache(),
       folder: join(this.folder, randomUUID()),
-      profile: undefined,
+      isolation: noSandbox(),
       gitConfig: undefined,
       run: this.run,
       timeoutMs: 100_000,

@@ -1,8 +1,8 @@
 /** The sandboxes of a host that runs as in a container. `make test-swarm` tries them in a real one. */
 import { randomUUID } from 'node:crypto';
 import { processesWith } from '@whoosh/lifecycle';
+import { landlockProblem } from '@whoosh/verifier/isolation';
 import { describe, expect, test } from 'vitest';
-import { landlockProblem } from '../../src/sandbox/landlock/landlock.ts';
 import { TASK } from '../play-round.ts';
 import { TestGateway } from '../test-gateway.ts';
 import { openMachine, thrice, trying } from './user-machine.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { until } from '@whoosh/testkit';
+import { landlockProblem } from '@whoosh/verifier/isolation';
 import { expect, test } from 'vitest';
-import { landlockProblem } from '../../src/sandbox/landlock/landlock.ts';
 import { TASK } from '../play-round.ts';
 import { TestGateway } from '../test-gateway.ts';
 import { bubblewrap, openMachine } from './user-machine.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
+import { joinSockets } from '@whoosh/verifier/isolation';
 import { onTestFinished } from 'vitest';
-import { joinSockets } from '../../src/sandbox/inside/sockets.ts';
 
 /** Only `machine` belongs to an interface. */
 export const ADDRESSES = { public: '11.0.0.1', machine: '11.0.1.1', private: '10.0.7.1' };

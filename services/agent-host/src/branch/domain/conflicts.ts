@@ -1,7 +1,14 @@
 /** Explains each kind of conflict to the agent, and its resolution to the reader. */
-import { type Entry, type FileChange, GONE, isFile, isGitLink, isSame } from '../../domain/diff.ts';
-import { pathList } from '../../domain/path-list.ts';
-import { type Conflict } from '../../git/domain/merge-output.ts';
+import { pathList } from '@whoosh/stdx';
+import {
+  type Conflict,
+  type Entry,
+  type FileChange,
+  GONE,
+  isFile,
+  isGitLink,
+  isSame,
+} from '@whoosh/verifier/domain';
 
 const CONFLICTS_MAX = 50;
 

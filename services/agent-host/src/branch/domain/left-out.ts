@@ -1,9 +1,9 @@
 /** What git would commit, and WHOOSH does not. The pull request names all of it. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
-import { type FileChange, isSame } from '../../domain/diff.ts';
-import { pathList } from '../../domain/path-list.ts';
-import { isProposal, realName, withRealNames } from '../../domain/proposals.ts';
-import { isInstruction } from '../../domain/protected-files.ts';
+import { pathList } from '@whoosh/stdx';
+import { type FileChange, isSame } from '@whoosh/verifier/domain';
+import { isProposal, realName, withRealNames } from '../../rules/proposals.ts';
+import { isInstruction } from '../../rules/protected-files.ts';
 
 const REASONS = {
   protected: `a person must make this change. \`paths.allowed\` in \`${RULES_FILE}\` can allow it, unless \`paths.protected\` names it`,

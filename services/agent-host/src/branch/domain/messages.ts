@@ -1,8 +1,7 @@
 import { maskSecrets, withoutControls } from '@whoosh/stdx';
-import { truncateText } from '../../domain/fit-submission.ts';
-import { withoutClosingWords } from '../../domain/sanitize-commit-text.ts';
-import { type Commit } from '../../git/domain/commit-object.ts';
-import { type Author } from '../../git/domain/git-config.ts';
+import { type Author, type Commit } from '@whoosh/verifier/domain';
+import { truncateText } from '../../results/fit-submission.ts';
+import { withoutClosingWords } from './sanitize-commit-text.ts';
 
 const MESSAGE_CHARACTERS_MAX = 64_000;
 

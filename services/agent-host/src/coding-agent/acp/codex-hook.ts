@@ -5,7 +5,7 @@ import { type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { type ToolCallUpdate } from '@agentclientprotocol/sdk';
 import * as z from 'zod';
-import { HOOK_COMMAND } from '../../domain/adapters/codex.ts';
+import { HOOK_COMMAND } from '../domain/adapters/codex.ts';
 import { AgentUnusable } from '../coding-agent.ts';
 
 const PROGRAM = fileURLToPath(new URL('./ask-host.ts', import.meta.url));

@@ -1,5 +1,5 @@
 import { existsSync, globSync, readlinkSync } from 'node:fs';
-import { type Disk } from '../../domain/permission/places.ts';
+import { type Disk } from '../domain/permission/places.ts';
 
 export const disk: Disk = {
   exists: existsSync,

@@ -11,8 +11,8 @@ import {
   type SetSessionConfigOptionResponse,
 } from '@agentclientprotocol/sdk';
 import { assert } from '@whoosh/stdx';
-import { type Adapter } from '../../domain/adapters/adapter.ts';
-import { askingMode } from '../../domain/adapters/adapters.ts';
+import { type Adapter } from '../domain/adapters/adapter.ts';
+import { askingMode } from '../domain/adapters/adapters.ts';
 import { AgentUnusable, type CodingAgentOptions } from '../coding-agent.ts';
 import { trustHook } from './codex-hook.ts';
 

@@ -2,13 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type SessionUpdate, type ToolCallUpdate } from '@agentclientprotocol/sdk';
-import { type Adapter } from '../../domain/adapters/adapter.ts';
-import { findProblem, rejectionText } from '../../domain/permission/permission.ts';
-import { type Scope } from '../../domain/permission/places.ts';
 import { type CodingAgentOptions } from '../coding-agent.ts';
+import { type Adapter } from '../domain/adapters/adapter.ts';
+import { findProblem, rejectionText } from '../domain/permission/permission.ts';
+import { type Scope } from '../domain/permission/places.ts';
 import { disk } from './disk.ts';
-import { hasSandboxes } from '../../sandbox/sandboxes.ts';
-import { temporaryFolder } from '../../sandbox/temporary-folders.ts';
 
 const OPEN_CALLS_MAX = 200;
 /** The id of OpenHands' request, which is empty and stands for all tool calls that it has announced. */
@@ -23,21 +21,21 @@ export class Permissions {
   #unanswered: string | undefined;
 
   constructor(options: CodingAgentOptions, adapter: Adapter | undefined) {
-    const { profile, checkout, home, environment } = options;
+    const { profile, checkout, home, environment, isolation } = options;
     this.#options = options;
     this.#scope = {
       checkout,
-      folders: [home, temporaryFolder(home), adapter?.outputFolder?.(options) ?? home],
+      folders: [home, isolation.temporary.find(home), adapter?.outputFolder?.(options) ?? home],
       readableFolders: options.readableFolders ?? [],
       onlyReads: options.onlyReads === true,
       variables: environment,
       canSearchWeb: profile.web_search === true,
       mcpServers: Object.keys(profile.mcp_servers ?? {}),
       // With the operator's login, the sandbox has a file that no tool should read.
-      isConfined: hasSandboxes() && profile.login === 'relay',
+      isConfined: isolation.isConfined && profile.login === 'relay',
       hasWideSearch:
         adapter?.settingsFile !== undefined &&
-        (hasSandboxes() || addsFolders(join(checkout, adapter.settingsFile))),
+        (isolation.isConfined || addsFolders(join(checkout, adapter.settingsFile))),
       disk,
     };
   }

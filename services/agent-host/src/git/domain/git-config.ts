@@ -1,7 +1,4 @@
-export interface Author {
-  readonly name: string;
-  readonly email: string;
-}
+import { type Author } from '@whoosh/verifier/domain';
 
 export interface GitAccess {
   readonly author: Author;

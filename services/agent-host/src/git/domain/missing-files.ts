@@ -1,20 +1,7 @@
 /** What a checkout lacks. The agent reads it in its prompt, and people in the pull request. */
-import { pathList } from '../../domain/path-list.ts';
+import { pathList } from '@whoosh/stdx';
 
 const REASON_CHARACTERS_MAX = 500;
-
-/** @param listed the output of `git lfs ls-files`; undefined when the machine has no git-lfs */
-export function lfsNotice(listed: string | undefined): string[] {
-  if (listed === undefined) {
-    return [
-      'This repository uses Git LFS, but git-lfs is not installed where the agent runs. The checkout has only the pointers to these files.',
-    ];
-  }
-  const pointers = [...listed.matchAll(/^\w+ - (.+)$/gm)].map(([, path = '']) => path);
-  return pointers.length === 0
-    ? []
-    : [`Git LFS could not download ${pathList(pointers)}. The checkout has only the pointers.`];
-}
 
 /** @param config the text of `.lfsconfig` */
 export function lfsServerNotice(config: string | undefined, originUrl: string): string[] {

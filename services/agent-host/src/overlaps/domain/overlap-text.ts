@@ -1,6 +1,5 @@
 import { type claimedWork } from '@whoosh/contracts';
-import { delimit, withoutControls } from '@whoosh/stdx';
-import { pathList } from '../../domain/path-list.ts';
+import { delimit, withoutControls, pathList } from '@whoosh/stdx';
 
 const FILES_MAX = 30;
 

@@ -1,6 +1,6 @@
 import { environments } from '@whoosh/contracts';
+import { type Outcome } from '@whoosh/verifier/domain';
 import { expect, test } from 'vitest';
-import { type Outcome } from '../../checks/domain/outcome.ts';
 import { fitRun, missingSecrets } from './run-result.ts';
 import { setupResult } from './setup-result.ts';
 

@@ -7,15 +7,9 @@ import {
   type upkeep,
   work,
 } from '@whoosh/contracts';
-import {
-  beginningOf,
-  endOf,
-  fitChecks,
-  fitList,
-  fitProof,
-  publishable,
-} from '../../domain/fit-submission.ts';
-import { storedName } from '../../reproduction/domain/failures.ts';
+import { beginningOf, endOf, publishable } from '@whoosh/stdx';
+import { storedName } from '@whoosh/verifier/domain';
+import { fitChecks, fitList, fitProof } from '../../results/fit-submission.ts';
 
 export type RunResult = Omit<RequestOf<typeof environments.submitRun>, 'id'>;
 

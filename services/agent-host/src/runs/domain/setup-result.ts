@@ -1,10 +1,8 @@
 /** What a trial of the setup reports. It has no change to compare, so each failure is one of the default branch. */
 import { type environments, type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
-import { type Outcome } from '../../checks/domain/outcome.ts';
-import { describeStep, findBlockingStep } from '../../checks/domain/preparation.ts';
-import { checkResult } from '../../checks/domain/verdict.ts';
-import { type Step } from '../../environment/types.ts';
+import { type Step } from '@whoosh/verifier';
+import { checkResult, describeStep, findBlockingStep, type Outcome } from '@whoosh/verifier/domain';
 import { type RunResult } from './run-result.ts';
 
 const PATHS_SHOWN_MAX = 5;

@@ -1,6 +1,6 @@
-import { splitDiff } from '../../domain/diff.ts';
+import { shorten } from '@whoosh/stdx';
+import { splitDiff } from '@whoosh/verifier/domain';
 import { type NewEntry } from './entry.ts';
-import { shorten } from './shorten.ts';
 
 const FILES_MAX = 30;
 const FILE_CHARACTERS_MAX = 6_000;

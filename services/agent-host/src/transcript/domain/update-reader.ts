@@ -5,9 +5,9 @@ import {
   type ToolCallUpdate,
 } from '@agentclientprotocol/sdk';
 import { transcripts } from '@whoosh/contracts';
+import { shorten } from '@whoosh/stdx';
 import { editText } from './diff-entries.ts';
 import { type NewEntry } from './entry.ts';
-import { shorten } from './shorten.ts';
 
 const TITLE_CHARACTERS_MAX = 300;
 const INPUT_CHARACTERS_MAX = 1_000;

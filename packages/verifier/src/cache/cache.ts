@@ -1,0 +1,158 @@
+import { randomUUID } from 'node:crypto';
+import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { sha256Hex } from '@whoosh/stdx';
+import { type Log } from '@whoosh/lifecycle/telemetry';
+import { sizeMib } from './size-mib.ts';
+
+export interface CacheOptions {
+  readonly folder: string;
+  /** Whether the hosts of other tasks use the same folder. */
+  readonly isShared: boolean;
+  readonly mibMax: number;
+  readonly log: Log;
+}
+
+export type CacheKind = 'repository' | 'tools' | 'install';
+
+/** Dispose allows other hosts to delete it. */
+export interface CacheEntry extends Disposable {
+  /** May not exist yet. */
+  readonly folder: string;
+  /** Waits until no other host changes this entry. The lock of a killed host expires. */
+  lock(signal: AbortSignal): Promise<AsyncDisposable>;
+}
+
+const TOUCH_INTERVAL_MS = 2_000;
+const LOCK_EXPIRES_MS = 30_000;
+const LOCK_POLL_MS = 50;
+/** A restarted host continues its round with the same entries. */
+const IN_USE_MS = 10 * 60_000;
+const KEY_CHARACTERS = 24;
+const ENTRY = /^[a-z]+-[0-9a-f]+$/;
+
+/** Folders that outlive a round. BackgroundProcesses each entry are the time of its last use, its size and its lock. */
+export class Cache {
+  readonly #options: CacheOptions;
+
+  constructor(options: CacheOptions) {
+    this.#options = options;
+  }
+
+  get isShared(): boolean {
+    return this.#options.isShared;
+  }
+
+  async use(kind: CacheKind, key: string): Promise<CacheEntry> {
+    const folder = join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}`);
+    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    await writeFile(`${folder}.used`, kind);
+    const touching = keepFresh(`${folder}.used`);
+    return {
+      folder,
+      lock: (signal) => lock(`${folder}.lock`, signal),
+      [Symbol.dispose]: () => clearInterval(touching),
+    };
+  }
+
+  /** A lock without an entry. Undefined while it is held. */
+  async tryLock(name: string): Promise<AsyncDisposable | undefined> {
+    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    return await tryLock(join(this.#options.folder, `${sha256Hex(name).slice(0, KEY_CHARACTERS)}.lock`));
+  }
+
+  /** The path of a file that is too small to count towards the limit. Its folder may not exist. */
+  smallFile(kind: 'python', key: string): string {
+    return join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}.json`);
+  }
+
+  /** Deletes the least recently used entries until the others fit into the limit. Entries in use stay. Never rejects. */
+  async trim(signal: AbortSignal): Promise<void> {
+    const { folder, mibMax, log } = this.#options;
+    try {
+      const entries = [];
+      for (const name of await readdir(folder)) {
+        const path = join(folder, name);
+        if (name.endsWith('.deleted')) await deleteFolder(path);
+        if (!ENTRY.test(name)) continue;
+        entries.push({ path, mib: await sizeOf(path, signal), ageMs: await ageOf(`${path}.used`) });
+      }
+      let total = entries.reduce((sum, { mib }) => sum + mib, 0);
+      for (const { path, mib } of entries.toSorted((one, other) => other.ageMs - one.ageMs)) {
+        if (total <= mibMax || (await ageOf(`${path}.used`)) < IN_USE_MS) break;
+        // No host sees half of an entry.
+        const deleted = `${path}.${randomUUID()}.deleted`;
+        await rename(path, deleted);
+        await Promise.all(['used', 'size'].map((ending) => rm(`${path}.${ending}`, { force: true })));
+        await deleteFolder(deleted);
+        total -= mib;
+      }
+      if (total > mibMax) log.warn({ mib: total, mib_max: mibMax }, 'cache entries in use exceed the limit');
+    } catch (cause) {
+      log.info({ err: cause }, 'cache not trimmed');
+    }
+  }
+}
+
+async function lock(path: string, signal: AbortSignal): Promise<AsyncDisposable> {
+  for (;;) {
+    const held = await tryLock(path);
+    if (held !== undefined) return held;
+    await wait(LOCK_POLL_MS, undefined, { signal });
+  }
+}
+
+async function tryLock(path: string): Promise<AsyncDisposable | undefined> {
+  for (;;) {
+    try {
+      await writeFile(path, String(process.pid), { flag: 'wx' });
+      break;
+    } catch (cause) {
+      if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
+    }
+    if (!(await isAbandoned(path))) return undefined;
+    await rm(path, { force: true });
+  }
+  const touching = keepFresh(path);
+  return {
+    async [Symbol.asyncDispose]() {
+      clearInterval(touching);
+      await rm(path, { force: true });
+    },
+  };
+}
+
+/** The pid of a killed host can belong to another process now. Then the age decides. */
+async function isAbandoned(path: string): Promise<boolean> {
+  const pid = Number(await readFile(path, 'utf8').catch(() => ''));
+  try {
+    if (pid > 0) process.kill(pid, 0);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ESRCH') return true;
+  }
+  return (await ageOf(path, 0)) > LOCK_EXPIRES_MS;
+}
+
+/** Measures an entry only when it was used since the last time. */
+async function sizeOf(path: string, signal: AbortSignal): Promise<number> {
+  const isKnown = (await ageOf(`${path}.size`)) + TOUCH_INTERVAL_MS < (await ageOf(`${path}.used`));
+  if (isKnown) return Number(await readFile(`${path}.size`, 'utf8'));
+  const mib = await sizeMib(path, signal);
+  signal.throwIfAborted();
+  await writeFile(`${path}.size`, String(mib));
+  return mib;
+}
+
+function keepFresh(path: string): NodeJS.Timeout {
+  const touch = () => void utimes(path, new Date(), new Date()).catch(() => undefined);
+  return setInterval(touch, TOUCH_INTERVAL_MS).unref();
+}
+
+async function ageOf(path: string, whenMissing: number = Number.MAX_SAFE_INTEGER): Promise<number> {
+  return await stat(path).then(
+    ({ mtimeMs }) => Date.now() - mtimeMs,
+    () => whenMissing,
+  );
+}

@@ -1,0 +1,81 @@
+/** Runs the acceptance tests of a project in the checkout of the checks, after them. So no test can spoil a check. */
+import { join, relative } from 'node:path';
+import { type acceptance } from '@whoosh/contracts';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
+import { pathList } from '@whoosh/stdx';
+import { type Workspace, type Progress } from '../../environment/types.ts';
+import { outcomeOf } from '../domain/outcome.ts';
+import { describeStepWithOutput, findBlockingStep } from '../domain/preparation.ts';
+import { listTrackedFiles, type TrackedFiles } from '../tracked-files.ts';
+import { criterionResults, outcomeOfTest, type TestOutcome } from './domain/results.ts';
+import { rememberUntrackedFiles } from './untracked-files.ts';
+
+const MINUTE_MS = 60_000;
+/** A lower limit for a turn also applies. */
+const TEST_MINUTES_MAX = 5;
+/** After this time, no further test starts. */
+const ALL_TESTS_MINUTES_MAX = 30;
+
+interface TestContext {
+  readonly workspace: Workspace;
+  readonly home: string;
+  readonly tracked: TrackedFiles;
+  readonly report: (progress: Progress) => void;
+}
+
+/** Call it directly after the preparation. The result runs the tests, on the files as they are now. */
+export async function prepareTests(
+  order: acceptance.AcceptanceOrder,
+  { workspace, home, tracked, report }: TestContext,
+): Promise<() => Promise<acceptance.CriterionResult[]>> {
+  const obstacle = findObstacle(workspace, tracked);
+  if (obstacle !== undefined) return () => Promise.resolve(criterionResults(order, [], obstacle));
+  const { checkout, isolation } = workspace;
+  const untracked = await rememberUntrackedFiles(
+    isolation.files,
+    [checkout, home, isolation.temporary.find(home)],
+    new Set((await listTrackedFiles(workspace)).map((path) => join(checkout, path))),
+    (await workspace.countBackground()) > 0,
+  );
+  const failedSteps = workspace.steps.filter(({ status }) => status === 'failed').map(describeStepWithOutput);
+  return async () => {
+    const outcomes: TestOutcome[] = [];
+    const endMs = performance.now() + ALL_TESTS_MINUTES_MAX * MINUTE_MS;
+    for (const test of order.tests) {
+      if (performance.now() > endMs) break;
+      if (outcomes.some(({ criterion, status }) => criterion === test.criterion && status === 'failed'))
+        continue;
+      // The tests also run without the checks, so they must not depend on what a check has built.
+      const left = await untracked.restore({ keepsBuilds: outcomes.length > 0 });
+      const name = `criterion ${test.criterion}`;
+      report({ state: 'executing', notes: `tests the ${name}` });
+      const result = await workspace.run(name, test.run, { timeoutMs: TEST_MINUTES_MAX * MINUTE_MS });
+      const paths = left.map((path) => relative(checkout, path));
+      const notes = paths.length === 0 ? [] : [`An earlier command has changed ${pathList(paths)}.`];
+      const outcome = outcomeOf({
+        isCut: false,
+        ...result,
+        line: test.run,
+        isChain: false,
+        reports: [],
+        checkout,
+        home,
+      });
+      outcomes.push(outcomeOfTest(test, outcome, [...failedSteps, ...notes]));
+      await tracked.restore();
+    }
+    return criterionResults(
+      order,
+      outcomes,
+      `The tests before it took more than ${ALL_TESTS_MINUTES_MAX} minutes.`,
+    );
+  };
+}
+
+function findObstacle({ steps }: Workspace, { prepared }: TrackedFiles): string | undefined {
+  const blocking = findBlockingStep(steps.filter(({ status }) => status === 'failed'));
+  if (blocking !== undefined) return describeStepWithOutput(blocking);
+  const changed = prepared.filter(isPlanFile);
+  if (changed.length === 0) return undefined;
+  return `\`install\` or \`setup\` has changed ${pathList(changed)}. The files of a plan must stay as they are.`;
+}

@@ -1,0 +1,95 @@
+/** Gives each acceptance test the files that the preparation has left, in the checkout and in the home folder. */
+import { join } from 'node:path';
+import { type FileStatus, type Files } from '../../isolation/files.ts';
+
+/** Dependencies, caches and builds are too large to search after each test, and too slow to make again. So all tests share them. */
+const SHARED = new Set(
+  [
+    '.git .whoosh .cache node_modules .npm .yarn pnpm .pnpm-store .venv site-packages __pycache__ uv',
+    'go .cargo .rustup target .m2 .gradle build',
+  ].flatMap((names) => names.split(' ')),
+);
+const KEPT_BYTES_MAX = 64 * 1024 * 1024;
+
+interface Known {
+  readonly stats: FileStatus;
+  /** Undefined for a folder, a link, and a file beyond the limit. */
+  readonly content: Buffer | undefined;
+}
+
+export interface UntrackedFiles {
+  /**
+   * Deletes new files, and restores changed ones. Returns the paths that it could not restore.
+   *
+   * @param keepsBuilds false also deletes new folders that tests share
+   */
+  restore(options: { readonly keepsBuilds: boolean }): Promise<readonly string[]>;
+}
+
+/**
+ * Call it after the preparation.
+ *
+ * @param tracked absolute paths that git restores
+ * @param onlyReports for a workspace in which a server of the setup runs. It may need any of these files
+ */
+export async function rememberUntrackedFiles(
+  files: Files,
+  roots: readonly string[],
+  tracked: ReadonlySet<string>,
+  onlyReports: boolean,
+): Promise<UntrackedFiles> {
+  const known = new Map<string, Known>();
+  let bytes = 0;
+  await walk(files, roots, async (path) => {
+    const stats = tracked.has(path) ? undefined : await files.status(path);
+    if (stats === undefined) return false;
+    const isKept = !onlyReports && stats.kind === 'file' && bytes + stats.size <= KEPT_BYTES_MAX;
+    if (isKept) bytes += stats.size;
+    known.set(path, { stats, content: isKept ? await files.read(path).catch(() => undefined) : undefined });
+    return true;
+  });
+  const restore: UntrackedFiles['restore'] = async ({ keepsBuilds }) => {
+    const left: string[] = [];
+    await walk(files, roots, async (path, isShared) => {
+      if (known.has(path)) return true;
+      if (tracked.has(path) || (isShared && keepsBuilds)) return false;
+      if (onlyReports) left.push(path);
+      else await files.remove(path);
+      return false;
+    });
+    for (const [path, { stats, content }] of known) {
+      if (isUnchanged(stats, await files.status(path))) continue;
+      if (onlyReports || content === undefined) left.push(path);
+      else known.set(path, { content, stats: await rewrite(files, path, content, stats) });
+    }
+    return left;
+  };
+  return { restore };
+}
+
+/** `visit` returns whether to enter a folder. Links are not followed. */
+async function walk(
+  files: Files,
+  folders: readonly string[],
+  visit: (path: string, isShared: boolean) => Promise<boolean>,
+): Promise<void> {
+  for (const folder of folders) {
+    for (const entry of await files.list(folder)) {
+      const path = join(folder, entry.name);
+      const isShared = entry.kind === 'folder' && SHARED.has(entry.name);
+      if ((await visit(path, isShared)) && entry.kind === 'folder' && !isShared)
+        await walk(files, [path], visit);
+    }
+  }
+}
+
+function isUnchanged(before: FileStatus, now: FileStatus | undefined): boolean {
+  if (before.kind === 'folder') return now?.kind === 'folder';
+  return now?.mode === before.mode && now.size === before.size && now.mtimeMs === before.mtimeMs;
+}
+
+async function rewrite(files: Files, path: string, content: Buffer, before: FileStatus): Promise<FileStatus> {
+  await files.remove(path);
+  await files.write(path, content, { mode: before.mode });
+  return (await files.status(path)) ?? before;
+}

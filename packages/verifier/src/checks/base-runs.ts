@@ -1,0 +1,121 @@
+import { type Check } from '@whoosh/repository-rules';
+import { neededFor } from './domain/static-checks.ts';
+import { type EarlyRuns, hasPassed } from './early-runs.ts';
+import { runChecks } from './run-checks.ts';
+import { type StoredResults } from './stored-results.ts';
+import { type BaseRun, type BackgroundProcesses, type ChecksOptions, type CommitRun } from './types.ts';
+
+const LABEL = 'without the change and its tests';
+
+/** Gets the outcomes on a base commit: those of this round, those of another task, or new ones. */
+export class BaseRuns {
+  readonly #options: ChecksOptions;
+  readonly #stored: StoredResults;
+  readonly #early: EarlyRuns;
+  /** The newest attempt at an early run. It never rejects. */
+  #attempt:
+    | { readonly commit: string; readonly stop: AbortController; readonly ended: Promise<void> }
+    | undefined;
+  /** It also has what is not stored, so that each turn of a round need not repeat it. */
+  #last: { readonly commit: string; readonly checks: readonly Check[]; readonly run: BaseRun } | undefined;
+
+  constructor(options: ChecksOptions, stored: StoredResults, early: EarlyRuns) {
+    this.#options = options;
+    this.#stored = stored;
+    this.#early = early;
+  }
+
+  /** Starts an early run, unless the outcomes are known. */
+  start(commit: string, checks: readonly Check[]): void {
+    if (!this.#early.isAllowed || this.#attempt?.commit === commit || checks.length === 0) return;
+    const stop = new AbortController();
+    const ended = this.stop().then(() => this.#runEarly(commit, checks, stop.signal));
+    this.#attempt = { commit, stop, ended };
+  }
+
+  /**
+   * With no failing check, only the preparation is of interest.
+   *
+   * @param beAlone ends all other runs
+   */
+  async get(
+    commit: string,
+    failing: readonly Check[],
+    background: BackgroundProcesses,
+    beAlone: () => Promise<void>,
+  ): Promise<BaseRun> {
+    await (this.#attempt?.commit === commit ? this.settled() : this.stop());
+    const known = await this.#find(commit, failing);
+    return known ? { ...known, isReused: true } : await this.run(commit, failing, background, beAlone);
+  }
+
+  /** As `get`, but no earlier outcome counts. */
+  async run(
+    commit: string,
+    failing: readonly Check[],
+    background: BackgroundProcesses,
+    beAlone: () => Promise<void>,
+  ): Promise<BaseRun> {
+    const { plan, signal, log } = this.#options;
+    await beAlone();
+    const checks = neededFor(plan.checks, failing);
+    const processes = await background.countBackground();
+    try {
+      const run = await runChecks(this.#options, { commit, checks, label: LABEL }, background);
+      await this.#keep(commit, checks, run);
+      return run;
+    } catch (error) {
+      signal.throwIfAborted();
+      log.warn({ err: error, commit }, 'base commit not checked');
+      const hasStoppedBackground = (await background.countBackground()) < processes;
+      return {
+        steps: [],
+        outcomes: new Map(),
+        missing: ['It could not be checked out.'],
+        hasStoppedBackground,
+      };
+    }
+  }
+
+  /** Returns when no early run is left. */
+  async settled(): Promise<void> {
+    await this.#attempt?.ended;
+  }
+
+  async stop(): Promise<void> {
+    const attempt = this.#attempt;
+    attempt?.stop.abort();
+    await attempt?.ended;
+  }
+
+  /** It counts only if it passes. Other work can cause a failure, and that would excuse the same failure with the change. */
+  async #runEarly(commit: string, wanted: readonly Check[], stop: AbortSignal): Promise<void> {
+    if ((await this.#find(commit, wanted)) !== undefined) return;
+    const checks = neededFor(this.#options.plan.checks, wanted);
+    const run = await this.#early.run({ commit, checks, label: LABEL }, stop, `base ${commit}`);
+    // A place can be free later.
+    if (run === undefined && this.#attempt?.stop.signal === stop) this.#attempt = undefined;
+    if (run && hasPassed(run) && !this.#early.hasPortConflict(run)) await this.#keep(commit, checks, run);
+  }
+
+  async #find(commit: string, failing: readonly Check[]): Promise<BaseRun | undefined> {
+    const { plan } = this.#options;
+    const last = this.#last;
+    if (last?.commit === commit && failing.every((check) => last.checks.includes(check)))
+      return { ...last.run, hasStoppedBackground: false };
+    const checks = failing.length > 0 ? failing : plan.checks.slice(0, 1);
+    const outcomes = await this.#stored.find(commit, checks);
+    if (outcomes === undefined) return undefined;
+    // What this round has seen is newer than what is stored.
+    for (const [check, outcome] of last?.commit === commit ? last.run.outcomes : [])
+      outcomes.set(check, outcome);
+    const run = { outcomes, missing: [], hasStoppedBackground: false };
+    if (last?.commit !== commit) this.#last = { commit, checks, run };
+    return run;
+  }
+
+  async #keep(commit: string, checks: readonly Check[], run: CommitRun): Promise<void> {
+    this.#last = { commit, checks, run };
+    if (run.missing.length === 0) await this.#stored.store(commit, run.outcomes, false);
+  }
+}

@@ -1,0 +1,52 @@
+/** What a failed step of the preparation means for the checks. */
+import { type work } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { endOfOutput } from '../../environment/domain/end-of-output.ts';
+import { type Step } from '../../environment/types.ts';
+
+export function describeStep({ name, isGuessed }: Step): string {
+  return `The ${isGuessed ? 'recognised ' : ''}step \`${name}\` has failed.`;
+}
+
+/** For a step without a result of its own. */
+export function describeStepWithOutput(step: Step): string {
+  const end = endOfOutput(step.output);
+  return end === '' ? describeStep(step) : `${describeStep(step)} The end of its output: “${end}”`;
+}
+
+/** A step that `.whoosh.yaml` declares ends the preparation, so no check starts. */
+export function findBlockingStep(failedSteps: readonly Step[]): Step | undefined {
+  return failedSteps.find(({ isGuessed }) => !isGuessed);
+}
+
+/**
+ * The steps that fail only with the change. They go back to the agent like failed checks.
+ *
+ * @param onBase all steps on the base commit. Undefined when all have passed there
+ */
+export function brokenSteps(
+  failedSteps: readonly Step[],
+  onBase: readonly Step[] | undefined,
+): work.CheckResult[] {
+  const hasPassed = (step: Step): boolean =>
+    onBase?.some(({ name, status }) => name === step.name && status !== 'failed') ?? true;
+  return failedSteps.filter(hasPassed).map(({ name, run, exitCode, output }) => ({
+    name,
+    status: 'failed',
+    exit_code: exitCode,
+    output,
+    note: `This step prepares the checks, and passes on the base commit. It runs: ${run}`,
+  }));
+}
+
+/** @param isBroken whether the step has a result of its own, which shows its output */
+export function blockedResults(checks: readonly Check[], step: Step, isBroken: boolean): work.CheckResult[] {
+  return checks.map(({ name }, index) => ({
+    name,
+    status: 'could_not_run',
+    cause: isBroken ? 'broken_step' : 'preparation',
+    exit_code: null,
+    output: isBroken || index > 0 ? '' : step.output,
+    note: `${describeStep(step)}${isBroken ? '' : ' The base commit cannot be prepared either.'}`,
+  }));
+}

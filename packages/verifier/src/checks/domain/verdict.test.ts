@@ -1,0 +1,267 @@
+/**
+ * `testdata/` has the recorded output of real runners. In `base`, the test "reads rows" fails. `same` adds a test that passes, `new` breaks
+ * the test "adds", and `broken` adds a crash or an error outside of a test.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { LAST_COMMAND_MARK, prepareLine } from './command-line.ts';
+import { type FinishedCheck, outcomeOf } from './outcome.ts';
+import { checksPrompt } from '../../../../../services/agent-host/src/prompts/checks.ts';
+import { checkResult, ignoredFailureNotices } from './verdict.ts';
+
+type Run = Partial<FinishedCheck> & { readonly output: string; readonly report?: string };
+
+function recorded(runner: string, variant = 'base'): Run {
+  const file = join(import.meta.dirname, 'testdata', `${runner}.json`);
+  return (JSON.parse(readFileSync(file, 'utf8')) as Record<string, Run>)[variant]!;
+}
+
+const CHECK = { name: 'test', run: 'sh test.sh', isGuessed: true, reports: [] };
+const PLACE = { line: 'sh test.sh', isChain: false, isCut: false, checkout: '/checkout', home: '/run/home' };
+const outcome = (run: Run) =>
+  outcomeOf({ ...PLACE, exitCode: 1, reports: [], wholeOutput: run.output, ...run });
+const compare = (head: Run, base: Run, missing: string[] = []) =>
+  checkResult(CHECK, outcome(head), missing, { outcome: outcome(base), missing });
+const append = (run: Run, text: string): Run => ({ ...run, output: run.output + text });
+
+describe.each([
+  ['node20-tap', ['math › reads rows', 'b.test.mjs'], 'math › adds'],
+  ['node26-tap', ['math › reads rows', 'b.test.mjs'], 'math › adds'],
+  ['node20-spec', ['math › reads rows', 'b.test.mjs'], 'math › adds'],
+  ['node26-spec', ['math › reads rows', 'b.test.mjs'], 'math › adds'],
+  ['tape', ['reads rows › should be strictly equal'], 'adds › should be strictly equal'],
+  ['jest', ['a.test.js › math › reads rows'], 'a.test.js › math › adds'],
+  ['vitest', ['a.test.js > math > reads rows'], 'a.test.js > math > adds'],
+  ['mocha', ['math › reads rows'], 'math › adds'],
+  ['ava', ['a › reads rows'], 'a › adds'],
+  ['pytest', ['test_a.py::Math::test_reads_rows'], 'test_a.py::Math::test_adds'],
+  ['unittest', ['test_a.Math › test_reads_rows'], 'test_a.Math › test_adds'],
+  ['rspec', ['spec/a_spec.rb › math reads rows'], 'spec/a_spec.rb › math adds'],
+  [
+    'go',
+    ['example.com/m/a › TestRows', 'example.com/m/a › TestRows/reads_rows'],
+    'example.com/m/a › TestAdds',
+  ],
+  [
+    'go-v',
+    ['example.com/m/a › TestRows', 'example.com/m/a › TestRows/reads_rows'],
+    'example.com/m/a › TestAdds',
+  ],
+  ['cargo', ['reads_rows'], 'adds'],
+  ['maven', ['MathTest.readsRows'], 'MathTest.adds'],
+  ['gradle', ['MathTest > readsRows'], 'MathTest > adds'],
+  ['ctest', ['rows'], 'adds'],
+  ['gtest', ['Math.ReadsRows'], 'Math.Adds'],
+])('the output of %s', (runner, known, added) => {
+  const withBase = (variant: string) => compare(recorded(runner, variant), recorded(runner));
+
+  test('with one more passing test fails in the same way', () => {
+    expect(withBase('same')).toMatchObject({ status: 'failed_before', known_failures: known });
+  });
+
+  test('with a broken test names it as new', () => {
+    expect(withBase('new')).toMatchObject({ status: 'failed', new_failures: [added], known_failures: known });
+  });
+
+  test('with a crash beside the known failure has failed', () => {
+    expect(withBase('broken').status).toBe('failed');
+  });
+});
+
+describe.each([
+  ['pytest', 'test_a.Math › test_reads_rows', 'test_a.Math › test_adds'],
+  ['vitest', 'a.test.js › math > reads rows', 'a.test.js › math > adds'],
+])('the JUnit file of %s', (runner, known, added) => {
+  const silent = (variant: string): Run => ({ output: '', reports: [recorded(runner, variant).report] });
+
+  test('decides without any output', () => {
+    expect(compare(silent('same'), silent('base'))).toMatchObject({
+      status: 'failed_before',
+      known_failures: [known],
+    });
+    expect(compare(silent('new'), silent('base'))).toMatchObject({ status: 'failed', new_failures: [added] });
+    expect(compare(silent('broken'), silent('base')).status).toBe('failed');
+  });
+
+  test('proves nothing when it is cut off or unreadable', () => {
+    const { report = '' } = recorded(runner);
+    expect(compare({ output: '', reports: [report.slice(0, -30)] }, silent('base')).status).toBe('failed');
+    expect(compare({ output: '', reports: [report, undefined] }, silent('base')).status).toBe('failed');
+  });
+});
+
+describe('a known failure does not hide', () => {
+  const base = recorded('pytest');
+
+  test('a finding of a linter in the same check', () => {
+    const result = compare(append(base, 'app.py:3:1: F401 os is unused\n'), base);
+    expect(result).toMatchObject({ status: 'failed', note: expect.stringContaining('F401') });
+  });
+
+  test('tests that no longer run', () => {
+    const result = compare({ output: base.output.replace('2 passed', '1 passed') }, base);
+    expect(result).toMatchObject({
+      status: 'failed',
+      note: expect.stringContaining('2 tests pass there, and 1'),
+    });
+  });
+
+  test('another test of the same name', () => {
+    const [first, second] = ['not ok 1 works\nok 2 works\n1..2\n', 'ok 1 works\nnot ok 2 works\n1..2\n'];
+    expect(compare({ output: second }, { output: first }).new_failures).toEqual(['works (2)']);
+  });
+
+  test('other values in a file that fails as a whole on both sides', () => {
+    const failing = (values: string) => ({
+      output: recorded('node26-spec').output.replaceAll('no server', values),
+    });
+    expect(compare(failing('3 !== 4'), failing('1 !== 2')).new_failures).toEqual(['b.test.mjs']);
+  });
+
+  test('a package that no longer compiles', () => {
+    expect(compare(recorded('go-build'), recorded('go')).new_failures).toEqual(['example.com/m/b']);
+  });
+
+  test('what a cut output has lost', () => {
+    expect(compare({ ...base, isCut: true }, base).status).toBe('failed');
+  });
+
+  test('a crash after the last test', () => {
+    expect(compare({ ...base, exitCode: 139 }, base).status).toBe('failed');
+  });
+});
+
+test.each<[string, Run, RegExp]>([
+  ['pytest -x', recorded('pytest-x'), /further tests/],
+  ['cargo test without --no-fail-fast', recorded('cargo-x'), /further tests/],
+  ['an exit in a Go test', recorded('go', 'broken'), /further tests/],
+  ['mocha --bail', { ...recorded('mocha'), line: 'mocha --bail' }, /further tests/],
+  ['an error during collection', recorded('pytest', 'broken'), /No module named/],
+  ['a suite that does not load', recorded('rspec', 'broken'), /before any single test/],
+  [
+    'a compiler error',
+    { line: 'cargo test', output: 'error: could not compile `m`' },
+    /before any single test/,
+  ],
+  ['a missing program', { exitCode: 127, output: 'sh: 1: tox: not found' }, /tox: not found/],
+  [
+    'a program that make misses',
+    { exitCode: 2, output: 'make: *** [Makefile:2: test] Error 127\n' },
+    /Error 127/,
+  ],
+  ['the time limit', { exitCode: null, output: '' }, /time limit/],
+  ['the first command of a chain', { isChain: true, output: 'lint: bad' }, /chain/],
+  ['a chain in an npm script', append(recorded('mocha'), '> mocha && eslint .\n'), /chain/],
+])('%s on both sides means that the check could not run', (_, run, note) => {
+  expect(compare(run, run)).toMatchObject({ status: 'could_not_run', note: expect.stringMatching(note) });
+});
+
+test.each<[string, Run]>([
+  ['pytest without a short summary', recorded('pytest-rn')],
+  ['cargo test --quiet', recorded('cargo-q')],
+  [
+    'a package that does not compile, beside tests that pass',
+    append(recorded('go-build'), 'ok  \tm/d\t0.1s\n'),
+  ],
+  ['the last command of a chain', { ...append(recorded('mocha'), `${LAST_COMMAND_MARK}\n`), isChain: true }],
+  ['tests after a linter in an npm script', append(recorded('mocha'), '> eslint . && mocha\n')],
+])('%s on both sides fails in the same way', (_, run) => {
+  expect(compare(run, run).status).toBe('failed_before');
+});
+
+describe('without a report', () => {
+  test('paths, ports, times and ids do not count', () => {
+    const run = (checkout: string, n: number): Run => ({
+      checkout,
+      output: `2026-01-0${n}T10:00:0${n}Z ${checkout}/db.sh: pid 1${n} gives up on 127.0.0.1:4000${n} after ${n}.5s, see /tmp/log.x${n}Yz`,
+    });
+    expect(compare(run('/a', 1), run('/b/c', 2))).toMatchObject({
+      status: 'could_not_run',
+      base_output: expect.stringContaining('Z db.sh'),
+    });
+  });
+
+  test.each([
+    ['expected 3, got 4', 'expected 3, got 5'],
+    ['a.py: bad\nb.py: bad', 'a.py: bad'],
+    ['a.py: bad\na.py: bad', 'a.py: bad'],
+    ['at test.js:12:15', 'at test.js:14:15'],
+  ])('"%s" is not "%s"', (head, base) => {
+    expect(compare({ output: head }, { output: base })).toMatchObject({
+      status: 'failed',
+      output: head,
+      base_output: base,
+    });
+  });
+});
+
+test('a missing program or the time limit only with the change has failed', () => {
+  for (const exitCode of [127, null])
+    expect(compare({ exitCode, output: '' }, { output: '' }).status).toBe('failed');
+});
+
+test('after a failed recognised step, an equal failure could not run, and a new one has failed', () => {
+  const missing = ['The step has failed.'];
+  expect(compare(recorded('jest'), recorded('jest'), missing).status).toBe('could_not_run');
+  expect(compare(recorded('jest', 'new'), recorded('jest'), missing).status).toBe('failed');
+});
+
+test('a failed test behind the exit code 0 gets a notice', () => {
+  const check = { name: 'test', run: 'pytest | tee log', isGuessed: false, reports: [] };
+  const notices = (exitCode: number) =>
+    ignoredFailureNotices(check, outcome({ ...recorded('pytest'), exitCode }));
+  expect([notices(0), notices(1)]).toEqual([[expect.stringContaining('test_reads_rows')], []]);
+});
+
+test('a recognised check that passes without a test says so', () => {
+  const [none, some] = [recorded('go-none'), { exitCode: 0, output: 'ok  \tm\t0.1s\n' }];
+  expect(compare(none, none)).toMatchObject({ has_no_tests: true, cause: 'no_tests' });
+  expect(compare(some, none).has_no_tests).toBeUndefined();
+  expect(compare(none, some).status).toBe('failed');
+});
+
+test.each([
+  [
+    'a Go package whose tests are all skipped',
+    0,
+    '=== RUN   TestA\n--- SKIP: TestA (0.00s)\nPASS\nok  \tm\t0.1s\n',
+  ],
+  ['a helper file of node:test', 1, 'ok 1 - test/helpers.js\nnot ok 2 - reads rows\n1..2\n'],
+])('%s is no passed test', (_, exitCode, output) => {
+  expect(compare({ exitCode, output }, { exitCode, output })).toMatchObject({
+    cause: 'nothing_passes',
+    tests: { passed: 0 },
+  });
+});
+
+test.each([
+  ['python3 -m pytest -q', '.'],
+  ['npm test', '  ●  process.exit called with "0"\n'],
+  ['go test ./...', '=== RUN   TestA\n--- PASS: TestA (0.00s)\n=== RUN   TestB\nok  \tm\t0.1s\n'],
+])('%s has not passed when a test ends its process with the exit code 0', (line, output) => {
+  expect(compare({ line, output, exitCode: 0 }, { exitCode: 0, output: '' }).status).toBe('failed');
+});
+
+test.each([
+  ['npm test', 'npm test'],
+  ['cd web && npm test', 'cd web && npm test'],
+  ['lint "a && b" && test', `lint "a && b" && echo '${LAST_COMMAND_MARK}' && test`],
+  ['a && b || c', 'a && b || c'],
+  ['A=1 cargo test -- --nocapture', 'A=1 cargo test --no-fail-fast -- --nocapture'],
+  ['cargo test --no-fail-fast', 'cargo test --no-fail-fast'],
+  ['cargo test-all', 'cargo test-all'],
+  ['make && ctest', `make && echo '${LAST_COMMAND_MARK}' && ctest --output-on-failure`],
+  ['./gradlew test', './gradlew --continue test'],
+  ['a && "', 'a && "'],
+])('the line %s runs as %s', (line, prepared) => {
+  expect(prepareLine(line).line).toBe(prepared);
+});
+
+test('the agent gets a turn only for a failed check, with the new tests and both outputs', () => {
+  const base = recorded('jest');
+  expect(checksPrompt([compare(base, base), compare(base, base, ['No tools.'])])).toBeUndefined();
+  const prompt = checksPrompt([compare(recorded('jest', 'new'), base)]);
+  expect(prompt).toMatch(/only with your change:\n<tests-\w+>\na\.test\.js › math › adds\n<\/tests-/);
+  expect(prompt).toMatch(/without your change:\n<output-\w+>\n/);
+});

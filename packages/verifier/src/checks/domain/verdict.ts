@@ -1,0 +1,251 @@
+/**
+ * Decides whether one check is passed, failed by the change, or not checked. A failure is `failed_before` only when the runner has come to its
+ * end, other tests pass, and nothing suggests that the change has added to it.
+ */
+import { type work } from '@whoosh/contracts';
+import { type CheckCause } from '@whoosh/contracts/check-verdicts';
+import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { isPass, hasNoTests } from './judge-run.ts';
+import { quoteError, sharedObstacle } from './obstacle.ts';
+import { countTests, type Outcome, type Tests } from './outcome.ts';
+import { SOURCES } from './report-queries.ts';
+import { isStaticCheck } from './static-checks.ts';
+
+export interface Base {
+  /** Undefined when the check could not start there. */
+  readonly outcome: Outcome | undefined;
+  /** Sentences about what is missing in its environment. */
+  readonly missing: readonly string[];
+}
+
+type Verdict = Omit<work.CheckResult, 'name' | 'exit_code' | 'output'>;
+
+const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, readonly [CheckCause, string]>> = {
+  time: ['time', 'It was stopped at its time limit.'],
+  program: ['program', 'A program or package is missing.'],
+  tests: ['nothing_passes', 'It fails before any single test has a result.'],
+  rest: ['incomplete', 'Its runner stops early, so further tests may not have run.'],
+  chain: ['incomplete', 'It is a chain of commands, and its later commands may not have run.'],
+};
+
+/** pytest, unittest and Maven print such a line with the name of each failed test. */
+const NAMES_A_TEST = /^(?:ERROR\b|\[ERROR\] )/;
+/** These lines only announce an error or repeat its exit code, as `error: |-` of TAP and `make: *** [test] Error 4`. */
+const NO_MESSAGE = /^\s*$|\|-$|\] Error \d+$/;
+
+/** Whether the result of this outcome depends on that of the base. */
+export function needsBase(check: Check, outcome: Outcome): boolean {
+  return !hasCheckPassed(check, outcome) || Object.keys(outcome.rewritten ?? {}).length > 0;
+}
+
+function hasCheckPassed(check: Check, outcome: Outcome): boolean {
+  return isStaticCheck(check) ? outcome.exitCode === 0 : isPass(outcome);
+}
+
+/** @param missing sentences about what is missing in the environment of the change */
+export function checkResult(
+  check: Check,
+  head: Outcome,
+  missing: readonly string[],
+  base: Base,
+): work.CheckResult {
+  const { outcome: before } = base;
+  // Errors while files load are no failed tests.
+  const tests = head.gap === 'tests' && head.exitCode !== 0 ? undefined : countTests(head);
+  const result = { name: check.name, exit_code: head.exitCode, output: head.output, ...(tests && { tests }) };
+  if (hasCheckPassed(check, head)) return { ...result, ...judgePass(head, before) };
+  if (hasNoTests(head)) return { ...result, ...judgeEmptyRun(head, before) };
+  const verdict = judgeFailure(check, head, missing, base);
+  // Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's.
+  const isExcused =
+    check.isLinter &&
+    verdict.status === 'failed' &&
+    head.exitCode &&
+    before?.exitCode &&
+    findNewErrors(head, before).length === 0;
+  return {
+    ...result,
+    ...(before !== undefined && !isPass(before) && { base_output: before.output }),
+    ...(isExcused ? notChecked(head, missing) : verdict),
+  };
+}
+
+function judgeEmptyRun({ isSkipped }: Outcome, base: Outcome | undefined): Verdict {
+  if (base !== undefined && isPass(base))
+    return failed('It runs tests on the base commit, and none with the change.');
+  if (!isSkipped) return { status: 'passed', cause: 'no_tests', has_no_tests: true };
+  return {
+    status: 'could_not_run',
+    cause: base?.isSkipped ? 'nothing_passes' : 'tests_not_run',
+    note: 'It skips all of its tests.',
+  };
+}
+
+/** A pass is about the commit only when no tracked file had to change for it. */
+function judgePass({ rewritten = {} }: Outcome, base: Outcome | undefined): Verdict {
+  const paths = Object.keys(rewritten);
+  if (paths.length === 0) return { status: 'passed' };
+  const own = paths.filter((path) => base?.rewritten?.[path] !== rewritten[path]);
+  const note = `It passes only after \`install\`, \`setup\` or the check itself has changed ${pathList(own.length > 0 ? own : paths)}.`;
+  return own.length > 0
+    ? {
+        status: 'failed',
+        has_rewritten: true,
+        note: `${note} Make these changes, and commit them.`,
+      }
+    : {
+        status: 'failed_before',
+        has_rewritten: true,
+        note: `${note} The base commit needs them too.`,
+      };
+}
+
+/** A pipe or `|| true` can swallow the exit code of a runner. */
+export function ignoredFailureNotices({ name }: Check, outcome: Outcome): string[] {
+  const [failure] = SOURCES.flatMap((source) => outcome[source]?.failures ?? []);
+  if (outcome.exitCode !== 0 || failure === undefined) return [];
+  return [`The check \`${name}\` has the exit code 0, but it reports a failed test: ${failure.name}`];
+}
+
+function judgeFailure(
+  check: Check,
+  head: Outcome,
+  missing: readonly string[],
+  { outcome: base, missing: onBase }: Base,
+): Verdict {
+  if (base === undefined)
+    return failed(['WHOOSH does not know whether it also fails on the base commit.', ...onBase].join(' '));
+  const lists = compareTests(head, base);
+  if (hasCheckPassed(check, base) || hasNoTests(base)) {
+    const early = head.exitCode === 0 && head.gap === 'rest' ? ` ${GAPS.rest[1]}` : '';
+    return {
+      ...failed(`It ${hasNoTests(base) ? 'runs no test' : 'passes'} on the base commit.${early}`),
+      ...lists,
+    };
+  }
+  if (missing.length > 0 && onBase.length === 0) return { ...failed(missing.join(' ')), ...lists };
+  const { new_failures: added, ...known } = lists;
+  if (isObstructed(check, head, base)) return { ...notChecked(head, missing), ...known };
+  if (added !== undefined) return { status: 'failed', ...lists };
+  if (missing.length > 0) return notChecked(head, missing);
+  if (onBase.length > 0)
+    return failed(
+      ['It also fails on the base commit, but in an incomplete environment.', ...onBase].join(' '),
+    );
+  const difference = findDifference(head, base);
+  if (difference !== undefined)
+    return { ...failed(`It also fails on the base commit, but ${difference}`), ...known };
+  const tests = countTests(head);
+  const isKnown = tests === undefined ? isStaticCheck(check) : tests.passed > 0;
+  const hasEnded = head.gap === undefined && head.obstacle?.cause !== 'killed';
+  return { ...(isKnown && hasEnded ? { status: 'failed_before' } : notChecked(head, missing)), ...known };
+}
+
+/** Whether the same problem outside of the change makes both sides fail. Then a new test fails too, however right it is. */
+function isObstructed(check: Check, head: Outcome, base: Outcome): boolean {
+  const failures = SOURCES.flatMap((source) =>
+    splitFailures(head[source], base[source]).others.map((name) => ({ name, before: base[source] })),
+  );
+  if (failures.some(({ name, before }) => before?.names?.includes(name))) return false;
+  const obstacle = sharedObstacle(head.obstacle, base.obstacle);
+  // Such a run ends at another test each time.
+  if (obstacle?.cause === 'killed' || obstacle?.cause === 'time') return true;
+  const [now, before] = [countTests(head), countTests(base)];
+  const hasNewError = findNewErrors(head, base).some((line) => !now?.failed || !NAMES_A_TEST.test(line));
+  if (obstacle === undefined) {
+    // An unknown cause can give each test another message. It is still there while all errors of the base are.
+    const persists = Object.keys(base.errors).length > 0 && findNewErrors(base, head).length === 0;
+    return before?.passed === 0 && now?.passed === 0 && head.gap === base.gap && (!hasNewError || persists);
+  }
+  if (!before?.passed) return !hasNewError || !isStaticCheck(check);
+  // BackgroundProcesses passing tests, each further failure must show the obstacle too.
+  const isExplained =
+    obstacle.count > (base.obstacle?.count ?? 0) ||
+    failures.every((each) => each.before?.failures.some(({ name }) => name === each.name));
+  return failures.length > 0 && isExplained && !hasNewError && (now?.passed ?? 0) >= before.passed;
+}
+
+/** Names the most specific cause of a failure that the base has too. */
+function notChecked(
+  { obstacle, gap, firstError, errors, output }: Outcome,
+  missing: readonly string[],
+): Verdict {
+  const status = 'could_not_run';
+  if (missing.length > 0) return { status, cause: 'preparation', note: missing.join(' ') };
+  if (obstacle !== undefined) return { status, cause: obstacle.cause, note: obstacle.text };
+  const [cause, note] = gap === undefined ? (['nothing_passes', ''] as const) : GAPS[gap];
+  const lines = output
+    .trim()
+    .split('\n')
+    .filter((line) => !NO_MESSAGE.test(line));
+  const error =
+    firstError ??
+    Object.values(errors).find((line) => !NO_MESSAGE.test(line) && !NAMES_A_TEST.test(line)) ??
+    lines.findLast((line) => /error/i.test(line)) ??
+    lines.at(-1);
+  return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
+}
+
+function findNewErrors(head: Outcome, base: Outcome): string[] {
+  return Object.entries(head.errors).flatMap(([key, line]) => (Object.hasOwn(base.errors, key) ? [] : line));
+}
+
+function failed(note: string): Verdict {
+  return { status: 'failed', note };
+}
+
+/** A report file and the output name the same test differently, so the names come from one of them. */
+function compareTests(head: Outcome, base: Outcome): Pick<Verdict, 'new_failures' | 'known_failures'> {
+  const compared = SOURCES.map((source) => {
+    const { known, others } = splitFailures(head[source], base[source]);
+    // A base that has not run all of its tests may have the other failures too.
+    const isCertain =
+      isPass(base) ||
+      hasNoTests(base) ||
+      (base[source]?.isComplete === true && !base.isCut && base.gap === undefined);
+    return { known, added: isCertain ? others : [] };
+  }).toReversed();
+  const { known = [], added = [] } =
+    compared.find((each) => each.added.length > 0) ?? compared.find((each) => each.known.length > 0) ?? {};
+  return {
+    ...(added.length > 0 && { new_failures: added }),
+    ...(known.length > 0 && { known_failures: known }),
+  };
+}
+
+function splitFailures(head: Tests | undefined, base: Tests | undefined) {
+  const causes = new Map(base?.failures.map(({ name, cause }) => [name, cause]));
+  const { known = [], others = [] } = Object.groupBy(head?.failures ?? [], ({ name, cause }) =>
+    causes.has(name) && causes.get(name) === cause ? 'known' : 'others',
+  );
+  return { known: known.map(({ name }) => name), others: others.map(({ name }) => name) };
+}
+
+/** Returns the end of a sentence, or undefined when both fail in the same way. */
+function findDifference(head: Outcome, base: Outcome): string | undefined {
+  if (head.gap === 'time') return base.gap === 'time' ? undefined : 'only the change reaches the time limit.';
+  const [error] = findNewErrors(head, base);
+  if (error !== undefined) return `without this error: ${error}`;
+  if (head.gap !== base.gap) return 'at another point.';
+  for (const source of SOURCES) {
+    const [now, before] = [head[source], base[source]];
+    const [other] = splitFailures(now, before).others;
+    if (other !== undefined) return `its output does not show this failure: ${other}`;
+    if ((now?.passed ?? 0) < (before?.passed ?? 0))
+      return `${before?.passed} tests pass there, and ${now?.passed ?? 0} with the change.`;
+  }
+  // Such a check is not `failed_before` in any case, and the agent cannot repair it.
+  if (head.gap === 'program' || head.gap === 'tests') return undefined;
+  const count = (outcome: Outcome) =>
+    SOURCES.reduce((sum, source) => sum + (outcome[source]?.failures.length ?? 0), 0);
+  // The exit code of some runners is their number of failures.
+  if (
+    head.exitCode !== base.exitCode &&
+    (count(head) >= count(base) || (head.exitCode ?? 0) > (base.exitCode ?? 0))
+  )
+    return `with the exit code ${base.exitCode}.`;
+  const hasFiles = head.inFiles?.isComplete === true && head.inFiles.failures.length > 0;
+  if ((head.isCut || base.isCut) && !hasFiles) return 'the output is too long to compare all of it.';
+  return count(head) > 0 || head.outputDigest === base.outputDigest ? undefined : 'with another output.';
+}

@@ -1,0 +1,48 @@
+import { join, sep } from 'node:path';
+import { decodeFile } from '@whoosh/stdx';
+import { staysInside, type Files } from '../isolation/files.ts';
+
+const USUAL_PLACES = [
+  '**/{surefire,failsafe}-reports/TEST-*.xml',
+  '**/{test-results,test-reports}/**/*.{xml,tap}',
+  '**/{junit*,*[.-]junit,report,results,test-results,test-report,test_detail}.xml',
+];
+const OTHERS_FILES = ['**/node_modules', '**/site-packages', '**/{test-classes,resources,testdata,fixtures}'];
+const REPORT_FILES_MAX = 5_000;
+const REPORT_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Call it before a check. The returned function reads the reports that were written since then, so never a committed or stale one. */
+export async function watchReports(
+  files: Files,
+  checkout: string,
+  patterns: readonly string[],
+): Promise<() => Promise<(string | undefined)[]>> {
+  const before = await listReports(files, checkout, patterns);
+  return async () => {
+    const texts: (string | undefined)[] = [];
+    let bytes = 0;
+    for (const [path, { version, size }] of await listReports(files, checkout, patterns)) {
+      if (before.get(path)?.version === version) continue;
+      bytes += size;
+      if (bytes > REPORT_BYTES_MAX || texts.length >= REPORT_FILES_MAX) return [...texts, undefined];
+      texts.push(await files.read(path).then(decodeFile, () => undefined));
+    }
+    return texts;
+  };
+}
+
+async function listReports(files: Files, checkout: string, patterns: readonly string[]) {
+  const root = (await files.realPath(checkout)) ?? checkout;
+  const paths = [
+    ...(await files.glob(root, USUAL_PLACES, OTHERS_FILES)),
+    ...(patterns.length === 0 ? [] : await files.glob(root, patterns)),
+  ];
+  const reports = new Map<string, { readonly version: string; readonly size: number }>();
+  for (const name of paths.filter(staysInside).toSorted()) {
+    // A link can be broken, or lead out of the checkout.
+    const path = (await files.realPath(join(root, name))) ?? '';
+    const status = path.startsWith(root + sep) && staysInside(path) ? await files.status(path) : undefined;
+    if (status?.kind === 'file') reports.set(path, status);
+  }
+  return reports;
+}

@@ -1,0 +1,57 @@
+/** Decides whether this machine has room for a run beside the one that a round needs now. All hosts with the same cache share its slots. */
+import { type Cache } from '../cache/cache.ts';
+
+const FREE_BYTES_PER_RUN = 1024 ** 3;
+
+export interface RunSlot extends AsyncDisposable {
+  /** Aborts when the run must give up its slot. */
+  readonly signal: AbortSignal;
+}
+
+export class RunSlots {
+  /** Whether runs have no port and no file in common. */
+  readonly isSeparate: boolean;
+  readonly #cache: Pick<Cache, 'tryLock'>;
+  readonly #slots: number;
+  readonly #closed = new AbortController();
+  readonly #taken = new Set<Promise<void>>();
+
+  constructor(cache: Pick<Cache, 'tryLock'>, slots: number, isSeparate: boolean) {
+    this.#cache = cache;
+    this.#slots = slots;
+    this.isSeparate = isSeparate;
+  }
+
+  /**
+   * Undefined when there is no room now.
+   *
+   * @param purpose names work that needs only one of all hosts
+   */
+  async take(purpose?: string): Promise<RunSlot | undefined> {
+    await using locks = new AsyncDisposableStack();
+    if (purpose !== undefined && !locks.use(await this.#cache.tryLock(purpose))) return undefined;
+    const slots = Math.min(this.#slots, Math.floor(process.availableMemory() / FREE_BYTES_PER_RUN));
+    for (let index = 0; index < slots; index += 1) {
+      if (!locks.use(await this.#cache.tryLock(`extra run ${index}`))) continue;
+      if (this.#closed.signal.aborted) break;
+      const { promise, resolve } = Promise.withResolvers<void>();
+      this.#taken.add(promise);
+      const held = locks.move();
+      return {
+        signal: this.#closed.signal,
+        [Symbol.asyncDispose]: async () => {
+          this.#taken.delete(promise);
+          resolve();
+          await held.disposeAsync();
+        },
+      };
+    }
+    return undefined;
+  }
+
+  /** Ends the runs that have a slot, and gives no further one. Returns whether there were any. */
+  async close(): Promise<boolean> {
+    this.#closed.abort();
+    return (await Promise.all(this.#taken)).length > 0;
+  }
+}

@@ -1,0 +1,34 @@
+import { DefaultInstall } from './install/default-install.ts';
+import { Installer } from './install/installer.ts';
+import { equipCheckout } from './tooled-checkout.ts';
+import { Services } from './services/services.ts';
+import { Tools } from './tools/tools.ts';
+import { type Environment, type EnvironmentOptions } from './types.ts';
+import { PreparedWorkspace } from './workspace.ts';
+
+/** Dispose also ends the workspaces that are still open. */
+export function createEnvironment(common: EnvironmentOptions): Environment {
+  const resources = new AsyncDisposableStack();
+  const tools = resources.use(new Tools(common));
+  const defaultInstall = resources.use(new DefaultInstall(common, tools));
+  const open: Environment['open'] = async ({
+    checkout,
+    home,
+    label,
+    isResumed = false,
+    skipsInstallCache,
+    signal,
+  }) => {
+    const options = signal ? { ...common, signal: AbortSignal.any([common.signal, signal]) } : common;
+    await using unfinished = new AsyncDisposableStack();
+    const services = unfinished.use(await Services.reserve(options, home));
+    const request = { checkout, home, label, services: services.values, defaults: services.clientVariables };
+    const place = await equipCheckout(options, tools, request);
+    const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, place);
+    const workspace = unfinished.use(new PreparedWorkspace(options, { place, installer, services }));
+    await workspace.prepare(isResumed);
+    resources.use(unfinished.move());
+    return workspace;
+  };
+  return { open, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+}

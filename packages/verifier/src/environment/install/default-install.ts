@@ -1,0 +1,98 @@
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TooledCheckout } from '../tooled-checkout.ts';
+import { type Tools } from '../tools/tools.ts';
+import { type EnvironmentOptions, type TrustedInstall } from '../types.ts';
+import { buildWithTools } from './build-install.ts';
+import { type Entry, readEntry, unpackEntry } from './entry.ts';
+import { keyOfCommit, toolSpecs } from './install-key.ts';
+
+export type MissingInstall = Exclude<TrustedInstall, { readonly state: 'cached' }> & {
+  readonly key?: string;
+};
+
+type Branch = NonNullable<EnvironmentOptions['defaultBranch']>;
+
+/** Gets the entry of the default branch, once for all workspaces of a round. It stays in the cache until dispose. */
+export class DefaultInstall implements Disposable {
+  readonly #options: EnvironmentOptions;
+  readonly #tools: Tools;
+  readonly #used = new DisposableStack();
+  readonly #results = new Map<string, Promise<Entry | MissingInstall>>();
+
+  constructor(options: EnvironmentOptions, tools: Tools) {
+    this.#options = options;
+    this.#tools = tools;
+  }
+
+  /** Whether the default branch installs something that a task cannot get by itself. */
+  get needsSecrets(): boolean {
+    const plan = this.#options.defaultBranch?.plan;
+    return this.#options.installs !== undefined && plan?.install !== undefined && plan.secrets.length > 0;
+  }
+
+  /** Undefined when the default branch has no install that helps this place. */
+  async find(place: TooledCheckout): Promise<Entry | MissingInstall | undefined> {
+    const { defaultBranch: branch, repositoryKey, signal, log } = this.#options;
+    if (branch?.plan.install === undefined || (!this.#hasSameTools(branch) && !this.needsSecrets))
+      return undefined;
+    try {
+      const key = await keyOfCommit({ plan: branch.plan, repositoryKey, place }, branch.commit);
+      const result = this.#results.get(key) ?? this.#obtain(key, branch);
+      this.#results.set(key, result);
+      return await result;
+    } catch (cause) {
+      signal.throwIfAborted();
+      log.warn({ err: cause }, 'install of the default branch not available');
+      return { state: 'unavailable', reason: cause instanceof Error ? cause.message : String(cause) };
+    }
+  }
+
+  /** Any entry comes from the default branch, perhaps from an earlier commit. */
+  async findCached(key: string): Promise<Entry | undefined> {
+    return await readEntry(await this.#folder(key));
+  }
+
+  [Symbol.dispose](): void {
+    this.#used.dispose();
+  }
+
+  async #obtain(
+    key: string,
+    branch: Branch,
+    isShared: boolean = this.#options.cache.isShared,
+  ): Promise<Entry | MissingInstall> {
+    const { folder, signal } = this.#options;
+    const cached = await this.findCached(key);
+    if (cached !== undefined) return cached;
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    const archive = isShared ? undefined : join(folder, `install-${key}.tar.gz`);
+    const result = await this.#build(key, branch, archive);
+    if (result.state !== 'cached') return { ...result, key };
+    if (archive !== undefined) {
+      await unpackEntry(archive, await this.#folder(key), signal);
+      await rm(archive);
+    }
+    const entry = await this.findCached(key);
+    // A host that an operator has started can have another folder than the run.
+    if (entry === undefined && isShared && this.needsSecrets) return await this.#obtain(key, branch, false);
+    return entry ?? { state: 'unavailable', reason: 'Its result is not in the cache.' };
+  }
+
+  #build(key: string, branch: Branch, archive: string | undefined): Promise<TrustedInstall> {
+    const options = this.#options;
+    if (options.installs && (!options.cache.isShared || this.needsSecrets)) {
+      options.report({ state: 'planning', notes: 'waits for the install on the default branch' });
+      return options.installs.request(key, archive);
+    }
+    return buildWithTools({ ...options, ...branch, secrets: {} }, this.#tools);
+  }
+
+  #hasSameTools({ plan }: Branch): boolean {
+    return toolSpecs(plan) === toolSpecs(this.#options.plan);
+  }
+
+  async #folder(key: string): Promise<string> {
+    return this.#used.use(await this.#options.cache.use('install', key)).folder;
+  }
+}

@@ -1,0 +1,119 @@
+import { join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { type Install } from '@whoosh/repository-rules';
+import { runCommand } from '../run-command.ts';
+import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';
+import { type TooledCheckout } from '../tooled-checkout.ts';
+import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
+import { type DefaultInstall, type MissingInstall } from './default-install.ts';
+import { type Entry, isDamaged } from './entry.ts';
+import { keyOfCheckout } from './install-key.ts';
+import { restoreDownloads, restoreEntry } from './restore-entry.ts';
+
+const WITHOUT_SECRETS =
+  '[This install ran without secrets. Only the files of the default branch get them, so a new private package must be added there first.]';
+
+/** Installs the dependencies of one workspace. It never writes the cache, and never sees a secret. */
+export class Installer {
+  readonly #options: EnvironmentOptions;
+  /** Without it, nothing comes from the cache. */
+  readonly #defaultInstall: DefaultInstall | undefined;
+  readonly #place: TooledCheckout;
+  /** Holds the key of the installed files, for a restarted host. */
+  readonly #keyFile: string;
+  /** An install can change its own key files, so the key before it and the key after it both count. */
+  #last: { readonly keys: readonly string[]; readonly step: Step } | undefined;
+
+  constructor(
+    options: EnvironmentOptions,
+    defaultInstall: DefaultInstall | undefined,
+    place: TooledCheckout,
+  ) {
+    this.#options = options;
+    this.#defaultInstall = defaultInstall;
+    this.#place = place;
+    this.#keyFile = join(place.home, '.whoosh/installed');
+  }
+
+  /** Does nothing when the files of the key are as at the last call. */
+  async install(install: Install, isResumed: boolean): Promise<Step> {
+    const { files } = this.#options.isolation;
+    const described = { ...install, name: 'install' };
+    const key = await this.#key();
+    if (this.#last?.keys.includes(key) === true) return this.#last.step;
+    const isInstalled = isResumed && (await files.readText(this.#keyFile)) === key;
+    await files.remove(this.#keyFile);
+    const step: Step = isInstalled
+      ? { ...stepOf(described, resultOf(0, '')), status: 'cached' }
+      : await this.#install(described, key);
+    const after = step.status === 'cached' ? key : await this.#key();
+    this.#last = { keys: [key, after], step };
+    if (step.status === 'failed') return step;
+    await files.write(this.#keyFile, after);
+    return step;
+  }
+
+  async #install(described: Pick<Step, 'name' | 'run' | 'isGuessed'>, key: string): Promise<Step> {
+    const { report, timeoutMs } = this.#options;
+    const { display, commands, toolchain } = this.#place;
+    const needsSecrets = this.#defaultInstall?.needsSecrets === true;
+    const show = async (execute: () => Promise<CommandResult> | CommandResult) =>
+      stepOf(described, await showCommand(display, described, async () => await execute()));
+    const cached = await this.#defaultInstall?.findCached(key);
+    const found = cached ?? (await this.#defaultInstall?.find(this.#place));
+    report({ state: 'planning', notes: 'installs the dependencies' });
+    const notes = this.#options.plan.secrets.length > 0 ? [WITHOUT_SECRETS] : [];
+    if (found !== undefined && 'state' in found) {
+      // With other files, the branch may repair the install or no longer need the secrets.
+      if (needsSecrets && (found.key ?? key) === key) return await show(() => failureOf(found));
+      if (needsSecrets) notes.push(failureOf(found).output);
+    } else if (found?.manifest.key === key) {
+      if (await this.#restore(found, restoreEntry)) {
+        const text = ['Restored from the cache.', ...found.manifest.notices].join('\n');
+        const step = await show(() => resultOf(0, text));
+        // An entry that was made for this workspace has passed just now.
+        return cached ? { ...step, status: 'cached' } : step;
+      }
+    } else if (found !== undefined && this.#last === undefined) {
+      // Without the secrets, only the installed files can provide the private packages.
+      await this.#restore(
+        found,
+        needsSecrets && found.manifest.toolchain === toolchain ? restoreEntry : restoreDownloads,
+      );
+    }
+    return await show(async () => {
+      const result = await runCommand(described.run, commands, timeoutMs);
+      return result.exitCode === 0 ? result : withNotes(withCause(result), notes);
+    });
+  }
+
+  /** False when it fails. The next task builds a damaged entry again. A checkout that causes the failure does not cost others the entry. */
+  async #restore(entry: Entry, restore: typeof restoreEntry): Promise<boolean> {
+    try {
+      await restore(entry, this.#place);
+      return true;
+    } catch (cause) {
+      this.#options.signal.throwIfAborted();
+      this.#options.log.warn({ err: cause, folder: entry.folder }, 'cached install not restored');
+      if (await isDamaged(entry)) await deleteFolder(entry.folder);
+      return false;
+    }
+  }
+
+  #key(): Promise<string> {
+    const { plan, repositoryKey } = this.#options;
+    return keyOfCheckout({ plan, repositoryKey, place: this.#place });
+  }
+}
+
+function failureOf(missing: MissingInstall): CommandResult {
+  return missing.state === 'failed'
+    ? resultOf(
+        missing.exitCode,
+        `${missing.output}\n\n[This is the result of the install for the default branch, because only that one gets secrets.]`,
+      )
+    : resultOf(
+        1,
+        `The install needs secrets, so it must run on the default branch, and this was not possible. ${missing.reason}`,
+      );
+}

@@ -1,0 +1,133 @@
+import { isUtf8 } from 'node:buffer';
+import { join } from 'node:path';
+import { createReadStream } from 'node:fs';
+import { type Files } from '../../isolation/files.ts';
+import { type Move, relocate } from '../domain/relocation.ts';
+import { runProgram } from '../programs.ts';
+import { type TooledCheckout } from '../tooled-checkout.ts';
+import { type Entry, type Side } from './entry.ts';
+import { git, gitList } from './install-key.ts';
+
+/** Copies all files of an entry into a place. Tracked files stay as they are. */
+export async function restoreEntry(entry: Entry, place: TooledCheckout): Promise<void> {
+  const { manifest } = entry;
+  const { files } = place.isolation;
+  const tracked = await gitList(place, ['ls-files', '--recurse-submodules', '-z']);
+  const { roots } = manifest.checkout;
+  // The branch can track a file that the install has made, or a link in place of its folder.
+  const rootPaths = new Set(roots.flatMap(withParents));
+  const rootSet = new Set(roots);
+  const kept = tracked.filter((path) => rootPaths.has(path) || isBelowAny(path, rootSet));
+  const keptPaths = new Set(kept.flatMap(withParents));
+  const keptSet = new Set(kept);
+  for (const root of roots) {
+    if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await files.remove(join(place.checkout, root));
+  }
+  await restoreSide(entry, place, 'checkout', kept);
+  await restoreSide(entry, place, 'home', []);
+  if (manifest.hooksPath !== undefined) {
+    await git(place, [
+      'config',
+      '--local',
+      'core.hooksPath',
+      relocate(manifest.hooksPath, await movesOf(entry, place)),
+    ]);
+  }
+  // Build tools compare times. What the install has built from another version of a file must look older than this file.
+  const changed = await gitList(place, [
+    'diff',
+    '--name-only',
+    '--no-renames',
+    '--no-ext-diff',
+    '-z',
+    manifest.commit,
+    '--',
+  ]).catch(() => tracked);
+  const now = Date.now();
+  for (const path of changed) await files.setTime(join(place.checkout, path), now).catch(() => undefined);
+}
+
+/** Copies only the downloads of an entry. Its installed packages could hide that the branch has removed one. */
+export async function restoreDownloads(entry: Entry, place: TooledCheckout): Promise<void> {
+  await restoreSide(entry, place, 'home', [
+    '.local/bin',
+    '.local/lib',
+    '.local/gems',
+    '.local/specifications',
+    '.cargo/bin',
+    '.cargo/.crates.toml',
+    '.cargo/.crates2.json',
+    'go/bin',
+  ]);
+}
+
+/** @param excluded files and folders that are not copied */
+async function restoreSide(
+  entry: Entry,
+  place: TooledCheckout,
+  side: Side,
+  excluded: readonly string[],
+): Promise<void> {
+  const { roots, texts, links } = entry.manifest[side];
+  const root = place[side];
+  const { files } = place.isolation;
+  const sandbox = place.isolation.sandboxOf(root);
+  const { signal } = place.commands;
+  // A home folder outlives a round, and Go leaves read-only folders in it.
+  if (side === 'home' && roots.includes('go') && (await files.exists(join(root, 'go')))) {
+    await runProgram('chmod', ['-R', 'u+w', join(root, 'go')], { sandbox, signal });
+  }
+  const list = join(place.home, 'tmp/whoosh-excluded');
+  await files.write(
+    list,
+    excluded
+      .map((path) => `./${path.replaceAll(/[*?[\\]/g, String.raw`\$&`).replaceAll('\n', '?')}\n`)
+      .join(''),
+  );
+  const input = createReadStream(join(entry.folder, `${side}.tar`));
+  await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', root, '-X', list], {
+    sandbox,
+    input,
+    signal,
+  });
+  await files.remove(list);
+  const moves = await movesOf(entry, place);
+  const skipped = new Set(excluded);
+  for (const path of texts.filter((one) => !isBelowAny(one, skipped)))
+    await rewrite(files, join(root, path), moves);
+  for (const [path, target] of links.filter(([one]) => !isBelowAny(one, skipped))) {
+    await files.remove(join(root, path));
+    await files.link(join(root, path), relocate(target, moves));
+  }
+}
+
+async function movesOf(
+  { manifest }: Entry,
+  { checkout, home, prefix, isolation: { files } }: TooledCheckout,
+): Promise<Move[]> {
+  return [
+    [manifest.checkout.folder, (await files.realPath(checkout)) ?? checkout],
+    [manifest.home.folder, (await files.realPath(home)) ?? home],
+    ...(manifest.prefix === undefined || prefix === undefined ? [] : [[manifest.prefix, prefix] as const]),
+  ];
+}
+
+async function rewrite(files: Files, file: string, moves: readonly Move[]): Promise<void> {
+  const [content, status] = await Promise.all([files.read(file), files.status(file)]);
+  const { mode = 0, mtimeMs = 0 } = status ?? {};
+  const encoding = isUtf8(content) ? 'utf8' : 'latin1';
+  // The file can be read-only.
+  await files.remove(file);
+  await files.write(file, Buffer.from(relocate(content.toString(encoding), moves), encoding));
+  await Promise.all([files.setMode(file, mode), files.setTime(file, mtimeMs)]);
+}
+
+/** `a/b` gives `a` and `a/b`. */
+function withParents(path: string): string[] {
+  return path.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
+}
+
+/** Also true for the path itself. */
+function isBelowAny(path: string, folders: ReadonlySet<string>): boolean {
+  return folders.size > 0 && withParents(path).some((one) => folders.has(one));
+}

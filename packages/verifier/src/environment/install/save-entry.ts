@@ -1,0 +1,171 @@
+import { createReadStream } from 'node:fs';
+import { chmod, lstat, mkdir, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { deleteFolder, Semaphore } from '@whoosh/lifecycle';
+import { isWithin } from '@whoosh/stdx';
+import { UNCONFINED } from '../../isolation/sandbox.ts';
+import { VerifierError } from '../../verifier-error.ts';
+import { spellings } from '../domain/relocation.ts';
+import { type SecretMask } from '../domain/secret-mask.ts';
+import { runProgram } from '../programs.ts';
+import { type TooledCheckout } from '../tooled-checkout.ts';
+import { type Entry, type Side, type SideFiles, writeManifest } from './entry.ts';
+import { git } from './install-key.ts';
+
+/** A larger file is no script or setting, so its paths are not rewritten. */
+const TEXT_BYTES_MAX = 32 * 1024 * 1024;
+const PARALLEL_FILES_MAX = 16;
+const NAMED_FILES_MAX = 20;
+const HOOKS = '.git/hooks';
+
+/** The files of a place before an install. */
+export interface Snapshot {
+  /** The time of the last change, by the path below each side. */
+  readonly files: Readonly<Record<Side, ReadonlyMap<string, number>>>;
+  readonly hooksPath: string | undefined;
+}
+
+export async function takeSnapshot(place: TooledCheckout): Promise<Snapshot> {
+  const hooksPath = await readHooksPath(place);
+  await endProcesses(place);
+  const times = async (side: Side) => {
+    const paths = await listFiles(place, side);
+    const read = async (path: string) => [path, (await lstat(join(place[side], path))).ctimeMs] as const;
+    return new Map(await Promise.all(paths.map(read)));
+  };
+  return {
+    files: { checkout: await times('checkout'), home: await times('home') },
+    hooksPath,
+  };
+}
+
+export interface Saving {
+  readonly place: TooledCheckout;
+  readonly before: Snapshot;
+  readonly mask: SecretMask;
+  readonly folder: string;
+  readonly key: string;
+  readonly commit: string;
+}
+
+/** Stores what an install has added since the snapshot. A file that contains a secret is left out and named. */
+export async function saveEntry(saving: Saving): Promise<Entry> {
+  const { place, before, mask, folder, key, commit } = saving;
+  await deleteFolder(folder);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const hooksPath = await readHooksPath(place);
+  await endProcesses(place);
+  const leftOut: string[] = [];
+  const checkout = await saveSide(saving, 'checkout', leftOut);
+  const home = await saveSide(saving, 'home', leftOut);
+  const hasHooksPath = hooksPath !== undefined && hooksPath !== before.hooksPath && !mask.isIn(hooksPath);
+  const named = leftOut.toSorted().slice(0, NAMED_FILES_MAX).join(', ');
+  const more = leftOut.length > NAMED_FILES_MAX ? ` and ${leftOut.length - NAMED_FILES_MAX} more` : '';
+  const notice = `These files of the install contain a secret, so tasks do not get them: ${mask.mask(named)}${more}.`;
+  const { toolchain, prefix } = place;
+  const notices = leftOut.length === 0 ? [] : [notice];
+  const entry = {
+    folder,
+    manifest: { key, commit, toolchain, prefix, checkout, home, notices, ...(hasHooksPath && { hooksPath }) },
+  };
+  await writeManifest(entry);
+  return entry;
+}
+
+async function saveSide(
+  { place, before, mask, folder }: Saving,
+  side: Side,
+  leftOut: string[],
+): Promise<SideFiles> {
+  const root = place[side];
+  const known = before.files[side];
+  const folders = [place.checkout, place.home, ...(place.prefix === undefined ? [] : [place.prefix])];
+  const names = folders.flatMap(spellings);
+  const saved: SideFiles = { folder: root, roots: [], texts: [], links: [] };
+  const kept = new Set<string>();
+  const inspect = async (path: string) => {
+    const file = join(root, path);
+    const status = await lstat(file);
+    // The repository decides the content of a tracked file.
+    const mayChange = side === 'home' || path.startsWith(`${HOOKS}/`);
+    if (known.has(path) && (!mayChange || status.isDirectory() || known.get(path) === status.ctimeMs)) return;
+    const target = status.isSymbolicLink() ? await readlink(file) : '';
+    const content = status.isFile() && status.size <= TEXT_BYTES_MAX ? await readFile(file) : undefined;
+    const hasSecret =
+      mask.matchLengthMax > 0 &&
+      status.isFile() &&
+      (content === undefined ? await containsSecret(file, mask) : mask.isIn(content.toString()));
+    if (hasSecret || mask.isIn(`${path}\n${target}`)) {
+      leftOut.push(side === 'home' ? `~/${path}` : path);
+      return;
+    }
+    kept.add(path);
+    if (known.has(dirname(path)) || dirname(path) === '.') saved.roots.push(path);
+    // Go makes its folders read-only. Then nobody can add to them or delete them.
+    if (status.isDirectory() && (status.mode & 0o700) !== 0o700) await chmod(file, status.mode | 0o700);
+    if (content?.includes(0) === false && names.some((name) => content.includes(name)))
+      saved.texts.push(path);
+    const absolute = resolve(dirname(file), target);
+    const staysValid = !target.startsWith('/') && isWithin(absolute, root);
+    if (
+      target !== '' &&
+      !staysValid &&
+      (target !== absolute || folders.some((one) => isWithin(absolute, one)))
+    ) {
+      saved.links.push([path, absolute]);
+    }
+  };
+  const paths = await listFiles(place, side);
+  const slots = new Semaphore(PARALLEL_FILES_MAX);
+  await Promise.all(paths.map((path) => slots.run(() => inspect(path))));
+  const list = join(folder, 'files');
+  await writeFile(
+    list,
+    paths
+      .filter((path) => kept.has(path))
+      .map((path) => `./${path}\0`)
+      .join(''),
+  );
+  const args = ['-cf', join(folder, `${side}.tar`), '-C', root, '--no-recursion', '--null', '-T', list];
+  await runProgram('tar', args, { sandbox: UNCONFINED, signal: place.commands.signal });
+  await rm(list);
+  return saved;
+}
+
+/** The host reads these many files itself. It follows no link, and afterwards nothing can put a link in the place of a file. */
+async function endProcesses(place: TooledCheckout): Promise<void> {
+  await place.isolation.sandboxOf(place.checkout).stop();
+  for (const folder of [place.checkout, place.home])
+    if (!(await lstat(folder)).isDirectory())
+      throw new VerifierError(`The install has replaced the folder ${folder}.`);
+}
+
+/** Each folder comes before its content. Sockets, temporary files and git's own files are left out. */
+async function listFiles(place: TooledCheckout, side: Side): Promise<string[]> {
+  const paths: string[] = [];
+  const visit = async (folder: string): Promise<void> => {
+    for (const entry of await readdir(join(place[side], folder), { withFileTypes: true })) {
+      const path = join(folder, entry.name);
+      const isSkipped = side === 'home' ? path === 'tmp' : folder === '.git' && path !== HOOKS;
+      if (isSkipped || !(entry.isFile() || entry.isDirectory() || entry.isSymbolicLink())) continue;
+      paths.push(path);
+      if (entry.isDirectory()) await visit(path);
+    }
+  };
+  await visit('');
+  return paths;
+}
+
+async function containsSecret(file: string, mask: SecretMask): Promise<boolean> {
+  let text = '';
+  for await (const chunk of createReadStream(file, 'utf8') as AsyncIterable<string>) {
+    text = text.slice(-mask.matchLengthMax) + chunk;
+    if (mask.isIn(text)) return true;
+  }
+  return false;
+}
+
+async function readHooksPath(place: TooledCheckout): Promise<string | undefined> {
+  // git fails when the setting is missing.
+  return (await git(place, ['config', '--local', 'core.hooksPath']).catch(() => undefined))?.trimEnd();
+}

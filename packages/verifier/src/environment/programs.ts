@@ -1,0 +1,53 @@
+import { once } from 'node:events';
+import { type Readable } from 'node:stream';
+import { delimiter, isAbsolute, join } from 'node:path';
+import { isInstalled } from '@whoosh/lifecycle';
+import { type Sandbox } from '../isolation/sandbox.ts';
+
+const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
+
+/** The file that a shell with this PATH starts for a name. Relative folders do not count. */
+export function findProgram(name: string, path = ''): string | undefined {
+  return path
+    .split(delimiter)
+    .filter((folder) => isAbsolute(folder))
+    .map((folder) => join(folder, name))
+    .find((file) => isInstalled(file));
+}
+
+interface ProgramOptions {
+  /** A program that uses the files of a checkout or a home folder must run in their sandbox. */
+  readonly sandbox: Sandbox;
+  readonly cwd?: string;
+  readonly env?: NodeJS.ProcessEnv;
+  readonly input?: Readable;
+  readonly signal?: AbortSignal;
+}
+
+/** Runs one of the host's helper programs, such as tar, and returns its output. Rejects when it fails. */
+export async function runProgram(
+  program: string,
+  args: readonly string[],
+  options: ProgramOptions,
+): Promise<string> {
+  const { sandbox, cwd = '/', env = { PATH: process.env['PATH'] }, input, signal } = options;
+  const child = sandbox.spawn({ program, args, cwd, env, hasInput: input !== undefined });
+  using _stop = { [Symbol.dispose]: () => void [child.kill('SIGKILL'), input?.destroy()] };
+  if (child.stdin)
+    input?.on('error', () => child.kill('SIGKILL')).pipe(child.stdin.on('error', () => undefined));
+  const texts = { stdout: '', stderr: '' };
+  for (const name of ['stdout', 'stderr'] as const) {
+    child[name].setEncoding('utf8').on('data', (chunk: string) => {
+      if (texts[name].length > OUTPUT_BYTES_MAX) child.kill('SIGKILL');
+      else texts[name] += chunk;
+    });
+  }
+  await once(child, 'close', { signal });
+  if (child.exitCode !== 0) throw new Error(`${program} ${args.join(' ')} failed: ${texts.stderr.trim()}`);
+  return texts.stdout;
+}
+
+/** One word for `sh`. */
+export function shellWord(text: string): string {
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}

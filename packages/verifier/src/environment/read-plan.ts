@@ -1,0 +1,107 @@
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import {
+  type EnvironmentPlan,
+  filesToRead,
+  misnamedRulesFiles,
+  planEnvironment,
+  readRulesFile,
+  type RulesFile,
+  rulesFileNotices,
+} from '@whoosh/repository-rules';
+import { assert, canonicalJson } from '@whoosh/stdx';
+import { type Repository } from '../git/repository.ts';
+import { hasNoCode } from './domain/new-project.ts';
+
+export interface CommitRules {
+  readonly file: RulesFile;
+  /** The text of `.whoosh.yaml`. */
+  readonly source: string | undefined;
+  readonly plan: EnvironmentPlan;
+  /** Probable mistakes in the rules, for the people of the repository. */
+  readonly notices: readonly string[];
+  /** The commit has no code yet. */
+  readonly isEmpty?: boolean;
+}
+
+/** Reads the rules of a commit, and completes them by its other files. Returns the problem when `.whoosh.yaml` is invalid. */
+export async function readCommitRules(repository: Repository, commit: string): Promise<CommitRules | string> {
+  const paths = await repository.paths(commit);
+  const source = await repository.read(commit, RULES_FILE);
+  const file = readRulesFile(source);
+  if (typeof file === 'string') return file;
+  const misnamed = await findMisnamed(repository, commit, paths);
+  // Work without the rules would ignore the checks and the protected paths that their author relies on.
+  if (source === undefined && misnamed[0] !== undefined)
+    return `the file has the name \`${misnamed[0]}\`, which WHOOSH does not read. Rename it to \`${RULES_FILE}\``;
+  const notices = [
+    ...misnamed.map((path) => `WHOOSH does not read \`${path}\`. Move its rules to \`${RULES_FILE}\`.`),
+    ...rulesFileNotices(source),
+  ];
+  return {
+    file,
+    source,
+    plan: await planOf(repository, commit, file, paths),
+    notices,
+    isEmpty: hasNoCode(paths),
+  };
+}
+
+async function findMisnamed(
+  repository: Repository,
+  commit: string,
+  paths: readonly string[],
+): Promise<string[]> {
+  const found: string[] = [];
+  for (const { path, isCertain } of misnamedRulesFiles(paths)) {
+    const text = isCertain ? '' : ((await repository.read(commit, path)) ?? '');
+    if (isCertain || (/^\w+:/m.test(text) && typeof readRulesFile(text) !== 'string')) found.push(path);
+  }
+  return found;
+}
+
+/** Only the limits of a commit, with a plan that runs no command. An invalid file sets none: a question can be about that file. */
+export async function bareRules(repository: Repository, commit: string): Promise<CommitRules> {
+  const source = await repository.read(commit, RULES_FILE);
+  const [file, empty] = [readRulesFile(source), readRulesFile('')];
+  assert(typeof empty !== 'string', 'an empty file is valid');
+  const plan = planEnvironment(empty, { paths: [], texts: new Map() });
+  return { file: typeof file === 'string' ? empty : file, source, plan, notices: [] };
+}
+
+export async function planOf(
+  repository: Repository,
+  commit: string,
+  file: RulesFile,
+  knownPaths?: readonly string[],
+): Promise<EnvironmentPlan> {
+  const paths = knownPaths ?? (await repository.paths(commit));
+  const texts = new Map<string, string>();
+  for (const path of filesToRead(paths)) {
+    const text = await repository.read(commit, path);
+    if (text !== undefined) texts.set(path, text);
+  }
+  return planEnvironment(file, { paths, texts }, new Date().toISOString());
+}
+
+/**
+ * The plan for the checks of a change. It is that of the base, unless the change brings the first tests of a repository.
+ *
+ * @param isStep whether the change is a step of a project. It can also bring the first manifest, while the checks are declared already
+ */
+export async function planOfChange(
+  repository: Repository,
+  head: string,
+  { file, plan }: CommitRules,
+  isStep: boolean,
+): Promise<EnvironmentPlan> {
+  const isUnchecked = !hasTests(plan);
+  if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
+  const own = await planOf(repository, head, file);
+  if (isUnchecked && hasTests(own)) return own;
+  const withChecks = { ...own, checks: plan.checks, projects: plan.projects };
+  return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;
+}
+
+function hasTests({ checks }: EnvironmentPlan): boolean {
+  return checks.some(({ isLinter }) => !isLinter);
+}

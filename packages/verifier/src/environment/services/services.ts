@@ -1,0 +1,209 @@
+import { randomBytes } from 'node:crypto';
+import { chown, mkdtempDisposable, symlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { type Service } from '@whoosh/repository-rules';
+import { fillPlaceholders, type Variables } from '../domain/variables.ts';
+import { Command, type CommandContext, runCommand } from '../run-command.ts';
+import { resultOf, showCommand, stepOf, withNotes } from '../shown-command.ts';
+import { type TooledCheckout } from '../tooled-checkout.ts';
+import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
+import { reservePort } from './ports.ts';
+import { findServiceUser, type ServiceUser } from './service-user.ts';
+
+const READY_TIMEOUT_MS = 5 * 60_000;
+const READY_COMMAND_TIMEOUT_MS = 30_000;
+const READY_POLL_MS = 100;
+const ENDED_OUTPUT_CHARACTERS_MAX = 1_000;
+/** Servers create sockets in their data folder. The path of a socket has at most 103 bytes on macOS. */
+const PLAIN_FOLDER = /^[\w./-]{1,75}$/;
+
+type Options = Pick<EnvironmentOptions, 'plan' | 'isolation' | 'signal' | 'timeoutMs' | 'report'>;
+
+interface Slot {
+  readonly service: Service;
+  readonly port: number;
+  /** The value of `{data}`. It can be a path through a link to `folder`. */
+  readonly data: string;
+  readonly folder: string;
+  started?: { readonly command: Command; readonly step: Step } | undefined;
+  /** Undefined while its shell runs. */
+  exitCode?: number | undefined;
+}
+
+/** The services of one workspace. Dispose stops them and deletes their data. */
+export class Services implements AsyncDisposable {
+  readonly #options: Options;
+  readonly #resources: AsyncDisposableStack;
+  readonly #slots: readonly Slot[];
+  readonly #user: ServiceUser | undefined;
+
+  private constructor(
+    options: Options,
+    resources: AsyncDisposableStack,
+    slots: Slot[],
+    user: ServiceUser | undefined,
+  ) {
+    this.#options = options;
+    this.#resources = resources;
+    this.#slots = slots;
+    this.#user = user;
+  }
+
+  /** Chooses the ports and folders, and starts nothing. */
+  static async reserve(options: Options, home: string): Promise<Services> {
+    const { services } = options.plan;
+    const { files, isConfined } = options.isolation;
+    await using resources = new AsyncDisposableStack();
+    if (services.length === 0) return new Services(options, resources.move(), [], undefined);
+    const folder = join(home, '.whoosh/services');
+    await files.makeFolder(folder);
+    resources.defer(() => files.remove(folder));
+    let shown = folder;
+    if (!services.every(({ name }) => PLAIN_FOLDER.test(join(folder, name)))) {
+      // A sandbox can have a `/tmp` of its own. So each start of a service makes the link there.
+      shown = isConfined
+        ? `/tmp/whoosh-data-${randomBytes(4).toString('hex')}`
+        : join(resources.use(await mkdtempDisposable('/tmp/whoosh-data-')).path, 'services');
+      if (!isConfined) await symlink(folder, shown);
+    }
+    const slots: Slot[] = [];
+    for (const service of services) {
+      const { port } = resources.use(await reservePort());
+      slots.push({ service, port, data: join(shown, service.name), folder: join(folder, service.name) });
+    }
+    const user = await findServiceUser(options);
+    return new Services(options, resources.move(), slots, user);
+  }
+
+  /** The values of `{NAME.port}` and `{NAME.data}`. */
+  get values(): Variables {
+    return Object.fromEntries(
+      this.#slots.flatMap(({ service: { name }, port, data }) => [
+        [`${name}.port`, String(port)],
+        [`${name}.data`, data],
+      ]),
+    );
+  }
+
+  /** PostgreSQL names its first role after the user that runs it, and its clients log in with the name of their own user. */
+  get clientVariables(): Variables {
+    return this.#user === undefined ? {} : { PGUSER: this.#user.name };
+  }
+
+  /** Starts each service that does not run, with an empty data folder. A failure ends the list. */
+  async start(place: TooledCheckout): Promise<Step[]> {
+    const steps: Step[] = [];
+    for (const slot of this.#slots) {
+      const running = (await this.#hasEnded(slot, place)) ? undefined : slot.started?.step;
+      const step = running ?? (await this.#start(slot, place));
+      steps.push(step);
+      if (step.status === 'failed') break;
+    }
+    return steps;
+  }
+
+  /** One text for each service that was ready and has ended since. */
+  async describeEnded(place: TooledCheckout): Promise<string[]> {
+    const texts: string[] = [];
+    for (const slot of this.#slots) {
+      if (slot.started === undefined || !(await this.#hasEnded(slot, place))) continue;
+      const output = (await slot.started.command.readOutput()).output
+        .slice(-ENDED_OUTPUT_CHARACTERS_MAX)
+        .toWellFormed();
+      texts.push(
+        `[The service ${slot.service.name} has ended with exit code ${slot.exitCode}. The end of its output:]\n${output}`,
+      );
+    }
+    return texts;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // A later workspace can have the same home folder.
+    if (this.#resources.disposed) return;
+    await using _resources = this.#resources.move();
+    await Promise.all(this.#slots.map(async ({ started }) => await started?.command.stop()));
+  }
+
+  async #start(slot: Slot, place: TooledCheckout): Promise<Step> {
+    const { service, folder } = slot;
+    const { files } = place.isolation.sandboxOf(folder);
+    this.#options.report({ state: 'planning', notes: `starts the service ${service.name}` });
+    await slot.started?.command.stop();
+    slot.started = undefined;
+    slot.exitCode = undefined;
+    await files.remove(folder);
+    await files.makeFolder(folder);
+    await files.link(dirname(slot.data), dirname(folder)).catch(() => undefined);
+    if (this.#user !== undefined) await chown(folder, this.#user.uid, this.#user.gid);
+    const described = {
+      name: `service ${service.name}`,
+      run: this.#fill(service.run, slot, place),
+      isGuessed: false,
+    };
+    await using failed = new AsyncDisposableStack();
+    const command = failed.use(new Command(described.run, this.#asServiceUser(place.commands)));
+    command.endWithHost();
+    void command.exited.then((exitCode) => {
+      if (!failed.disposed || slot.started?.command === command) slot.exitCode = exitCode;
+    });
+    const step = stepOf(
+      described,
+      await showCommand(place.display, described, () => this.#untilReady(slot, command, place)),
+    );
+    if (step.status === 'failed') return step;
+    failed.move();
+    slot.started = { command, step };
+    return step;
+  }
+
+  async #untilReady(slot: Slot, command: Command, place: TooledCheckout): Promise<CommandResult> {
+    const { signal, timeoutMs } = this.#options;
+    const limitMs = Math.min(timeoutMs, READY_TIMEOUT_MS);
+    const endMs = performance.now() + limitMs;
+    for (;;) {
+      const { exitCode } = slot;
+      const asked = await this.#askReady(slot, place);
+      if (asked.exitCode === 0 && !exitCode) return resultOf(0, '');
+      const fail = async (code: number | null, reason: string) =>
+        withNotes({ ...(await command.readOutput()), exitCode: code }, [
+          reason,
+          asked.output.slice(-ENDED_OUTPUT_CHARACTERS_MAX).toWellFormed(),
+        ]);
+      // A command such as `pg_ctl start` ends and leaves its server running.
+      if (exitCode !== undefined && (exitCode !== 0 || (await command.countProcesses()) === 0)) {
+        return await fail(
+          exitCode || 1,
+          `[The service ended with exit code ${exitCode} before it was ready.]`,
+        );
+      }
+      if (performance.now() > endMs)
+        return await fail(null, `[The service was not ready within ${Math.round(limitMs / 1_000)} s.]`);
+      await wait(READY_POLL_MS, undefined, { signal });
+    }
+  }
+
+  async #askReady(slot: Slot, place: TooledCheckout): Promise<CommandResult> {
+    const { ready } = slot.service;
+    if (ready === 'port') {
+      const isOpen = await place.isolation.sandboxOf(place.home).accepts(slot.port);
+      return resultOf(isOpen ? 0 : 1, '');
+    }
+    return await runCommand(this.#fill(ready, slot, place), place.commands, READY_COMMAND_TIMEOUT_MS);
+  }
+
+  async #hasEnded(slot: Slot, place: TooledCheckout): Promise<boolean> {
+    if (slot.started === undefined || slot.exitCode === undefined) return false;
+    return slot.exitCode !== 0 || (await this.#askReady(slot, place)).exitCode !== 0;
+  }
+
+  #fill(line: string, { port, data }: Slot, { checkout, home }: TooledCheckout): string {
+    return fillPlaceholders(line, { ...this.values, port: String(port), data, checkout, home });
+  }
+
+  #asServiceUser(place: CommandContext): CommandContext {
+    if (this.#user === undefined) return place;
+    const { name, launcher } = this.#user;
+    return { ...place, launcher, environment: { ...place.environment, USER: name, LOGNAME: name } };
+  }
+}

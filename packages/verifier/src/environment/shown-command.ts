@@ -1,0 +1,69 @@
+import { shorten } from '@whoosh/stdx';
+import { type Isolation } from '../isolation/isolation.ts';
+import { outputWithCause } from './domain/end-of-output.ts';
+import { refusedConnections, REASONS_MAX } from './refused-connections.ts';
+import { type CommandResult, type EnvironmentOptions, type Step } from './types.ts';
+
+const TEXT_CHARACTERS_MAX = 4_000;
+
+export interface Display {
+  readonly isolation: Pick<Isolation, 'refusalsSince'>;
+  readonly transcript: EnvironmentOptions['transcript'];
+  /** Is added to each title. */
+  readonly label: string | undefined;
+}
+
+/** Shows a command and its result in the transcript. The output of a failed one also names the hosts that it could not reach. */
+export async function showCommand(
+  { transcript, label, isolation }: Display,
+  { name, run }: Pick<Step, 'name' | 'run'>,
+  execute: () => Promise<CommandResult>,
+): Promise<CommandResult> {
+  const entry = { kind: 'check', id: transcript.newId(), title: label ? `${name} ${label}` : name } as const;
+  transcript.add({ ...entry, status: 'running', text: shorten(`$ ${run}`, TEXT_CHARACTERS_MAX) });
+  const startedMs = performance.now();
+  const ended = await execute().catch((cause: unknown) => {
+    const text = shorten(`$ ${run}\n\n[Stopped before its end.]`, TEXT_CHARACTERS_MAX);
+    // Without a status, because it has neither passed nor failed.
+    transcript.add({ ...entry, title: `${entry.title} (stopped)`, text });
+    throw cause;
+  });
+  // Many programs only print that a download failed.
+  const refusals =
+    ended.exitCode === 0
+      ? []
+      : (isolation.refusalsSince(startedMs)?.slice(-REASONS_MAX) ?? (await refusedConnections(startedMs)));
+  const result = withNotes(ended, refusals);
+  const text = shorten(`$ ${run}\n\n${result.output}`, TEXT_CHARACTERS_MAX);
+  transcript.add({ ...entry, status: result.exitCode === 0 ? 'done' : 'failed', text });
+  return result;
+}
+
+/** For a step of the preparation. The cause of its failure often stands before a long usage text or trace. */
+export function withCause(result: CommandResult): CommandResult {
+  return result.exitCode === 0 ? result : { ...result, output: outputWithCause(result.wholeOutput) };
+}
+
+export function withNotes(result: CommandResult, notes: readonly string[]): CommandResult {
+  const added = notes.filter((note) => !result.output.includes(note));
+  return added.length === 0
+    ? result
+    : { ...result, output: [result.output, ...added].join('\n\n').trimStart() };
+}
+
+/** The result of a step that the host has done or refused by itself. */
+export function resultOf(exitCode: number | null, output: string): CommandResult {
+  return { exitCode, output, wholeOutput: output };
+}
+
+export function stepOf(
+  step: Pick<Step, 'name' | 'run' | 'isGuessed'>,
+  { exitCode, output }: CommandResult,
+): Step {
+  const { name, run, isGuessed } = step;
+  return { name, run, isGuessed, status: exitCode === 0 ? 'passed' : 'failed', exitCode, output };
+}
+
+export function endsPreparation(step: Step): boolean {
+  return step.status === 'failed' && !step.isGuessed;
+}

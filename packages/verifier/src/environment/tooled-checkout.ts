@@ -1,0 +1,96 @@
+import { realpath, stat } from 'node:fs/promises';
+import { fill } from '@whoosh/stdx';
+import { type Isolation } from '../isolation/isolation.ts';
+import { type Variables, workspaceVariables } from './domain/variables.ts';
+import { createHome, writeGitConfig } from './home.ts';
+import { javaTrustStore, toolchainFolders, toolEnvironment } from './machine.ts';
+import { findProgram } from './programs.ts';
+import { createPythonLayer } from './python-layer.ts';
+import { type CommandContext } from './run-command.ts';
+import { type Display } from './shown-command.ts';
+import { type Tools } from './tools/tools.ts';
+import { type EnvironmentOptions, type Step } from './types.ts';
+
+export type ToolingOptions = Omit<EnvironmentOptions, 'installs' | 'defaultBranch'>;
+
+/** A checkout and a home folder with their tools. */
+export interface TooledCheckout {
+  readonly checkout: string;
+  readonly home: string;
+  readonly isolation: Isolation;
+  /** The folder of the tools from conda-forge. */
+  readonly prefix: string | undefined;
+  /** Changes when installed packages may no longer fit: with other tools, another Node or another Python. */
+  readonly toolchain: string;
+  readonly toolSteps: readonly Step[];
+  readonly readableFolders: readonly string[];
+  readonly commands: CommandContext;
+  readonly display: Display;
+}
+
+export interface ToolingRequest {
+  readonly checkout: string;
+  readonly home: string;
+  readonly label?: string | undefined;
+  /** The values of `{NAME.port}` and `{NAME.data}`. */
+  readonly services: Variables;
+  /** Variables with the lowest priority. */
+  readonly defaults?: Variables;
+}
+
+/** Creates the home folder, installs the tools, and decides the variables. */
+export async function equipCheckout(
+  options: ToolingOptions,
+  tools: Tools,
+  request: ToolingRequest,
+): Promise<TooledCheckout> {
+  const { plan, variables = {}, isolation, gitConfig, run, signal, transcript } = options;
+  const { checkout, home, label, services } = request;
+  await createHome(isolation.files, home);
+  const git = await writeGitConfig(isolation.files, home, gitConfig);
+  const values = { home, checkout, node: process.execPath, compile_cache: '' };
+  const base: Variables = {
+    ...request.defaults,
+    ...toolEnvironment(home, isolation),
+    MISE_TRUSTED_CONFIG_PATHS: checkout,
+    ...Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, fill(value, values)])),
+  };
+  const display = { transcript, label, isolation };
+  const bare = { folder: checkout, environment: base, run, signal, isolation };
+  const { prefix, steps, specs, homes } = await tools.provide(bare, display);
+  const path = [...(prefix?.path ?? []), base['PATH']].join(':');
+  const python = await createPythonLayer(
+    home,
+    { ...bare, environment: { ...base, PATH: path, HOME: home } },
+    options.cache,
+  );
+  const sources = {
+    checkout,
+    home,
+    base: { ...base, ...homes },
+    tools: prefix,
+    plan,
+    services,
+    git,
+    javaTrustStore: javaTrustStore(),
+  };
+  return {
+    checkout,
+    home,
+    isolation,
+    prefix: prefix?.folder,
+    toolchain: JSON.stringify([specs, python, await identify(findProgram('node', path))]),
+    toolSteps: steps,
+    readableFolders: [
+      ...(prefix === undefined ? [] : [prefix.folder]),
+      ...Object.values(homes),
+      ...toolchainFolders(base),
+    ],
+    commands: { ...bare, environment: workspaceVariables(sources) },
+    display,
+  };
+}
+
+async function identify(program: string | undefined): Promise<string> {
+  return program === undefined ? '' : `${await realpath(program)} ${(await stat(program)).size}`;
+}

@@ -1,0 +1,132 @@
+import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import * as z from 'zod';
+import { type Files } from '../../isolation/files.ts';
+import { type Activation, type Variables } from '../domain/variables.ts';
+import { toolEnvironment } from '../machine.ts';
+import { findProgram, shellWord } from '../programs.ts';
+import { runCommand } from '../run-command.ts';
+import { resultOf, withNotes } from '../shown-command.ts';
+import { type CommandResult, type EnvironmentOptions } from '../types.ts';
+
+const VERSION = '2.9.0';
+const CHANNELS = 'https://conda.anaconda.org';
+const DOWNLOADS: Readonly<Record<string, { readonly folder: string; readonly sha256: string }>> = {
+  'linux-x64': {
+    folder: 'linux-64',
+    sha256: '8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd',
+  },
+  'linux-arm64': {
+    folder: 'linux-aarch64',
+    sha256: 'e705ffeed90ce0659eb546e4b1e1028c9eaf0bc9cc854867b19ac5ce0ba5852f',
+  },
+};
+const DOWNLOAD_PROGRAM = join(import.meta.dirname, 'download-micromamba.ts');
+const ADVICE = 'WHOOSH needs micromamba to install tools. An operator can put it on the PATH.';
+/** With CONDA_PREFIX, uv and Poetry would install into the prefix, which other tasks use. */
+const NOT_ACTIVATED =
+  /^(?:_\w*|PATH|PWD|OLDPWD|SHLVL|PS1|CI|WHOOSH_\w+|MAMBA_\w+|CONDA_(?!BUILD_|TOOLCHAIN_)\w+)$/;
+
+const ACTIVATE = `_node=$0 _file=$1; set --
+for _script in "$CONDA_PREFIX"/etc/conda/activate.d/*.sh; do [ ! -f "$_script" ] || . "$_script"; done
+exec "$_node" -e 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))' "$_file"`;
+
+type Options = Pick<EnvironmentOptions, 'run' | 'isolation' | 'signal' | 'timeoutMs'>;
+
+/** Installs packages of conda-forge. It gets no variable of a repository or a profile, because all tasks use its results. */
+export class Micromamba {
+  readonly #folder: string;
+  readonly #options: Options;
+  readonly #files: Files;
+  readonly #environment: Variables;
+  readonly #program: string;
+  /** The address of conda-forge, or of the operator's mirror. */
+  readonly #channel: string;
+
+  /** @param folder keeps the downloads. The caller holds its lock */
+  constructor(folder: string, options: Options) {
+    this.#folder = folder;
+    this.#options = options;
+    this.#files = options.isolation.files;
+    this.#environment = {
+      ...toolEnvironment(join(folder, 'home'), options.isolation),
+      MAMBA_ROOT_PREFIX: folder,
+    };
+    this.#channel = `${(this.#environment['CONDA_CHANNEL_ALIAS'] ?? CHANNELS).replace(/\/+$/, '')}/conda-forge`;
+    // Under another file name, micromamba activates nothing and still exits with 0.
+    this.#program =
+      findProgram('micromamba', process.env['PATH']) ?? join(folder, `bin-${VERSION}/micromamba`);
+  }
+
+  /** With `isDryRun`, it only finds out whether the packages exist and fit together. */
+  async create(prefix: string, specs: readonly string[], isDryRun: boolean): Promise<CommandResult> {
+    await this.#files.makeFolder(join(this.#folder, 'home/tmp'));
+    const downloaded = await this.#download();
+    if (downloaded.exitCode !== 0) return withNotes(downloaded, [ADVICE]);
+    const channel = ['--override-channels', '--channel', this.#channel];
+    const options = ['--no-rc', '--yes', ...channel, ...(isDryRun ? ['--dry-run'] : [])];
+    return await this.#run([this.#program, 'create', '--prefix', prefix, ...options, ...specs]);
+  }
+
+  /** Runs the activation scripts of the packages, and returns what they change. `micromamba run` can fail at this without an error. */
+  async activate(prefix: string): Promise<Activation | CommandResult> {
+    const file = join(this.#folder, 'activated.json');
+    const variables = { CONDA_PREFIX: prefix, PATH: `${prefix}/bin:${this.#environment['PATH']}` };
+    const declared = join(prefix, 'etc/conda/env_vars.d');
+    for (const name of (await this.#files.list(declared)).map((entry) => entry.name).toSorted()) {
+      Object.assign(variables, await readVariables(this.#files, join(declared, name)));
+    }
+    const shell = findProgram('bash', variables.PATH) ?? '/bin/sh';
+    const result = await this.#run([shell, '-c', ACTIVATE, process.execPath, file], variables);
+    if (result.exitCode !== 0) return result;
+    const activated = await readVariables(this.#files, file);
+    const changed = Object.entries(activated).filter(
+      ([name, value]) => this.#environment[name] !== value && !NOT_ACTIVATED.test(name),
+    );
+    return {
+      // The GOROOT of the machine belongs to another Go.
+      variables: {
+        ...(existsSync(join(prefix, 'bin/go')) && { GOROOT: '' }),
+        ...Object.fromEntries(changed),
+      },
+      path: (activated['PATH'] ?? '').split(':').filter((folder) => folder.startsWith(`${prefix}/`)),
+    };
+  }
+
+  async #download(): Promise<CommandResult> {
+    if (existsSync(this.#program)) return resultOf(0, '');
+    const platform = `${process.platform}-${process.arch}`;
+    const known = DOWNLOADS[platform];
+    if (known === undefined) return resultOf(1, `WHOOSH cannot download micromamba for ${platform}.`);
+    const url = `${this.#channel}/${known.folder}/micromamba-${VERSION}-0.tar.bz2`;
+    const unpacked = join(this.#folder, 'download');
+    await this.#files.remove(unpacked);
+    await this.#files.makeFolder(unpacked);
+    const result = await this.#run([
+      process.execPath,
+      '--use-env-proxy',
+      DOWNLOAD_PROGRAM,
+      url,
+      known.sha256,
+      unpacked,
+    ]);
+    if (result.exitCode === 0) await this.#files.move(join(unpacked, 'bin'), dirname(this.#program));
+    return result;
+  }
+
+  #run(words: readonly string[], variables: Variables = {}): Promise<CommandResult> {
+    const { run, isolation, signal, timeoutMs } = this.#options;
+    const place = {
+      folder: this.#folder,
+      environment: { ...this.#environment, ...variables },
+      run,
+      isolation,
+      signal,
+    };
+    return runCommand(words.map(shellWord).join(' '), place, timeoutMs);
+  }
+}
+
+async function readVariables(files: Files, file: string): Promise<Variables> {
+  return z.record(z.string(), z.string()).parse(JSON.parse(String(await files.read(file))));
+}

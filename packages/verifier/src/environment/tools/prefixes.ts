@@ -1,0 +1,118 @@
+import { readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import * as z from 'zod';
+import { type Activation } from '../domain/variables.ts';
+import { resultOf } from '../shown-command.ts';
+import { type CommandResult, type EnvironmentOptions } from '../types.ts';
+import { Micromamba } from './micromamba.ts';
+
+/** A folder with packages of conda-forge. Its programs contain its path, so it cannot be moved. */
+export interface Prefix extends Activation {
+  readonly folder: string;
+}
+
+type Options = Pick<EnvironmentOptions, 'cache' | 'run' | 'isolation' | 'signal' | 'timeoutMs'>;
+
+const DOWNLOADS = 'downloads';
+/** It is written last, so a prefix without it is unfinished. */
+const ACTIVATION_FILE = 'whoosh-activation.json';
+const StoredActivation = z.object({ variables: z.record(z.string(), z.string()), path: z.array(z.string()) });
+/** A name and a version. Another channel, an address and an option do not match. */
+const SPEC = /^[a-z0-9_][\w.+-]*(?:[ =<>!~][\w.*+,|=<>!~ -]*)?$/i;
+
+/** The prefixes in the cache. Those that this round has used stay there until dispose. */
+export class Prefixes implements Disposable {
+  readonly #options: Options;
+  readonly #used = new DisposableStack();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  async find(specs: readonly string[]): Promise<Prefix | undefined> {
+    return await readPrefix(await this.#folder(specs));
+  }
+
+  /** Returns the result of micromamba when it fails. */
+  async create(specs: readonly string[]): Promise<Prefix | CommandResult> {
+    const folder = await this.#folder(specs);
+    // The script of a package can change the downloads. With sandboxes, it must not reach the prefixes of other repositories so.
+    const isOwn = this.#options.isolation.isConfined;
+    const key = isOwn ? `${DOWNLOADS} ${folder}` : DOWNLOADS;
+    return await this.#withMicromamba(specs, key, async (micromamba, downloads) => {
+      // Another host may have created it while this one waited for the lock.
+      const found = await readPrefix(folder);
+      if (found !== undefined) return found;
+      await deleteFolder(folder);
+      const activation = await inSandbox(this.#options, [downloads, folder], async () => {
+        const created = await micromamba.create(folder, specs, false);
+        return created.exitCode === 0 ? await micromamba.activate(folder) : created;
+      });
+      if (isOwn) await deleteFolder(downloads);
+      if ('exitCode' in activation) {
+        await deleteFolder(folder);
+        return activation;
+      }
+      const file = join(folder, ACTIVATION_FILE);
+      await deleteFolder(`${file}.new`);
+      await writeFile(`${file}.new`, JSON.stringify(activation));
+      await rename(`${file}.new`, file);
+      return { ...activation, folder };
+    });
+  }
+
+  /** Finds out whether the packages exist and fit together. */
+  async solve(specs: readonly string[]): Promise<CommandResult> {
+    if ((await this.find(specs)) !== undefined) return resultOf(0, '');
+    return await this.#withMicromamba(specs, DOWNLOADS, (micromamba, folder) =>
+      inSandbox(this.#options, [folder], () => micromamba.create(join(folder, 'dry-run'), specs, true)),
+    );
+  }
+
+  [Symbol.dispose](): void {
+    this.#used.dispose();
+  }
+
+  async #folder(specs: readonly string[]): Promise<string> {
+    const key = JSON.stringify([process.platform, process.arch, specs.toSorted()]);
+    return this.#used.use(await this.#options.cache.use('tools', key)).folder;
+  }
+
+  /** @param key of the folder for the downloads. Its lock also protects the prefix */
+  async #withMicromamba<T>(
+    specs: readonly string[],
+    key: string,
+    work: (micromamba: Micromamba, folder: string) => Promise<T>,
+  ): Promise<T | CommandResult> {
+    const invalid = specs.find(
+      (spec) => !SPEC.test(spec) || /\.(?:conda|tar\.bz2|ya?ml|txt|lock)$/.test(spec),
+    );
+    if (invalid !== undefined)
+      return resultOf(1, `${invalid} is no package of conda-forge, such as python=3.12.`);
+    using downloads = await this.#options.cache.use('tools', key);
+    await using _lock = await downloads.lock(this.#options.signal);
+    return await work(new Micromamba(downloads.folder, this.#options), downloads.folder);
+  }
+}
+
+/** Packages run scripts while they are installed and activated. */
+async function inSandbox<Result>(
+  { isolation }: Options,
+  writable: readonly string[],
+  work: () => Promise<Result>,
+): Promise<Result> {
+  await using _sandbox = await isolation.openSandbox({ writable });
+  return await work();
+}
+
+async function readPrefix(folder: string): Promise<Prefix | undefined> {
+  try {
+    return {
+      ...StoredActivation.parse(JSON.parse(await readFile(join(folder, ACTIVATION_FILE), 'utf8'))),
+      folder,
+    };
+  } catch {
+    return undefined;
+  }
+}

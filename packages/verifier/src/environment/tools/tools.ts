@@ -1,0 +1,135 @@
+import { type Tool } from '@whoosh/repository-rules';
+import { type CommandContext, runCommand } from '../run-command.ts';
+import { type Display, resultOf, showCommand, stepOf } from '../shown-command.ts';
+import { type EnvironmentOptions, type Step } from '../types.ts';
+import { type Prefix, Prefixes } from './prefixes.ts';
+
+const PROBE_TIMEOUT_MS = 60_000;
+
+export interface ProvidedTools {
+  /** Undefined when nothing is installed. */
+  readonly prefix: Prefix | undefined;
+  readonly specs: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+interface AllTools extends ProvidedTools {
+  /** The folders of the tools that are installed apart, by their variables. */
+  readonly homes: Readonly<Record<string, string>>;
+}
+
+type Options = Pick<
+  EnvironmentOptions,
+  'plan' | 'cache' | 'run' | 'isolation' | 'signal' | 'timeoutMs' | 'report'
+>;
+
+/** Installs the tools of a plan that the machine lacks. */
+export class Tools implements Disposable {
+  readonly #options: Options;
+  readonly #prefixes: Prefixes;
+  /** By their specs. A round does not repeat a failed attempt for each checkout. */
+  readonly #attempts = new Map<string, Promise<ProvidedTools>>();
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#prefixes = new Prefixes(options);
+  }
+
+  /** @param place where the probes run. Version managers read files of the checkout */
+  async provide(place: CommandContext, display: Display): Promise<AllTools> {
+    const { tools } = this.#options.plan;
+    const together = tools.filter(({ homeVariable }) => homeVariable === undefined);
+    const provided = await this.#provide(together, place, display);
+    const steps = [...provided.steps];
+    const homes: Record<string, string> = {};
+    for (const tool of tools) {
+      if (tool.homeVariable === undefined) continue;
+      const { prefix, steps: own } = await this.#provide([tool], place, display);
+      steps.push(...own);
+      if (prefix !== undefined) homes[tool.homeVariable] = prefix.variables['JAVA_HOME'] ?? prefix.folder;
+    }
+    return { ...provided, steps, homes };
+  }
+
+  async #provide(tools: readonly Tool[], place: CommandContext, display: Display): Promise<ProvidedTools> {
+    let provided: ProvidedTools = { prefix: undefined, specs: [], steps: [] };
+    let needed: readonly Tool[] = [];
+    // A package brings others, such as its own Python, which hide those of the machine. So the probes run again.
+    for (;;) {
+      const { prefix } = provided;
+      const PATH = [...(prefix?.path ?? []), place.environment['PATH']].join(':');
+      const activated = { ...place, environment: { ...place.environment, ...prefix?.variables, PATH } };
+      const known = needed;
+      const isNeeded = await Promise.all(
+        tools.map(async (tool) => known.includes(tool) || (await isMissing(tool, activated))),
+      );
+      needed = tools.filter((_, index) => isNeeded[index]);
+      if (needed.length === known.length) return provided;
+      const key = JSON.stringify(needed);
+      const attempt = this.#attempts.get(key) ?? this.#installWhatExists(needed, display);
+      this.#attempts.set(key, attempt);
+      provided = await attempt;
+      if (provided.prefix !== undefined) place.isolation.share({ readable: [provided.prefix.folder] });
+      await place.isolation.sandboxOf(place.folder).includeShared();
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#prefixes[Symbol.dispose]();
+  }
+
+  async #installWhatExists(needed: readonly Tool[], display: Display): Promise<ProvidedTools> {
+    const all = await this.#install(needed, display);
+    if (all.prefix !== undefined || needed.length === 1 || !needed.some((tool) => tool.isGuessed)) return all;
+    const kept = needed.filter((tool) => !tool.isGuessed);
+    const failed: Step[] = [];
+    if (kept.length > 0) {
+      const result = await this.#prefixes.solve(specsOf(kept));
+      if (result.exitCode !== 0) return { ...all, steps: [stepOf(describe(kept), result)] };
+    }
+    for (const tool of needed.filter(({ isGuessed }) => isGuessed)) {
+      const result = await this.#prefixes.solve(specsOf([...kept, tool]));
+      if (result.exitCode === 0) kept.push(tool);
+      else failed.push(stepOf(describe([tool]), result));
+    }
+    if (kept.length === 0) return { ...all, steps: failed };
+    let rest = await this.#install(kept, display);
+    const declared = kept.filter((tool) => !tool.isGuessed);
+    // A download can still fail. Only the failure of a declared tool may stop the work.
+    if (rest.prefix === undefined && declared.length > 0 && declared.length < kept.length) {
+      const guessed = describe(kept.filter((tool) => tool.isGuessed));
+      failed.push(...rest.steps.map((step) => ({ ...step, ...guessed })));
+      rest = await this.#install(declared, display);
+    }
+    return { ...rest, steps: [...failed, ...rest.steps] };
+  }
+
+  async #install(tools: readonly Tool[], display: Display): Promise<ProvidedTools> {
+    const specs = specsOf(tools);
+    const step = describe(tools);
+    let prefix = await this.#prefixes.find(specs);
+    if (prefix !== undefined)
+      return { prefix, specs, steps: [{ ...stepOf(step, resultOf(0, '')), status: 'cached' }] };
+    this.#options.report({ state: 'planning', notes: 'installs tools' });
+    const result = await showCommand(display, step, async () => {
+      const created = await this.#prefixes.create(specs);
+      if ('exitCode' in created) return created;
+      prefix = created;
+      return resultOf(0, '');
+    });
+    return { prefix, specs: result.exitCode === 0 ? specs : [], steps: [stepOf(step, result)] };
+  }
+}
+
+async function isMissing({ probe }: Tool, place: CommandContext): Promise<boolean> {
+  return probe === undefined || (await runCommand(probe, place, PROBE_TIMEOUT_MS)).exitCode !== 0;
+}
+
+function specsOf(tools: readonly Tool[]): string[] {
+  return [...new Set(tools.map(({ spec }) => spec))].toSorted();
+}
+
+function describe(tools: readonly Tool[]): Pick<Step, 'name' | 'run' | 'isGuessed'> {
+  const run = `micromamba create ${specsOf(tools).join(' ')}`;
+  return { name: 'tools', run, isGuessed: tools.every((tool) => tool.isGuessed) };
+}

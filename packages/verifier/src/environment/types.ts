@@ -1,0 +1,139 @@
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Cache } from '../cache/cache.ts';
+import { type Isolation } from '../isolation/isolation.ts';
+
+/** What the verifier does at this moment. While it prepares a checkout, the state is `planning`. */
+export interface Progress {
+  readonly state: 'planning' | 'executing';
+  readonly notes: string;
+}
+
+/** A command with the end of its output. An entry replaces the earlier one with its id. A stopped command has no status. */
+export interface CommandEntry {
+  readonly kind: 'check';
+  readonly id: string;
+  readonly title: string;
+  readonly status?: 'running' | 'done' | 'failed';
+  readonly text: string;
+}
+
+export interface CommandResult {
+  /** Null when the command was stopped at its time limit. */
+  readonly exitCode: number | null;
+  /** The end of its output. */
+  readonly output: string;
+  /** For reading the results of single tests. A very long one has lost its middle. */
+  readonly wholeOutput: string;
+  /** Whether `wholeOutput` has lost its middle. */
+  readonly isCut?: boolean;
+}
+
+/** What preparing a checkout has done. */
+export interface Step {
+  /** `tools`, `install`, `service NAME` or `setup`. */
+  readonly name: string;
+  readonly run: string;
+  readonly status: 'passed' | 'cached' | 'failed';
+  readonly isGuessed: boolean;
+  readonly exitCode: number | null;
+  /** The end of its output, or what is missing. */
+  readonly output: string;
+}
+
+export interface RunOptions {
+  readonly input?: string;
+  /** They replace those of the workspace. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** It can only lower the limit of the environment. */
+  readonly timeoutMs?: number;
+}
+
+/** A checkout with its tools, dependencies and services. Dispose ends all of its processes. */
+export interface Workspace extends AsyncDisposable {
+  readonly checkout: string;
+  readonly isolation: Isolation;
+  /** The whole environment of its commands. The coding agent gets it too. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Folders outside of the checkout and the home folder that the coding agent may read, such as those of the tools. */
+  readonly readableFolders: readonly string[];
+  /** The steps of the last preparation. A failed step ends it, unless the step was guessed. */
+  readonly steps: readonly Step[];
+  /** Runs a shell line in the checkout, shows it in the transcript, and ends what it has started. */
+  run(name: string, line: string, options?: RunOptions): Promise<CommandResult>;
+  /** After the files have changed: installs when the key has changed, and runs `setup` again. */
+  refresh(): Promise<void>;
+  /** The number of processes that `setup` has left running. */
+  countBackground(): Promise<number>;
+  stopBackground(): Promise<void>;
+}
+
+/** An ordinary clone at one commit. */
+export interface CheckoutSource {
+  /** Replaces the folder. Returns what is missing in the checkout, such as a submodule, as sentences. */
+  checkOut(folder: string, commit: string): Promise<readonly string[]>;
+  /** Undoes changes of tracked files, and returns their paths. */
+  restore(folder: string): Promise<readonly string[]>;
+}
+
+/** How an install on the default branch has ended. */
+export type TrustedInstall =
+  /** The notices name files that were left out, because they contain a secret. */
+  | { readonly state: 'cached'; readonly notices?: readonly string[] }
+  /** The reason has no secret. */
+  | { readonly state: 'failed'; readonly exitCode: number | null; readonly output: string }
+  /** This installation cannot run one now. */
+  | { readonly state: 'unavailable'; readonly reason: string };
+
+/** Installs that run in a process or container of their own, with the secrets of the repository. */
+export interface TrustedInstalls {
+  /**
+   * Starts one for this key unless its result exists, and waits for it. With a shared cache folder, the result is there afterwards. Otherwise it
+   * is written to `archive`.
+   */
+  request(key: string, archive: string | undefined): Promise<TrustedInstall>;
+}
+
+export interface EnvironmentOptions {
+  readonly plan: EnvironmentPlan;
+  /** Names the entries of this repository in the cache. */
+  readonly repositoryKey: string;
+  /** The files that may write the cache. Undefined when its rules are invalid. */
+  readonly defaultBranch: { readonly commit: string; readonly plan: EnvironmentPlan } | undefined;
+  readonly source: CheckoutSource;
+  /** Without them, no install gets secrets. */
+  readonly installs?: TrustedInstalls;
+  readonly cache: Cache;
+  readonly isolation: Isolation;
+  /** For temporary files and checkouts. */
+  readonly folder: string;
+  /** Further variables for all commands. Their values can have `{home}`, `{checkout}` and `{node}`. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The text of git's global configuration in a checkout. */
+  readonly gitConfig: string | undefined;
+  /** Marks all processes of the round. */
+  readonly run: string;
+  /** The limit of each command. */
+  readonly timeoutMs: number;
+  readonly transcript: { add(entry: CommandEntry): void; newId(): string };
+  readonly report: (progress: Progress) => void;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+export interface Environment extends AsyncDisposable {
+  /**
+   * Prepares an existing checkout: tools, install, services and setup. A failure is in the steps of the result.
+   *
+   * @param place `label` is added to the titles in the transcript. With `isResumed`, a stopped host has prepared these folders before
+   */
+  open(place: {
+    readonly checkout: string;
+    readonly home: string;
+    readonly label?: string;
+    readonly isResumed?: boolean;
+    readonly skipsInstallCache?: boolean | undefined;
+    /** Ends the commands of this workspace alone. */
+    readonly signal?: AbortSignal;
+  }): Promise<Workspace>;
+}

@@ -1,0 +1,109 @@
+import { type Command as SetupCommand } from '@whoosh/repository-rules';
+import { type Isolation } from '../isolation/isolation.ts';
+import { type Installer } from './install/installer.ts';
+import { Command, runCommand } from './run-command.ts';
+import { type Services } from './services/services.ts';
+import { endsPreparation, showCommand, stepOf, withCause, withNotes } from './shown-command.ts';
+import { type TooledCheckout } from './tooled-checkout.ts';
+import {
+  type CommandResult,
+  type EnvironmentOptions,
+  type RunOptions,
+  type Step,
+  type Workspace,
+} from './types.ts';
+
+export interface WorkspaceParts {
+  readonly place: TooledCheckout;
+  readonly installer: Installer;
+  readonly services: Services;
+}
+
+export class PreparedWorkspace implements Workspace {
+  readonly checkout: string;
+  readonly isolation: Isolation;
+  readonly variables: Workspace['variables'];
+  readonly readableFolders: readonly string[];
+  steps: readonly Step[] = [];
+  readonly #options: EnvironmentOptions;
+  readonly #parts: WorkspaceParts;
+  /** The runs of `setup` whose processes may still live. */
+  #background: Command[] = [];
+
+  constructor(options: EnvironmentOptions, parts: WorkspaceParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.isolation = options.isolation;
+    this.checkout = parts.place.checkout;
+    this.variables = parts.place.commands.environment;
+    this.readableFolders = parts.place.readableFolders;
+  }
+
+  async prepare(isResumed: boolean): Promise<void> {
+    const { install, setup } = this.#options.plan;
+    const { place, installer, services } = this.#parts;
+    const steps = [...place.toolSteps];
+    const mayContinue = () => !steps.some(endsPreparation);
+    if (install !== undefined && mayContinue()) steps.push(await installer.install(install, isResumed));
+    if (mayContinue()) steps.push(...(await services.start(place)));
+    if (setup !== undefined && mayContinue()) steps.push(await this.#setUp(setup));
+    this.steps = steps;
+  }
+
+  refresh(): Promise<void> {
+    return this.prepare(false);
+  }
+
+  run(name: string, line: string, options?: RunOptions): Promise<CommandResult> {
+    const environment = { ...this.variables, ...options?.variables };
+    const place = { ...this.#parts.place.commands, environment, input: options?.input };
+    const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
+    return this.#show({ name, run: line }, () => runCommand(line, place, timeoutMs));
+  }
+
+  async countBackground(): Promise<number> {
+    const counts = await Promise.all(this.#background.map((command) => command.countProcesses()));
+    return counts.reduce((sum, count) => sum + count, 0);
+  }
+
+  async stopBackground(): Promise<void> {
+    const commands = this.#background;
+    this.#background = [];
+    await Promise.all(commands.map((command) => command.stop()));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([this.stopBackground(), this.#parts.services[Symbol.asyncDispose]()]);
+  }
+
+  async #setUp(setup: SetupCommand): Promise<Step> {
+    this.#options.report({ state: 'planning', notes: 'runs the setup' });
+    const described = { ...setup, name: 'setup' };
+    const hadBackground = (await this.countBackground()) > 0;
+    const attempt = () => this.#show(described, () => this.#runSetup(setup.run));
+    const result = await attempt();
+    if (result.exitCode === 0 || !hadBackground) return stepOf(described, result);
+    // A server of the earlier setup may hold its port or its lock file.
+    await this.stopBackground();
+    return stepOf(described, await attempt());
+  }
+
+  async #runSetup(line: string): Promise<CommandResult> {
+    const command = new Command(line, this.#parts.place.commands);
+    this.#background.push(command);
+    const exitCode = await command.wait(this.#options.timeoutMs);
+    if (exitCode === null) await command[Symbol.asyncDispose]();
+    return withCause({ exitCode, ...(await command.readOutput()) });
+  }
+
+  #show(
+    described: Pick<Step, 'name' | 'run'>,
+    execute: () => Promise<CommandResult>,
+  ): Promise<CommandResult> {
+    const { place, services } = this.#parts;
+    return showCommand(place.display, described, async () => {
+      const result = await execute();
+      return result.exitCode === 0 ? result : withNotes(result, await services.describeEnded(place));
+    });
+  }
+}

@@ -1,0 +1,44 @@
+import { type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { type EgressProxy } from '@whoosh/lifecycle/egress';
+
+export const FIRST_PROCESS = fileURLToPath(new URL('./inside/first-process.ts', import.meta.url));
+
+/** What keeps the processes of a sandbox from everything else: bubblewrap on a machine, Landlock in a container. */
+export interface SandboxBackend {
+  /** With it, each sandbox has a network of its own, and this is the way out. */
+  readonly proxy?: EgressProxy;
+  /** No sandbox can write here. The path of a socket has at most 107 bytes, so it is short. */
+  readonly socketFolder: string;
+  start(files: SandboxFiles): ProcessTree;
+}
+
+export interface OwnFiles {
+  readonly writable: readonly string[];
+  /** Files of the operator's home folder. With them, the sandbox has an otherwise empty folder at its path. */
+  readonly login?: readonly { readonly path: string; readonly access: 'read' | 'write' }[] | undefined;
+}
+
+export interface SandboxFiles extends OwnFiles {
+  readonly readable: readonly string[];
+  /** Where the host listens for streams. */
+  readonly socket: string;
+  /** An empty folder that is deleted after the end. */
+  readonly folder: string;
+}
+
+/** The first process of a sandbox, with all that it starts. */
+export interface ProcessTree {
+  /** Its input and output are those of the first process. */
+  readonly child: ChildProcessWithoutNullStreams;
+  kill(): void;
+  /** Call it after the end of `child`. False when a process may be left. */
+  untilEmpty(): Promise<boolean>;
+  /** As a sentence for the people at the issue. */
+  exceededLimit?(): string | undefined;
+}
+
+/** Also true for the folder itself. */
+export function isInside(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(folder === '/' ? folder : `${folder}/`);
+}

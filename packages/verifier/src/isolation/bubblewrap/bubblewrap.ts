@@ -1,0 +1,91 @@
+/** Gives each sandbox its own files, processes and network. It needs user namespaces. */
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { type Readable } from 'node:stream';
+import { setTimeout as wait } from 'node:timers/promises';
+import { type EgressProxy } from '@whoosh/lifecycle/egress';
+import { type ProcessTree, FIRST_PROCESS, type SandboxBackend, type SandboxFiles } from '../backend.ts';
+import { type Mount, sandboxArguments, USER } from './domain/mounts.ts';
+import { exceededLimit, type Limits } from './limits.ts';
+import { type MachineFiles } from './machine-files.ts';
+
+const PRLIMIT = '/usr/bin/prlimit';
+const HOST_SOCKET = '/run/whoosh.sock';
+const END_POLL_MS = 2;
+const END_TIMEOUT_MS = 30_000;
+
+export interface BubblewrapOptions {
+  readonly program: string;
+  readonly machine: MachineFiles;
+  readonly limits: Limits;
+  readonly proxy: EgressProxy;
+}
+
+export function bubblewrap(options: BubblewrapOptions): SandboxBackend {
+  return { proxy: options.proxy, socketFolder: '/tmp', start: (files) => start(options, files) };
+}
+
+function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFiles): ProcessTree {
+  const args = sandboxArguments([...machine.mounts, ...createMounts(files)], machine.links);
+  // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
+  const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
+  const command = [...limiter, process.execPath, FIRST_PROCESS, HOST_SOCKET];
+  // Its environment is readable from inside.
+  const child = spawn(program, ['--info-fd', '3', ...args, ...command], {
+    env: {},
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+  });
+  let info = '';
+  /** The id that the first process of the namespace has on the machine. */
+  let pid: number | undefined;
+  (child.stdio[3] as Readable).on('data', (chunk: Buffer) => {
+    pid ??= Number(/"child-pid": (\d+)\D/.exec((info += chunk.toString()))?.[1]) || undefined;
+  });
+  return {
+    child,
+    // Bubblewrap passes the signal to the first process of the namespace. The kernel kills all others, and ends that one last.
+    kill: () => void child.kill('SIGKILL'),
+    async untilEmpty() {
+      const endMs = performance.now() + END_TIMEOUT_MS;
+      while (isAlive(pid) && performance.now() < endMs) await wait(END_POLL_MS);
+      return !isAlive(pid);
+    },
+    exceededLimit: () => (pid === undefined ? undefined : exceededLimit(pid, limits)),
+  };
+}
+
+function createMounts({ folder, socket, readable, writable, login }: SandboxFiles): Mount[] {
+  const etc = Object.entries({
+    passwd: `${USER.name}:x:${USER.id}:${USER.id}::${writable[0]}/home:/bin/sh\n`,
+    group: `${USER.name}:x:${USER.id}:\n`,
+    hosts: '127.0.0.1 localhost\n::1 localhost\n',
+  });
+  const empty = Object.entries({
+    tmp: '/tmp',
+    shm: '/dev/shm',
+    var: '/var/tmp',
+    ...(login && { home: homedir() }),
+  });
+  for (const [name] of empty) mkdirSync(join(folder, name));
+  for (const [name, text] of etc) writeFileSync(join(folder, name), text);
+  return [
+    ...readable.map((path): Mount => ({ path, access: 'read' })),
+    ...etc.map(([name]): Mount => ({ path: `/etc/${name}`, access: 'read', source: join(folder, name) })),
+    ...empty.map(([name, path]): Mount => ({ path, access: 'write', source: join(folder, name) })),
+    { path: HOST_SOCKET, access: 'read', source: socket },
+    ...(login ?? []),
+    ...writable.map((path): Mount => ({ path, access: 'write' })),
+  ];
+}
+
+function isAlive(pid: number | undefined): boolean {
+  try {
+    return !/\) [ZX] [^)]*$/.test(readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,136 @@
+/** Finds the files of this machine that programs need, and no others. */
+import { existsSync, globSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { isInside } from '../backend.ts';
+import { type Mount } from './domain/mounts.ts';
+
+const TOP = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/nix/store', '/snap'];
+/** Other files of `/etc` can hold keys and passwords. */
+const IN_ETC =
+  /^(?:alternatives|ld\.so\.\w+|ld-musl.*|localtime|timezone|os-release|debian_version|protocols|services|mime\.types|fonts|chromium(?:\.d)?|java.*|python[\d.]*|perl|php|R|crypto-policies|ca-certificates|terminfo)$/;
+const CERTIFICATES = [
+  'ssl/certs',
+  'ssl/cert.pem',
+  'ssl/ca-bundle.pem',
+  'ssl/openssl.cnf',
+  'pki/ca-trust',
+  'pki/java',
+  'pki/tls/certs',
+  'pki/tls/cert.pem',
+  'pki/tls/openssl.cnf',
+];
+const MAVEN = ['maven/m2.conf', 'maven/logging'];
+/** A folder with one of these holds nothing but an installation: of Python, conda, Java, Go, Maven or Homebrew. */
+const SIGNS_OF_INSTALLATION = ['pyvenv.cfg', 'conda-meta', 'lib/modules', 'pkg/tool', 'boot', 'Cellar'];
+
+export interface MachineFiles {
+  readonly mounts: readonly Mount[];
+  readonly links: ReadonlyMap<string, string>;
+}
+
+export interface Wanted {
+  /** The folders of the PATH. */
+  readonly path: readonly string[];
+  readonly programs: readonly string[];
+  /** Other files and folders. */
+  readonly paths: readonly string[];
+  /** The operator's certificates, as files and folders. */
+  readonly certificates?: readonly string[];
+  /** Of these folders, a sandbox has only the parts that are wanted. */
+  readonly privateFolders: readonly string[];
+}
+
+export function findMachineFiles({
+  path,
+  programs,
+  paths,
+  certificates = [],
+  privateFolders,
+}: Wanted): MachineFiles {
+  const links = new Map(TOP.filter(isLink).map((each) => [each, readlinkSync(each)]));
+  const system = [
+    ...TOP,
+    ...[...readdirSync('/etc').filter((name) => IN_ETC.test(name)), ...CERTIFICATES, ...MAVEN].map(
+      (name) => `/etc/${name}`,
+    ),
+  ];
+  const folders = existing(path).filter((folder) => statSync(folder).isDirectory() && !isInTop(folder));
+  // Installers such as pipx and npm put only a link on the PATH.
+  const linked = folders
+    .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
+    .filter(isLink);
+  const files = existing([...programs, ...linked]).filter((file) => statSync(file).isFile());
+  const installed = [
+    ...folders.flatMap(installationOf),
+    ...files.flatMap((file) => [
+      file,
+      ...(/\/(?:bin|node_modules\/.*)$/.test(dirname(file)) ? installationOf(dirname(file)) : []),
+    ]),
+  ];
+  // A virtual environment has a link to its Python.
+  const pythons = existing(installed.map((folder) => join(folder, 'bin/python'))).flatMap((file) =>
+    installationOf(dirname(file)),
+  );
+  const hidden = existing(privateFolders);
+  const trusted = linkTargets([...CERTIFICATES.map((name) => `/etc/${name}`), ...certificates]);
+  const shown = existing([...installed, ...pythons, ...paths, ...certificates, ...trusted]).filter(
+    (each) => !hidden.some((folder) => isInside(folder, each)),
+  );
+  return {
+    links,
+    mounts: [
+      ...[...system.filter((each) => existsSync(each)), ...shown].map((each) => ({
+        path: each,
+        access: 'read' as const,
+      })),
+      ...hidden
+        .filter((folder) => folder !== '/')
+        .map((folder) => ({ path: folder, access: 'hide' as const })),
+    ],
+  };
+}
+
+/**
+ * The files that the links in these folders lead to. A folder keeps its links in a sandbox, and NixOS, for example, links
+ * `/etc/ssl/certs/ca-bundle.crt` to `/etc/static/ssl/certs/ca-bundle.crt`.
+ */
+function linkTargets(paths: readonly string[]): string[] {
+  const links = new Set(
+    existing(paths)
+      .flatMap((path) => globSync('*', { cwd: path }).map((name) => join(path, name)))
+      .filter(isLink),
+  );
+  const targets: string[] = [];
+  // The loop also visits what it adds, and the set ends a circle of links.
+  for (const link of links) {
+    const target = resolve(dirname(link), readlinkSync(link));
+    if (!existsSync(target) || !statSync(target).isFile()) continue;
+    if (!isInTop(target) && dirname(target) !== dirname(link)) targets.push(target);
+    if (isLink(target)) links.add(target);
+  }
+  return targets;
+}
+
+function isInTop(path: string): boolean {
+  return TOP.some((top) => isInside(path, top));
+}
+
+/** `~/.local` and `~/.cargo` also hold private files, so only the folders with programs and libraries count. */
+function installationOf(folder: string): string[] {
+  const modules = /^.*?\/node_modules(?=\/|$)/.exec(folder)?.[0];
+  if (modules !== undefined) return [modules];
+  if (basename(folder) !== 'bin') return [folder];
+  const prefix = dirname(folder);
+  if (SIGNS_OF_INSTALLATION.some((name) => existsSync(join(prefix, name)))) return [prefix];
+  return ['bin', 'lib', 'lib64', 'libexec', 'include'].map((name) => join(prefix, name));
+}
+
+/** Each path as it is given, and as it really is. */
+function existing(paths: readonly string[]): string[] {
+  const found = [...new Set(paths)].filter((path) => isAbsolute(path) && existsSync(path));
+  return [...new Set(found.flatMap((path) => [join(path, '.'), realpathSync.native(path)]))];
+}
+
+function isLink(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+}

@@ -1,0 +1,171 @@
+import { once } from 'node:events';
+import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { isInside, type SandboxBackend, type OwnFiles } from './backend.ts';
+import { delegateOperations } from './files.ts';
+import { type Operations } from './inside/protocol.ts';
+import { joinSockets } from './inside/sockets.ts';
+import { RunningSandbox } from './running-sandbox.ts';
+import { type Sandbox } from './sandbox.ts';
+import { type ProcessOptions, SandboxedProcess } from './sandboxed-process.ts';
+
+/** The port of the egress proxy in each sandbox. Tests of repositories rarely want it, unlike 3128. */
+export const PROXY_PORT = 31_283;
+const FOLDER = { recursive: true, mode: 0o700 } as const;
+
+/** What all sandboxes of a round have. An addition reaches those that start afterwards. */
+export interface Shared {
+  readonly backend: SandboxBackend;
+  /** Each start gets a new folder in it. */
+  readonly temporaryFolder: string;
+  readonly readable: Set<string>;
+  /** Ports of the machine's loopback. */
+  readonly ports: Set<number>;
+}
+
+interface Start {
+  readonly running: Promise<RunningSandbox>;
+  /** Also after its temporary files are deleted. */
+  readonly ended: Promise<unknown>;
+  readonly readable: number;
+}
+
+/** The only place where the files of some folders are used. It starts when it is needed, and again after it has ended. */
+export class ConfinedSandbox implements Sandbox {
+  readonly files: Sandbox['files'] = {
+    ...delegateOperations((name, ...args) => this.#call(name, ...args)),
+    remove: (path) => this.#remove(path),
+  };
+  readonly #shared: Shared;
+  readonly #own: OwnFiles;
+  readonly #ports = new Set<number>();
+  /** Also the real paths. */
+  readonly #folders: readonly string[];
+  #start: Start | undefined;
+  /** The ports on which the present start listens. */
+  readonly #listening = new Set<number>();
+
+  private constructor(shared: Shared, own: OwnFiles, folders: readonly string[]) {
+    this.#shared = shared;
+    this.#own = own;
+    this.#folders = folders;
+  }
+
+  static async create(shared: Shared, own: OwnFiles): Promise<ConfinedSandbox> {
+    await Promise.all(own.writable.map((folder) => mkdir(folder, FOLDER)));
+    const real = await Promise.all(own.writable.map((folder) => realpath(folder)));
+    return new ConfinedSandbox(shared, own, [...new Set([...own.writable, ...real])]);
+  }
+
+  has(path: string): boolean {
+    return this.#folders.some((folder) => isInside(path, folder));
+  }
+
+  async #call<Name extends keyof Operations>(
+    name: Name,
+    ...args: Parameters<Operations[Name]>
+  ): Promise<Awaited<ReturnType<Operations[Name]>>> {
+    return await (await this.#running()).call(name, ...args);
+  }
+
+  spawn(options: ProcessOptions): SandboxedProcess {
+    return new SandboxedProcess(this.#running(), options);
+  }
+
+  accepts(port: number): Promise<boolean> {
+    return this.#call('accepts', port);
+  }
+
+  async forward(port: number): Promise<Disposable> {
+    const running = await this.#running();
+    this.#ports.add(port);
+    await this.#listen(running, port);
+    return { [Symbol.dispose]: () => void this.#ports.delete(port) };
+  }
+
+  async includeShared(): Promise<void> {
+    if (this.#start?.readable !== this.#shared.readable.size) await this.stop();
+  }
+
+  async stop(): Promise<void> {
+    const start = this.#start;
+    this.#start = undefined;
+    await start?.running.then(
+      (running) => running[Symbol.asyncDispose](),
+      () => undefined,
+    );
+    await start?.ended;
+  }
+
+  /** Also removes read-only folders, which some package managers leave. */
+  async #remove(path: string): Promise<void> {
+    await this.#call('remove', path).catch(async () => {
+      const child = this.spawn({
+        program: 'chmod',
+        args: ['-R', 'u+rwX', path],
+        cwd: '/',
+        env: {},
+        hasInput: false,
+      });
+      for (const output of [child.stdout, child.stderr]) output.resume();
+      await once(child, 'close');
+      await this.#call('remove', path);
+    });
+  }
+
+  async #running(): Promise<RunningSandbox> {
+    const start = (this.#start ??= this.#begin());
+    const running = await start.running;
+    if (!running.hasEnded) return running;
+    await running[Symbol.asyncDispose]();
+    if (this.#start === start) this.#start = this.#begin();
+    return await (this.#start ??= this.#begin()).running;
+  }
+
+  #begin(): Start {
+    const resources = new AsyncDisposableStack();
+    const running = this.#run(resources);
+    const ended = running
+      .then(({ ended: end }) => end)
+      .catch(() => undefined)
+      .then(() => resources.disposeAsync())
+      .catch(() => undefined);
+    return { running, ended, readable: this.#shared.readable.size };
+  }
+
+  async #run(resources: AsyncDisposableStack): Promise<RunningSandbox> {
+    const { backend, temporaryFolder, readable, ports } = this.#shared;
+    this.#listening.clear();
+    const create = async (prefix: string) => resources.adopt(await mkdtemp(prefix), deleteFolder);
+    await mkdir(temporaryFolder, FOLDER);
+    // Bubblewrap creates mount points in these folders, so they must not contain the links of an earlier start.
+    const folder = await create(`${temporaryFolder}/`);
+    const socket = join(await create(join(backend.socketFolder, 'whoosh-sandbox-')), 'socket');
+    const files = { ...this.#own, writable: this.#folders, readable: [...readable], folder, socket };
+    const running = resources.use(new RunningSandbox(backend, files));
+    const { proxy } = backend;
+    await Promise.all([
+      proxy &&
+        running.call(
+          'listen',
+          PROXY_PORT,
+          running.expect((stream) => proxy.accept(stream)),
+        ),
+      ...[...ports, ...this.#ports].map((port) => this.#listen(running, port)),
+    ]);
+    return running;
+  }
+
+  /** Another program of the machine can get a port after the host has closed it. */
+  async #listen(running: RunningSandbox, port: number): Promise<void> {
+    if (this.#shared.backend.proxy === undefined || this.#listening.has(port)) return;
+    this.#listening.add(port);
+    const pass = (stream: Socket) => {
+      if (!this.#ports.has(port) && !this.#shared.ports.has(port)) stream.destroy();
+      else joinSockets(stream, connect({ host: '127.0.0.1', port, allowHalfOpen: true, noDelay: true }));
+    };
+    await running.call('listen', port, running.expect(pass));
+  }
+}

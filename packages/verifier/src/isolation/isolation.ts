@@ -1,0 +1,39 @@
+import { type OwnFiles } from './backend.ts';
+import { createFiles, type Files } from './files.ts';
+import { type Sandbox, UNCONFINED } from './sandbox.ts';
+import { TemporaryFolders } from './temporary-folders.ts';
+
+/** Decides where the code of a repository runs. A path chooses the sandbox that runs a process or opens a file. Dispose ends all sandboxes. */
+export interface Isolation extends AsyncDisposable {
+  /** Whether the sandboxes keep their processes from the machine. */
+  readonly isConfined: boolean;
+  readonly files: Files;
+  readonly temporary: TemporaryFolders;
+  /** The variables that replace the proxy of the machine. */
+  readonly proxyVariables: Readonly<Record<string, string>>;
+  /** Gives these folders a sandbox of their own and a TMPDIR, until dispose. No sandbox may have changed the folders above them. */
+  openSandbox(own: OwnFiles): Promise<AsyncDisposable | undefined>;
+  sandboxOf(path: string): Sandbox;
+  /** Gives folders and ports to all sandboxes that start afterwards. Dispose closes the ports, which another program can get then. */
+  share(shared: {
+    readonly readable?: readonly string[];
+    readonly ports?: readonly number[];
+  }): Disposable | undefined;
+  /** Returns why connections were refused since this value of `performance.now()`, or undefined when the isolation has no proxy. */
+  refusalsSince(sinceMs: number): string[] | undefined;
+}
+
+/** Runs everything on the machine, with the rights of this process. */
+export function noSandbox(temporary: TemporaryFolders = new TemporaryFolders()): Isolation {
+  return {
+    isConfined: false,
+    files: createFiles(() => UNCONFINED),
+    temporary,
+    proxyVariables: {},
+    openSandbox: ({ writable: [owner = ''] }) => temporary.create(owner),
+    sandboxOf: () => UNCONFINED,
+    share: () => undefined,
+    refusalsSince: () => undefined,
+    [Symbol.asyncDispose]: () => temporary[Symbol.asyncDispose](),
+  };
+}

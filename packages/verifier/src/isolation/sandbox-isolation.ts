@@ -1,0 +1,58 @@
+import assert from 'node:assert';
+import { resolve } from 'node:path';
+import { ConfinedSandbox, PROXY_PORT, type Shared } from './confined-sandbox.ts';
+import { createFiles } from './files.ts';
+import { type Isolation } from './isolation.ts';
+import { type TemporaryFolders } from './temporary-folders.ts';
+
+const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
+const LOOPBACK = 'localhost,127.0.0.1,::1';
+
+/** Isolates with bubblewrap or Landlock. A path that belongs to no sandbox is an error, so nothing gets outside by mistake. */
+export function sandboxIsolation(shared: Shared, temporary: TemporaryFolders): Isolation {
+  const { proxy } = shared.backend;
+  const open = new Set<ConfinedSandbox>();
+  const sandboxOf: Isolation['sandboxOf'] = (path) => {
+    const sandbox = open.values().find((each) => each.has(resolve(path)));
+    assert(sandbox, `${path} belongs to no sandbox`);
+    return sandbox;
+  };
+  return {
+    isConfined: true,
+    files: createFiles(sandboxOf),
+    temporary,
+    proxyVariables: proxy === undefined ? {} : proxyVariables(),
+    sandboxOf,
+    async openSandbox(own) {
+      await using resources = new AsyncDisposableStack();
+      const folder = resources.use(await temporary.create(own.writable[0] ?? ''));
+      const writable = folder ? [...own.writable, folder.path] : own.writable;
+      const sandbox = await ConfinedSandbox.create(shared, { ...own, writable });
+      open.add(sandbox);
+      resources.defer(async () => {
+        open.delete(sandbox);
+        await sandbox.stop();
+      });
+      return resources.move();
+    },
+    share({ readable = [], ports = [] }) {
+      for (const folder of readable) shared.readable.add(folder);
+      for (const port of ports) shared.ports.add(port);
+      return { [Symbol.dispose]: () => ports.forEach((port) => shared.ports.delete(port)) };
+    },
+    refusalsSince: (sinceMs) => proxy?.refusedSince(sinceMs).map(({ reason }) => reason),
+    async [Symbol.asyncDispose]() {
+      await using _temporary = temporary;
+      const ending = [...open].map((sandbox) => sandbox.stop());
+      open.clear();
+      await Promise.allSettled(ending);
+      await proxy?.[Symbol.asyncDispose]();
+    },
+  };
+}
+
+function proxyVariables(): Record<string, string> {
+  const variables = Object.entries({ HTTP_PROXY: PROXY, HTTPS_PROXY: PROXY, NO_PROXY: LOOPBACK });
+  const lowerCase = variables.map(([name, value]) => [name.toLowerCase(), value] as const);
+  return { ...Object.fromEntries([...variables, ...lowerCase]), NODE_USE_ENV_PROXY: '1' };
+}

@@ -1,0 +1,161 @@
+/** What the reports of a check on the base and with the change say about the tests that the base has. */
+import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
+import {
+  SOURCES,
+  countRun,
+  hasFailure,
+  listsAllPassed,
+  namedFailures,
+  sourceOf,
+} from '../../../checks/domain/report-queries.ts';
+import { ownName } from '../../../checks/domain/reports/report.ts';
+import { type Change } from '../change/change.ts';
+import { subtract } from '../change/changed-file.ts';
+import { type TestCode } from '../change/test-cases.ts';
+import { type Weakening } from '../change/weakened.ts';
+import { hasStaticFinding, lacksCode } from './failure-causes.ts';
+import { errorsByTest, lacksName } from './missing-names.ts';
+import { isNameOf, passesIn } from './reported-tests.ts';
+
+export interface Compared {
+  readonly name: string;
+  readonly base: Outcome;
+  readonly head: Outcome;
+  /** The tests of the base with the new code. Undefined when they are those of the change, or could not run. */
+  readonly old?: OldTests | undefined;
+}
+
+export interface OldTests {
+  readonly outcome: Outcome;
+  /** Those that pass on the base and now fail for another reason than a missing name. The name of the check, when it names none. */
+  readonly broken: readonly string[];
+}
+
+/** Whether each check names all tests that pass on the base, so that a lost one is seen. */
+export function hasNames(checks: readonly Compared[]): boolean {
+  return checks.length > 0 && checks.every(({ base }) => listsAllPassed(base[sourceOf(base) ?? 'inFiles']));
+}
+
+/** @param undo the change from the head to the base */
+export function findBroken(
+  { name, base, head }: Compared,
+  old: Run,
+  undo: Change,
+  removed: readonly string[],
+): string[] {
+  const source = SOURCES.find((each) => base[each] !== undefined && old[each]?.failures.length);
+  const isMissing = (text: string) => lacksName(text, undo, removed);
+  if (source === undefined) {
+    const isOwn = base.exitCode === 0 && head.exitCode === 0 && Boolean(old.exitCode);
+    return isOwn && !lacksCode(old.text) && !isMissing(old.text) && !hasStaticFinding(old.text) ? [name] : [];
+  }
+  const failures = (old[source]?.failures ?? []).filter(
+    (each) => !hasFailure(base[source], each.name) && !hasFailure(head[source], each.name),
+  );
+  const errorOf = errorsByTest(
+    old.text,
+    failures.map((each) => each.name),
+  );
+  const names = failures
+    .filter((each) =>
+      each.cause === undefined
+        ? !isMissing(errorOf(each.name))
+        : !lacksCode(old.text) && !isMissing(old.text),
+    )
+    .map((each) => each.name);
+  return names.filter((one) => !names.some((other) => other.startsWith(`${one}/`)));
+}
+
+/** The lines for `weakened`: what the runs show, and then what only the files show. */
+export function describeWeakened(
+  found: readonly Weakening[],
+  checks: readonly Compared[],
+  change: Change,
+): string[] {
+  const failing = checks.flatMap(({ base }) => [
+    ...namedFailures(base.inFiles),
+    ...namedFailures(base.inOutput),
+  ]);
+  const broken = checks.flatMap(({ old }) => old?.broken ?? []);
+  const passing = checks.flatMap(({ old }) => SOURCES.flatMap((source) => old?.outcome[source]?.names ?? []));
+  const ranOld =
+    checks.length > 0 && checks.every(({ old }) => old?.outcome.exitCode === 0 || old?.broken.length);
+  const stopped = found.flatMap((each) => each.stopped);
+  const isSettled = ({ isSuspected, loosened }: Weakening): boolean => {
+    if (!isSuspected) return false;
+    if (loosened === undefined || loosened.name === '') return ranOld && hasNames(checks);
+    return [...broken, ...passing].some((name) => isNameOf(name, loosened));
+  };
+  return [
+    ...broken
+      .filter((name) => !stopped.some((test) => isNameOf(name, test)))
+      .map((name) =>
+        checks.some((check) => check.name === name)
+          ? `With the tests of the base, the check "${name}" fails with the change.`
+          : `The test "${name}" fails with the change, in the form that the base has.`,
+      ),
+    ...found
+      .filter((each) => !isSettled(each))
+      .map(({ text, stopped: own, loosened }) => {
+        const isIn = (names: readonly string[], tests: readonly TestCode[]) =>
+          tests.some((test) => names.some((name) => isNameOf(name, test)));
+        if (isIn(failing, loosened ? [...own, loosened] : own)) return `${text} It fails on the base.`;
+        return isIn(broken, own) ? `${text} It would fail with the change.` : text;
+      }),
+    ...checks.flatMap((check) => findMissing(check, found, change)),
+  ];
+}
+
+/** The tests that fail on the base and pass with the change. */
+export function findRepaired(
+  { base, head }: Compared,
+  found: readonly Weakening[],
+  change: Change,
+): string[] {
+  const source = sourceOf(base);
+  const [before, now] = source === undefined ? [] : [base[source], head[source]];
+  // Without names, only the counts tell, and a removed test looks like a repaired one.
+  if (before === undefined || now === undefined || (found.length > 0 && !listsAllPassed(now))) return [];
+  const changed = change.pairs.filter((pair) => pair.before?.tokens.join() !== pair.after?.tokens.join());
+  return namedFailures(before).filter(
+    (name) =>
+      passesIn(now, before, name) &&
+      !changed.some((pair) => pair.before !== undefined && isNameOf(name, pair.before)),
+  );
+}
+
+function findMissing(
+  { name, base, head }: Compared,
+  found: readonly Weakening[],
+  { pairs }: Change,
+): string[] {
+  const source = sourceOf(base);
+  const [before, now] = source === undefined ? [] : [base[source], head[source]];
+  const isBroken =
+    head.exitCode !== 0 &&
+    (head.gap !== undefined || now?.failures.some(({ cause }) => cause !== undefined) !== false);
+  if (before === undefined || isBroken || head.isCut || found.some(({ isBroad }) => isBroad)) return [];
+  const stopped = found.flatMap((each) => each.stopped);
+  if (now !== undefined && listsAllPassed(before) && listsAllPassed(now)) {
+    const [old, present] = [before, now].map((tests) =>
+      [...(tests.names ?? []), ...namedFailures(tests)].map(ownName),
+    );
+    const renamed = pairs.filter((pair) => pair.before?.name !== pair.after?.name);
+    const explained = [...stopped, ...renamed.flatMap((pair) => pair.before ?? [])];
+    const gone = subtract(old ?? [], present ?? []).filter(
+      (test) => !explained.some((each) => isNameOf(test, each)),
+    );
+    const added = subtract(present ?? [], old ?? []).filter(
+      (test) => !renamed.some(({ after }) => after && isNameOf(test, after)),
+    );
+    // A title that is made of data changes with this data.
+    return gone.length > added.length
+      ? gone.map((test) => `The test "${test}" runs on the base, and not with the change.`)
+      : [];
+  }
+  const [then, left] = [countRun(before), countRun(now)];
+  if (left >= then || stopped.length > 0 || (before.isCoarse && now !== undefined)) return [];
+  return [
+    `The check "${name}" runs ${then} ${then === 1 ? 'test' : 'tests'} on the base, and ${left === 0 ? 'reports none' : left} with the change.`,
+  ];
+}

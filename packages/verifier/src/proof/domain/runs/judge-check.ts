@@ -1,0 +1,323 @@
+/** Compares three runs of one check: on the base, on the base with the tests of the change, and with the whole change. */
+import { type Check } from '@whoosh/repository-rules';
+import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
+import {
+  SOURCES,
+  type Source,
+  countRun,
+  hasFailure,
+  namedFailures,
+  sourceOf,
+} from '../../../checks/domain/report-queries.ts';
+import { type Change, hasNewExpectations } from '../change/change.ts';
+import { baseName, mentions } from '../change/changed-file.ts';
+import { isNewOrChanged } from '../change/match-tests.ts';
+import { findWeakened } from '../change/weakened.ts';
+import {
+  cannotLoad,
+  findMissingDependency,
+  hasStaticFinding,
+  isOnlyTimeout,
+  lacksCode,
+} from './failure-causes.ts';
+import { errorsByTest, lacksName } from './missing-names.ts';
+import { isInFile, isNameOf, passesIn } from './reported-tests.ts';
+
+export interface CheckRuns {
+  readonly check: Check;
+  /** Undefined when the base has no checks. */
+  readonly base: Outcome | undefined;
+  readonly tested: Run;
+  readonly head: Run;
+  /** The names whose imports the tests on the base have lost. */
+  readonly removed?: readonly string[];
+}
+
+export type Judgement =
+  /** With `source`, that report names these tests. Otherwise they are files. */
+  | {
+      readonly is: 'proven';
+      readonly tests: readonly string[];
+      readonly source?: Source;
+      readonly note?: string;
+    }
+  /** The tests fail without the change only because they lack a name. */
+  | { readonly is: 'new_code'; readonly tests: readonly string[] }
+  | { readonly is: 'flaky'; readonly note: string }
+  /** Without `hasRun`, nothing shows that the check runs the tests of the change. */
+  | { readonly is: 'passing'; readonly hasRun: boolean }
+  | { readonly is: 'not_run' }
+  /** With `isUnrelated`, the tests of the change make no difference to the check. */
+  | { readonly is: 'unknown'; readonly note: string; readonly isUnrelated?: boolean };
+
+const COMPARED_FAILURES_MAX = 500;
+export const LINTER_AS_TEST = /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i;
+
+export function judgeCheck(runs: CheckRuns, change: Change): Judgement {
+  const { check, tested, head } = runs;
+  const unknown = (text: string, isUnrelated = false): Judgement => ({
+    is: 'unknown',
+    note: `The check "${check.name}" ${text}`,
+    isUnrelated,
+  });
+  if (head.exitCode === null) return unknown('reaches its time limit.', true);
+  if (tested.exitCode === null)
+    return unknown('reaches its time limit without the change, which is no proof.');
+  const source = SOURCES.find(
+    (each) =>
+      head[each] !== undefined && tested[each]?.failures.some(({ name }) => !hasFailure(head[each], name)),
+  );
+  const hasSameFailures = sourceOf(tested) !== undefined && head.exitCode !== 0 && tested.gap === head.gap;
+  if (source === undefined && (tested.exitCode === 0 || hasSameFailures))
+    return judgePassing(runs, change, unknown);
+  if (source === undefined && head.exitCode !== 0 && sourceOf(head) === undefined)
+    return unknown('also fails with the change.', true);
+  const dependency = findMissingDependency(tested.text, change);
+  if (dependency !== undefined && findMissingDependency(head.text, change) !== dependency)
+    return unknown(
+      `fails without the change because "${dependency}" is missing. A dependency that only the change adds is no proof.`,
+    );
+  if (isOnlyTimeout(tested.text, head.text))
+    return unknown('has a test that times out without the change, which is no proof.');
+  return source === undefined
+    ? judgeExitCode(runs, change, unknown)
+    : judgeReport(runs, source, change, unknown);
+}
+
+type Unknown = (text: string, isUnrelated?: boolean) => Judgement;
+
+/** No test fails only without the change. */
+function judgePassing({ base, tested, head }: CheckRuns, change: Change, unknown: Unknown): Judgement {
+  const { tests } = change;
+  const failures = SOURCES.flatMap((source) =>
+    (head[source]?.failures ?? []).map(({ name }) => ({ name, source })),
+  );
+  const isUnloadable = SOURCES.some((source) =>
+    head[source]?.failures.some(
+      ({ name, cause }) =>
+        cause !== undefined &&
+        change.testFiles.some(({ path, hasNewContent }) => hasNewContent && isInFile(name, path)),
+    ),
+  );
+  if (isUnloadable && showsTests(head, base, change) !== true) return { is: 'not_run' };
+  const own = failures.find(
+    ({ name, source }) =>
+      tests.some((test) => isNameOf(name, test)) ||
+      (hasFailure(tested[source], name) && !hasFailure(base?.[source], name)),
+  );
+  if (own !== undefined) return unknown(`has a test that also fails with the change: ${own.name}`);
+  if (tested.exitCode !== 0 && tested.gap !== undefined)
+    return unknown('stops early, also with the change.', true);
+  if (head.exitCode !== 0 && tested.exitCode === 0)
+    return unknown('passes without the change, and fails with it.');
+  const hasRun = showsTests(tested, base, change);
+  return hasRun === false ? { is: 'not_run' } : { is: 'passing', hasRun: hasRun === true };
+}
+
+function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: Unknown): Judgement {
+  const { base, tested, head } = runs;
+  const [failing, passing] = [tested[source], head[source]];
+  if (failing === undefined || passing === undefined) return unknown('has no report.');
+  const only = failing.failures.filter(
+    ({ name }) => !hasFailure(passing, name) && !LINTER_AS_TEST.test(name),
+  );
+  if (only.length === 0 || /TypeCheckError/.test(tested.text))
+    return unknown('fails without the change in a linter or type check, which is no proof.');
+  const failedBefore = (name: string): boolean =>
+    hasFailure(base?.[source], name) ||
+    change.pairs.some(
+      ({ before, after }) =>
+        before &&
+        after &&
+        before.name !== after.name &&
+        isNameOf(name, after) &&
+        namedFailures(base?.[source]).some((old) => isNameOf(old, before)),
+    );
+  const allFresh = only.filter(({ name }) => !failedBefore(name));
+  const fresh = allFresh.slice(0, COMPARED_FAILURES_MAX);
+  const own = fresh.filter(
+    ({ name, cause }) =>
+      (cause !== undefined && failing.isCoarse) || belongsToChange(name, base?.[source]?.names, change),
+  );
+  const named = own
+    .filter(({ name, cause }) => cause === undefined && passesIn(passing, failing, name))
+    .map(({ name }) => name);
+  // Go reports a test together with its failed subtests.
+  const leaves = named.filter((name) => !named.some((other) => other.startsWith(`${name}/`)));
+  const errorOf = errorsByTest(
+    tested.text,
+    fresh.map(({ name }) => name),
+  );
+  const tests = leaves.filter((name) => !lacksName(errorOf(name), change, runs.removed ?? []));
+  const notes = [
+    cannotLoad(tested.text) &&
+      !cannotLoad(head.text) &&
+      'Without the change, some tests do not compile or cannot import what they need.',
+    allFresh.length > fresh.length && `Only ${fresh.length} of ${allFresh.length} failures were compared.`,
+  ].filter((note) => note !== false);
+  if (tests.length > 0)
+    return { is: 'proven', tests, source, ...(notes.length > 0 && { note: notes.join(' ') }) };
+  const whole = own.filter(({ cause }) => cause !== undefined).map(({ name }) => name);
+  if (whole.length > 0) return judgeFiles(runs, change, unknown, whole);
+  if (leaves.length > 0) return { is: 'new_code', tests: leaves };
+  if (own.length > 0)
+    return unknown(`does not show that this test passes with the change. It may be skipped: ${own[0]?.name}`);
+  if (fresh.length > 0)
+    return unknown(
+      `fails without the change in a test that the change does not touch. It may fail at random: ${fresh[0]?.name}`,
+    );
+  const changed = only.find(
+    ({ name, cause }) => cause !== undefined || change.tests.some((test) => isNameOf(name, test)),
+  );
+  if (changed !== undefined || tested.gap !== undefined)
+    return unknown(`already fails on the base, without the changed tests: ${(changed ?? only[0])?.name}`);
+  return judgePassing(runs, change, unknown);
+}
+
+/** The check fails without the change, and no report says where. */
+function judgeExitCode(runs: CheckRuns, change: Change, unknown: Unknown): Judgement {
+  const { base, tested, head } = runs;
+  const [source, isLoading] = [sourceOf(head), cannotLoad(tested.text)];
+  if (base !== undefined && base.exitCode !== 0 && !(isLoading && sourceOf(base) !== undefined))
+    return unknown(
+      `already fails on the base, without the changed tests${head.exitCode === 0 ? '. It passes with the change' : ''}.`,
+    );
+  if (hasStaticFinding(tested.text)) {
+    const hasPassed =
+      showsTests(tested, base, change) === true && tested[sourceOf(tested) ?? 'inFiles']?.isComplete;
+    return hasPassed
+      ? { is: 'passing', hasRun: true }
+      : unknown('fails without the change in a linter or type check, which is no proof.');
+  }
+  if (source !== undefined && !isLoading) {
+    const report = tested[source];
+    if (report === undefined || head.exitCode !== 0)
+      return unknown('fails without the change, but not in a test.');
+    if (report.isComplete && showsTests(tested, base, change) === true)
+      return { is: 'passing', hasRun: true };
+  }
+  const isShown = isLoading && source !== undefined;
+  if (!isShown && (base === undefined || change.changedCommands.length > 0)) {
+    const files = change.changedCommands.join(', ') || 'its command';
+    return unknown(`reports no single tests, and the change edits ${files}. So its exit code is no proof.`);
+  }
+  return judgeFiles(runs, change, unknown, []);
+}
+
+/** @param failed the files, packages or programs that a report names as failed */
+function judgeFiles(
+  { base, tested, head, removed = [] }: CheckRuns,
+  change: Change,
+  unknown: Unknown,
+  failed: readonly string[],
+): Judgement {
+  const isLoading = cannotLoad(tested.text);
+  const all = change.testFiles.filter(({ hasNewContent }) => hasNewContent);
+  const errors = tested.text
+    .split('\n')
+    .filter((line) => !/^\s*(?:\S*(?:cc|\+\+|clang) |\[ *\d+%\]|ok\b|PASS|✔|✓)/.test(line))
+    .join('\n');
+  const files =
+    [
+      all.filter(({ path }) => failed.some((name) => isInFile(name, path))),
+      all.filter(({ path }) => mentions(errors, baseName(path))),
+      all.filter(({ role }) => role === 'test' || role === 'source'),
+      all,
+    ].find((each) => each.length > 0) ?? [];
+  const tests = change.tests.filter(({ path }) =>
+    files.some((file) => file.path === path || file.role === 'helper'),
+  );
+  const failures = SOURCES.flatMap((source) => head[source]?.failures ?? []);
+  const passed = SOURCES.flatMap((source) => head[source]?.names ?? []);
+  const running = tests.filter(
+    (test) =>
+      !failures.some(({ name }) => isNameOf(name, test)) &&
+      (test.skips === 0 || passed.some((name) => isNameOf(name, test))),
+  );
+  const hasLooseTests = files.some(
+    ({ role, rest, path }) =>
+      rest.after.skips <= rest.before.skips &&
+      (hasNewExpectations(rest) ||
+        (!change.pairs.some(({ after }) => after?.path === path) && (role === 'test' || !isLoading))),
+  );
+  const isSkipped =
+    files.every(({ rest }) => rest.after.skips > rest.before.skips) &&
+    showsTests(head, base, change) !== true;
+  if (
+    (running.length === 0 && !hasLooseTests) ||
+    isSkipped ||
+    showsTests(head, base, change) === false ||
+    failures.some(({ name, cause }) => cause !== undefined && files.some(({ path }) => isInFile(name, path)))
+  )
+    return unknown('fails without the change, but no new or changed test runs and passes with it.');
+  const paths = files.map(({ path }) => path);
+  if (!lacksCode(tested.text) && !lacksName(tested.text, change, removed))
+    return { is: 'proven', tests: paths };
+  return {
+    is: 'new_code',
+    tests: running.length > 0 ? running.map(({ path, name }) => `${path} › ${name}`) : paths,
+  };
+}
+
+/** Any other test can only fail at random. */
+export function belongsToChange(
+  name: string,
+  passedOnBase: readonly string[] | undefined,
+  change: Change,
+): boolean {
+  const files = change.testFiles.filter(({ hasNewContent }) => hasNewContent);
+  return (
+    change.tests.some((test) => isNameOf(name, test)) ||
+    (passedOnBase !== undefined && passedOnBase.length > 0 && !passedOnBase.includes(name)) ||
+    files.some(
+      ({ path, role, rest }) =>
+        role === 'helper' ||
+        role === 'data' ||
+        isInFile(name, path) ||
+        !change.pairs.some(({ after }) => after?.path === path) ||
+        (rest.before.tokens.join() !== rest.after.tokens.join() &&
+          change.pairs.some(({ after }) => after?.path === path && isNameOf(name, after))),
+    )
+  );
+}
+
+/** Whether a run has new or changed tests among those that pass. Undefined when its report does not tell. */
+export function showsTests(run: Outcome, base: Outcome | undefined, change: Change): boolean | undefined {
+  const source = sourceOf(run);
+  const report = source && run[source];
+  if (source === undefined || report === undefined) return sourceOf(base) === undefined ? undefined : false;
+  const { tests } = change;
+  const old = new Set(base?.[source]?.names);
+  const isNew = (test: (typeof tests)[number]) =>
+    change.pairs.some(({ before, after }) => after === test && before === undefined);
+  if (
+    report.names?.some((name) =>
+      tests.some((test) => isNameOf(name, test) && !(isNew(test) && old.has(name))),
+    )
+  )
+    return true;
+  if (report.isCoarse) return undefined;
+  const before = base?.[source];
+  if (
+    countRun(report) > countRun(before) &&
+    before?.failures.every(({ cause }) => cause === undefined) !== false
+  )
+    return true;
+  // A runner can count a whole file as one test.
+  const countsFiles = report.names?.some((name) => tests.some(({ path }) => name.endsWith(baseName(path))));
+  return onlyAddsTests(change) && !countsFiles && countRun(report) === countRun(before) ? false : undefined;
+}
+
+/** Then a runner that runs them counts more tests than on the base. */
+function onlyAddsTests(change: Change): boolean {
+  const { pairs, testFiles, changedCommands } = change;
+  return (
+    changedCommands.length === 0 &&
+    pairs.some(({ before }) => before === undefined) &&
+    pairs.every((pair) => pair.before === undefined || !isNewOrChanged(pair)) &&
+    !testFiles.some(
+      ({ hasNewContent, role, rest }) => hasNewContent && (role === 'data' || hasNewExpectations(rest)),
+    ) &&
+    findWeakened(change).length === 0
+  );
+}

@@ -1,0 +1,51 @@
+/** A proof counts only when its tests have the same result in every run. */
+import { judgeTestInRun } from '../../../checks/domain/judge-run.ts';
+import { type Outcome } from '../../../checks/domain/outcome.ts';
+import { type Source } from '../../../checks/domain/report-queries.ts';
+import { type Judgement } from './judge-check.ts';
+import { someOf } from './verdict.ts';
+
+export type Result = 'passed' | 'failed' | 'missing';
+export type Candidate = Extract<Judgement, { is: 'proven' | 'new_code' }>;
+
+/** The results of one test in the further runs of one side. Without a source, that of the whole check. */
+export function resultsOf(
+  runs: readonly Outcome[],
+  name: string,
+  source: Source | undefined,
+  passingCode: number | null,
+): Result[] {
+  return runs.map((run) => {
+    const verdict = judgeTestInRun(run, name, source, passingCode);
+    return verdict === 'passed' || verdict === 'failed' ? verdict : 'missing';
+  });
+}
+
+export function flakyNote(tests: readonly string[]): string {
+  return `These tests are flaky, and prove nothing: ${someOf(tests)}. They pass in one run and fail in another of the same code.`;
+}
+
+/** @param resultsFor the results of a test on the base, and with the change */
+export function judgeRepeats(
+  first: Candidate,
+  resultsFor: (test: string) => { readonly base: readonly Result[]; readonly head: readonly Result[] },
+): Judgement {
+  const {
+    stable = [],
+    flaky = [],
+    missing = [],
+  } = Object.groupBy(first.tests, (test) => {
+    const { base, head } = resultsFor(test);
+    if (base.includes('passed') || head.includes('failed')) return 'flaky';
+    return [...base, ...head].includes('missing') ? 'missing' : 'stable';
+  });
+  const note = flakyNote(flaky);
+  if (stable.length > 0 && flaky.length > 0 && first.is === 'proven')
+    return { ...first, tests: stable, note: [first.note, note].filter(Boolean).join(' ') };
+  if (stable.length > 0) return { ...first, tests: stable };
+  if (flaky.length > 0) return { is: 'flaky', note };
+  return {
+    is: 'unknown',
+    note: `These tests did not run again, so their result may be chance: ${someOf(missing)}.`,
+  };
+}

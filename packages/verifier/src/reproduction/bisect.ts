@@ -1,0 +1,61 @@
+/** Finds the first commit on which a test fails, without a model. */
+import { type reproduction } from '@whoosh/contracts';
+import { type Repository } from '../git/repository.ts';
+
+/** Enough for 100,000 commits, unless the test cannot run on some. */
+export const BISECTION_COMMITS_MAX = 20;
+const BISECTION_MINUTES_MAX = 30;
+
+export interface Search {
+  readonly repository: Repository;
+  /** A tag, a branch or a commit, as a person has written it. */
+  readonly since: string;
+  /** The test is known to fail here. */
+  readonly bad: string;
+  readonly test: (commit: string) => Promise<'good' | 'bad' | 'unknown'>;
+}
+
+export async function bisect({
+  repository,
+  since,
+  bad: newest,
+  test,
+}: Search): Promise<reproduction.Bisection> {
+  const oldest = await repository.findCommit([since, `v${since}`, `${since}.0`, `v${since}.0`]);
+  if (oldest === undefined)
+    return { since, tried: 0, note: 'The repository has no such tag, branch or commit.' };
+  if (await repository.isAncestor(newest, oldest))
+    return { since, tried: 0, note: 'It is not older than the commit on which the test fails.' };
+  const endMs = performance.now() + BISECTION_MINUTES_MAX * 60_000;
+  const first = await test(oldest);
+  if (first !== 'good')
+    return {
+      since,
+      tried: 1,
+      note: first === 'bad' ? 'The test already fails there.' : 'The test gives no result there.',
+    };
+  const [good, skipped] = [[oldest], new Set<string>()];
+  for (let [bad, tried] = [newest, 1]; ; tried += 1) {
+    // Those that halve the rest best come first.
+    const listed = await repository.line(['rev-list', '--bisect-all', bad, '--not', ...good]);
+    const left = listed.split('\n').map((line) => line.split(' ')[0] ?? '');
+    const next = left.find((commit) => commit !== bad && !skipped.has(commit));
+    if (left.length === 1) {
+      const subject = await repository.line(['log', '-1', '--format=%s', bad]);
+      return { since, tried, first_bad: { commit: bad, subject } };
+    }
+    if (next === undefined || tried === BISECTION_COMMITS_MAX || performance.now() > endMs) {
+      const limit = `The search has reached its limit of ${BISECTION_COMMITS_MAX} commits or ${BISECTION_MINUTES_MAX} minutes.`;
+      const why = next === undefined ? 'The test gives no result on some commits.' : limit;
+      return {
+        since,
+        tried,
+        note: `${why} The first bad one is among ${left.length}: ${bad} or one before it.`,
+      };
+    }
+    const result = await test(next);
+    if (result === 'bad') bad = next;
+    else if (result === 'good') good.push(next);
+    else skipped.add(next);
+  }
+}

@@ -1,0 +1,42 @@
+/** A commit can break the install or the setup, and with it all checks. */
+import { type upkeep } from '@whoosh/contracts';
+import { type Verifier } from '../checks/types.ts';
+import { type Step } from '../environment/types.ts';
+import { type Failure, findFirstBad } from './find-first-bad.ts';
+
+/** A cached install would pass while a registry is down, so the step really runs. Returns undefined when it does not begin or end. */
+export async function runStep(
+  { checks, background }: Verifier,
+  name: string,
+  commit: string,
+): Promise<'passed' | 'failed' | undefined> {
+  const label = `only the preparation, on ${commit.slice(0, 10)}`;
+  const { steps } = await checks.runOn(
+    { commit, checks: [], skipsInstallCache: name === 'install', label },
+    background,
+  );
+  const step = steps.find((each) => each.name === name);
+  if (step?.exitCode == null) return undefined;
+  return step.status === 'failed' ? 'failed' : 'passed';
+}
+
+/** Returns undefined unless the step passes on one of the `older` commits, and fails on `head` before and after that. */
+export async function examineStep(
+  verifier: Verifier,
+  { name, run, output }: Step,
+  head: string,
+  older: readonly string[],
+): Promise<Omit<upkeep.Breakage, 'repaired'> | undefined> {
+  const tried = new Map<string, ReturnType<typeof runStep>>();
+  const on: Failure['on'] = async (commit, result) =>
+    (await tried.getOrInsertComputed(commit, () => runStep(verifier, name, commit))) === result ? [name] : [];
+  const { names: tests, ...blame } = await findFirstBad(
+    verifier.repository,
+    { head, names: [name], on },
+    older,
+  );
+  if (blame.bisection === undefined) return undefined;
+  for (const commit of new Set([head, blame.bisection.first_bad?.commit ?? head]))
+    if ((await runStep(verifier, name, commit)) !== 'failed') return undefined;
+  return { verdict: 'broken', failing: { check: run, tests, is_step: true }, failure: output, ...blame };
+}

@@ -1,0 +1,193 @@
+/** Finds out whether the tip of the default branch is broken, and by which commit. No model is involved. */
+import { type upkeep } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { isCutShort, isPass } from '../checks/domain/judge-run.ts';
+import { countTests, type Run } from '../checks/domain/outcome.ts';
+import { describeStep } from '../checks/domain/preparation.ts';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
+import { type CommitRun, type Verifier } from '../checks/types.ts';
+import { errorsByTest } from '../proof/domain/runs/missing-names.ts';
+import { examineStep } from './broken-step.ts';
+import {
+  describeUndecided,
+  newFailures,
+  type Outcomes,
+  repairedOf,
+  testsWith,
+  titleInSource,
+} from './domain/failures.ts';
+import { findFirstBad, olderCommits } from './find-first-bad.ts';
+import { repeat, RUNS, RUNS_PER_OLDER_COMMIT } from './reproduce.ts';
+
+/** When CI has failed and the checks pass, a flaky test gets this many chances to show itself. */
+const RUNS_AGAINST_CI = 3;
+const EXAMINED_CHECKS_MAX = 3;
+/** A guessed step can fail on every commit. While CI and all checks pass, the search for its cause tries only this many. */
+const OLDER_COMMITS_WHILE_GREEN = 3;
+
+type Finding = Omit<upkeep.Breakage, 'repaired'>;
+
+interface Suspect {
+  readonly check: Check;
+  readonly failing: upkeep.FailingTests;
+  readonly run: CommitRun;
+  readonly isCutShort: boolean;
+}
+
+interface History {
+  readonly head: string;
+  /** The search for a commit that passes tries these in their order. */
+  readonly older: readonly string[];
+}
+
+/** @param verifier with `needsSecrets`, only the tip can be installed, so no commit gets the blame for an install */
+export async function findBreakage(
+  verifier: Verifier & { readonly needsSecrets?: boolean },
+  head: string,
+  order: upkeep.BreakageOrder,
+): Promise<upkeep.Breakage> {
+  const { repository, checks, all, background } = verifier;
+  if (all.length === 0)
+    return {
+      ...unknown('WHOOSH knows no checks. "checks" in .whoosh.yaml can name them.'),
+      repaired: [],
+      has_no_checks: true,
+    };
+  const skipsInstallCache = order.known.includes('install') && !verifier.needsSecrets;
+  const run = await checks.runOn({ commit: head, checks: all, skipsInstallCache }, background);
+  const [step] = run.failedSteps;
+  const passing = repairedOf(outcomesOf(run), order.known);
+  const repaired = order.known.filter((known) => {
+    const status = run.steps.find(({ name }) => name === known)?.status;
+    return status === undefined ? passing.includes(known) : status !== 'failed';
+  });
+  if (step !== undefined && order.known.includes(step.name)) return { verdict: 'known', repaired };
+  const older = await olderCommits(repository, head, order.good);
+  if (step?.exitCode != null && !(step.name === 'install' && verifier.needsSecrets)) {
+    const isGreen = !order.is_red_in_ci && run.outcomes.size > 0 && run.outcomes.values().every(isPass);
+    const broken = await examineStep(
+      verifier,
+      step,
+      head,
+      isGreen ? older.slice(0, OLDER_COMMITS_WHILE_GREEN) : older,
+    );
+    if (broken !== undefined) return { ...broken, repaired };
+  }
+  // An older commit must not pass only because its install is cached.
+  const finding = await examineChecks(
+    { ...verifier, skipsInstallCache: step?.name === 'install' },
+    run,
+    { head, older },
+    order,
+  );
+  if (finding.verdict === 'unknown' && step !== undefined)
+    return { ...unknown(`${describeStep(step)} It runs \`${step.run}\`.`), failure: step.output, repaired };
+  const missing = finding.verdict === 'passed' ? order.known.filter((name) => !repaired.includes(name)) : [];
+  return { ...finding, repaired, ...(await explainMissing(verifier, run, head, missing)) };
+}
+
+function unknown(note: string): Finding {
+  return { verdict: 'unknown', note };
+}
+
+async function examineChecks(
+  verifier: Verifier,
+  run: CommitRun,
+  history: History,
+  order: upkeep.BreakageOrder,
+): Promise<Finding> {
+  const { checks, all, background } = verifier;
+  if (run.outcomes.size === 0) return unknown(['The checks could not run.', ...run.missing].join(' '));
+  const outcomes = outcomesOf(run);
+  const findings: Finding[] = [];
+  for (const suspect of suspectsOf(run, order.known).slice(0, EXAMINED_CHECKS_MAX)) {
+    // The failed step explains it.
+    if (suspect.isCutShort && run.failedSteps.length > 0) continue;
+    const finding = await examine(verifier, suspect, history);
+    if (finding.bisection !== undefined) return finding;
+    if (!suspect.isCutShort) findings.push(finding);
+  }
+  const finding = findings.find(({ verdict }) => verdict === 'broken') ?? findings[0];
+  if (finding !== undefined) return finding;
+  const open = describeUndecided(
+    outcomes.filter(([check, { exitCode }]) => !exitCode || !order.known.includes(check)),
+  );
+  if (open.length > 0) return unknown(open.join(' '));
+  if (outcomes.some(([, { exitCode }]) => exitCode !== 0)) return { verdict: 'known' };
+  for (let count = 1; order.is_red_in_ci && count < RUNS_AGAINST_CI; count += 1) {
+    const again = await checks.runOn({ commit: history.head, checks: all }, background);
+    const [flaky] = suspectsOf(again, []);
+    if (flaky?.isCutShort) return unknown(describeUndecided(outcomesOf(again)).join(' '));
+    if (flaky !== undefined) return describe('flaky', flaky, flaky.failing.tests);
+  }
+  return { verdict: 'passed' };
+}
+
+/** All checks pass without these known failures. A revert can have removed them. One that a file still names has only not run. */
+async function explainMissing(
+  { repository }: Verifier,
+  { outcomes }: CommitRun,
+  head: string,
+  missing: readonly string[],
+): Promise<Pick<Finding, 'removed' | 'note'>> {
+  const hasTests = outcomes.values().some((outcome) => (countTests(outcome)?.passed ?? 0) > 0);
+  const removed: string[] = [];
+  for (const name of hasTests ? missing : []) {
+    const search = ['grep', '-qIFw', '-e', titleInSource(name), head];
+    if ((await repository.answer(search, { accept: [0, 1] })).code === 1) removed.push(name);
+  }
+  const left = missing.filter((name) => !removed.includes(name));
+  return {
+    ...(removed.length > 0 && { removed }),
+    ...(left.length > 0 && {
+      note: `The issue stays open, because what has failed has not run: ${pathList(left)}.`,
+    }),
+  };
+}
+
+function outcomesOf({ outcomes }: CommitRun): Outcomes {
+  return [...outcomes].map(([{ name }, outcome]) => [name, outcome] as const);
+}
+
+/** Tests come before linters. */
+function suspectsOf(run: CommitRun, known: readonly string[]): Suspect[] {
+  return [...run.outcomes]
+    .toSorted(([a], [b]) => Number(isStaticCheck(a)) - Number(isStaticCheck(b)))
+    .flatMap(([check, outcome]) =>
+      newFailures([[check.name, outcome]], known).map((failing) => ({
+        check,
+        failing,
+        run,
+        isCutShort: isCutShort(outcome),
+      })),
+    );
+}
+
+function describe(verdict: Finding['verdict'], { check, failing, run }: Suspect, tests: string[]): Finding {
+  const error = failing.source && errorsByTest(run.texts.get(check) ?? '', failing.tests)(tests[0] ?? '');
+  return { verdict, failing: { ...failing, tests }, failure: error || run.outcomes.get(check)?.output || '' };
+}
+
+async function examine(verifier: Verifier, suspect: Suspect, { head, older }: History): Promise<Finding> {
+  const { check, failing } = suspect;
+  let chosen = { tests: failing.tests, source: failing.source };
+  let runs = await repeat(verifier, check, head, chosen, RUNS - 1);
+  if (chosen.source !== undefined && testsWith('passed', runs, failing).length === failing.tests.length) {
+    // A test can fail only after another one.
+    chosen = { ...chosen, source: undefined };
+    runs = await repeat(verifier, check, head, chosen, RUNS - 1);
+  }
+  const stable = testsWith('failed', runs, failing);
+  if (stable.length === 0)
+    return runs.some((run) => testsWith('passed', [run], failing).length > 0)
+      ? describe('flaky', suspect, failing.tests)
+      : unknown(`\`${check.name}\` has failed, and its repetitions have no result.`);
+  const tried = new Map<string, Promise<readonly Run[]>>();
+  const on = async (commit: string, result: 'passed' | 'failed', tests: string[]) => {
+    const run = () => repeat(verifier, check, commit, chosen, RUNS_PER_OLDER_COMMIT);
+    return testsWith(result, await tried.getOrInsertComputed(commit, run), { ...failing, tests });
+  };
+  const { names, ...blame } = await findFirstBad(verifier.repository, { head, names: stable, on }, older);
+  return { ...describe('broken', suspect, names), ...blame };
+}

@@ -1,0 +1,68 @@
+/** Finds out whether a fix has kept the test that has reproduced its bug. */
+import { type reproduction } from '@whoosh/contracts';
+import { SOURCES, hasFailure } from '../checks/domain/report-queries.ts';
+import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
+import { type Verifier } from '../checks/types.ts';
+import { findWeakened, type Weakening } from '../proof/domain/change/weakened.ts';
+import { isNameOf } from '../proof/domain/runs/reported-tests.ts';
+import { commitEdits, readChange } from '../proof/read-change.ts';
+
+const PREFIX = 'Compared with the reproduction:';
+
+/** One line of plain text for each way in which `head` has a weaker test. */
+export async function findWeakenedReproduction(
+  { repository, checks, all, background }: Verifier,
+  { commit: base, diff = '', tests }: reproduction.Reproduction,
+  head: string,
+): Promise<string[]> {
+  if (!(await repository.has(base)))
+    return [`${PREFIX} it is unknown whether its test is kept, because its commit is gone.`];
+  const env = await repository.index(base);
+  await repository.run(['apply', '--cached'], { env, input: diff });
+  const written = await repository.changes(
+    base,
+    await repository.line(['write-tree', '--missing-ok'], { env }),
+  );
+  // The head with the files of the reproduction, so that nothing else differs.
+  const original = await repository.line(['commit-tree', await repository.apply(head, written), '-p', head], {
+    input: 'Only for a test',
+  });
+  const change = await readChange(
+    repository,
+    { base: original, head },
+    { lines: all.map(({ run }) => run), areNew: false },
+  );
+  if (change.undo === undefined || change.testFiles.length === 0) return [];
+  const commit = await commitEdits(repository, { base: head, head: original }, change.undo.edits);
+  const request = {
+    commit,
+    checks: neededFor(
+      all,
+      all.filter((check) => !isStaticCheck(check)),
+    ),
+    label: 'with the test of the reproduction',
+  };
+  const outcomes = [...(await checks.runOn(request, background)).outcomes.values()];
+  // Without a report, the reproduction names its files.
+  const isFile = (test: string) => written.some(({ path }) => path === test);
+  const fails = (test: string) =>
+    outcomes.some((outcome) =>
+      isFile(test) ? outcome.exitCode !== 0 : SOURCES.some((source) => hasFailure(outcome[source], test)),
+    );
+  // People can have changed the other tests of these files since then.
+  const isOwn = ({ stopped, loosened }: Weakening) => {
+    const concerned = [...stopped, ...(loosened ? [loosened] : [])];
+    return (
+      concerned.length === 0 ||
+      concerned.some((each) => tests.some((test) => isFile(test) || isNameOf(test, each)))
+    );
+  };
+  return [
+    ...tests
+      .filter(fails)
+      .map((test) => `${PREFIX} its test "${test}" still fails with the change, in its original form.`),
+    ...findWeakened(change)
+      .filter((each) => !each.isSuspected && isOwn(each))
+      .map(({ text }) => `${PREFIX} ${text}`),
+  ];
+}

@@ -1,0 +1,202 @@
+/** Runs the new tests of an agent on the base, without its other changes. */
+import { type reproduction } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { type Run } from '../checks/domain/outcome.ts';
+import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
+import { type Verifier } from '../checks/types.ts';
+import { type Change } from '../proof/domain/change/change.ts';
+import { mentions } from '../proof/domain/change/changed-file.ts';
+import { missingNames } from '../proof/domain/runs/missing-names.ts';
+import { withBrokenTests } from '../proof/prove.ts';
+import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
+import { runOf } from '../proof/runs.ts';
+import { bisect } from './bisect.ts';
+import { judgeCommit, type Judgement, judgeTest, stableTests, type Tests } from './domain/judge.ts';
+
+/** A test that fails in half of its runs fails in all of these in one of 32 cases. */
+export const RUNS = 5;
+export const RUNS_PER_OLDER_COMMIT = 2;
+const SEARCHED_NAMES_MAX = 20;
+export const WEAKER =
+  'This evidence is weaker: the runner names no single test here, so WHOOSH compares exit codes.';
+
+export interface ReproductionOptions {
+  /** The tag, branch or commit at which the search for the first bad commit begins. */
+  readonly since?: string | undefined;
+  /** Returns the diff from the base to this commit in the form that people get, or why there is none. */
+  readonly toPatch: (
+    head: string,
+  ) => Promise<{ readonly diff: string; readonly notices: readonly string[] } | string | undefined>;
+}
+
+type Finding = Pick<
+  reproduction.Reproduction,
+  'verdict' | 'tests' | 'runs' | 'failure' | 'note' | 'bisection'
+>;
+
+/** The base with only the tests of the agent. */
+interface NewTests extends Verifier, Commits {
+  readonly change: Change;
+  readonly since: string | undefined;
+}
+
+/**
+ * Puts only the tests of a change on its base, and runs them there. A test reproduces a bug when it fails in all of five runs, and neither a
+ * missing name nor the environment explains that. It shows the absence of the bug when it passes as often, and the checks are known to run
+ * it. All else is unknown.
+ */
+export async function reproduce(
+  verifier: Verifier,
+  commits: Commits,
+  { since, toPatch }: ReproductionOptions,
+): Promise<reproduction.Reproduction> {
+  const { repository, all } = verifier;
+  const { base } = commits;
+  const change = await readChange(repository, commits, { lines: all.map(({ run }) => run), areNew: false });
+  if (!change.testFiles.some(({ hasNewContent }) => hasNewContent))
+    return { commit: base, ...unknown('The agent has written no test.') };
+  const head = await commitEdits(repository, commits, change.edits);
+  const patch = await toPatch(head);
+  if (typeof patch !== 'object')
+    return { commit: base, ...unknown(patch ?? 'The agent has written no test.') };
+  const { note, ...finding } = await runNewTests({ ...verifier, base, head, change, since });
+  const product = change.product.map(({ path }) => path);
+  const leftOut =
+    product.length === 0
+      ? []
+      : [`The changes of ${pathList(product)} are left out, because they are no tests.`];
+  const notes = [...(note === undefined ? [] : [note]), ...leftOut, ...patch.notices];
+  return { commit: base, ...finding, diff: patch.diff, ...(notes.length > 0 && { note: notes.join(' ') }) };
+}
+
+function unknown(note: string, failure?: string): Finding {
+  return { verdict: 'unknown', tests: [], runs: 0, note, ...(failure !== undefined && { failure }) };
+}
+
+async function runNewTests(written: NewTests): Promise<Finding> {
+  const { checks, all, background, base, head, change } = written;
+  const testChecks = all.filter((check) => !isStaticCheck(check));
+  if (testChecks.length === 0)
+    return unknown('The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.');
+  const before = await checks.onBase(base, testChecks, background);
+  const run = await checks.runOn(
+    { commit: head, checks: neededFor(all, testChecks), label: 'with only the new test' },
+    background,
+  );
+  if (run.outcomes.size === 0) return unknown(['The checks could not run.', ...run.missing].join(' '));
+  const judged: [Check, Run, Judgement][] = [];
+  for (const check of testChecks) {
+    const tested = runOf(run, check);
+    if (tested === undefined) continue;
+    const absent = await findAbsent(written, tested.text);
+    judged.push([check, tested, judgeTest({ base: before.outcomes.get(check), tested }, change, absent)]);
+  }
+  for (const [check, , judgement] of judged)
+    if (judgement.is === 'failing') return await confirmFailure(written, check, judgement);
+  for (const [check, tested, judgement] of judged) {
+    if (
+      judgement.is !== 'passing' ||
+      !(judgement.hasRun || (await noticesBrokenTests(written, check, tested)))
+    )
+      continue;
+    const runs = await repeat(written, check, head, judgement, RUNS - 1);
+    const tests = stableTests(runs, judgement, 'passed', tested.exitCode);
+    return tests.length < judgement.tests.length
+      ? byChance()
+      : { verdict: 'not_reproduced', tests, runs: RUNS };
+  }
+  const open = judged.map(([, , judgement]) => judgement).find((each) => each.is === 'unknown');
+  return open ? unknown(open.note, open.failure) : unknown('The checks do not run the new test.');
+}
+
+function byChance(failure?: string): Finding {
+  return unknown('The test does not give the same result in each run, so it fails only by chance.', failure);
+}
+
+async function confirmFailure(
+  written: NewTests,
+  check: Check,
+  first: Tests & { readonly failure: string },
+): Promise<Finding> {
+  const { repository, base, head, since } = written;
+  const { source, failure } = first;
+  const tests = stableTests(await repeat(written, check, head, first, RUNS - 1), first, 'failed');
+  if (tests.length === 0) return byChance(failure);
+  const test = async (commit: string) => {
+    const runs = await repeat(
+      written,
+      check,
+      await withTests(written, commit),
+      { tests, source },
+      RUNS_PER_OLDER_COMMIT,
+    );
+    const result = judgeCommit(runs, { tests, source }, failure);
+    if (result !== 'bad' || source !== undefined) return result;
+    // The exit code can also come from another test.
+    const [without] = await repeat(written, check, commit, { tests, source }, 1);
+    return without?.exitCode === 0 ? 'bad' : 'unknown';
+  };
+  const bisection = since === undefined ? undefined : await bisect({ repository, since, bad: base, test });
+  return {
+    verdict: 'reproduced',
+    tests,
+    runs: RUNS,
+    failure,
+    ...(source === undefined && { note: WEAKER }),
+    ...(bisection && { bisection }),
+  };
+}
+
+/** Runs only these tests. When the runner then misses one, it runs all. */
+export async function repeat(
+  { checks, all, background, skipsInstallCache = false }: Verifier,
+  check: Check,
+  commit: string,
+  tests: Tests,
+  times: number,
+): Promise<readonly Run[]> {
+  const request = {
+    commit,
+    checks: neededFor(all, [check]),
+    skipsInstallCache,
+    label: `the chosen tests, on ${commit.slice(0, 10)}`,
+  };
+  const run = async (only?: readonly string[]) =>
+    (await checks.runOn({ ...request, times, only }, background)).repeats;
+  if (tests.source === undefined) return await run();
+  const runs = await run(tests.tests);
+  const seen = (['passed', 'failed'] as const).flatMap((result) =>
+    stableTests(runs.slice(0, 1), tests, result),
+  );
+  return seen.length === tests.tests.length ? runs : await run();
+}
+
+/** An older commit with the new tests. Where they do not fit into its files, it gets these files whole. */
+async function withTests({ repository, base, head }: NewTests, commit: string): Promise<string> {
+  const merged = await repository.mergeSince(base, commit, head);
+  const tree =
+    merged.conflicts.length === 0
+      ? merged.tree
+      : await repository.apply(commit, await repository.changes(base, head));
+  return await repository.line(['commit-tree', tree, '-p', commit], { input: 'Only for a test' });
+}
+
+/** A check that still passes with broken test files does not run them. */
+async function noticesBrokenTests(written: NewTests, check: Check, tested: Run): Promise<boolean> {
+  const commit = await commitEdits(written.repository, written, withBrokenTests(written.change));
+  const [broken] = await repeat(written, check, commit, { tests: [], source: undefined }, 1);
+  return broken !== undefined && broken.exitCode !== tested.exitCode;
+}
+
+/** The names that the test uses and the output misses, and that are in no file of the base. */
+async function findAbsent({ repository, base, change }: NewTests, text: string): Promise<string[]> {
+  const used = missingNames(text).filter((name) =>
+    change.testFiles.some(({ after = '' }) => mentions(after, name)),
+  );
+  const absent: string[] = [];
+  for (const name of used.slice(0, SEARCHED_NAMES_MAX))
+    if ((await repository.answer(['grep', '-qIFw', '-e', name, base], { accept: [0, 1] })).code === 1)
+      absent.push(name);
+  return absent;
+}

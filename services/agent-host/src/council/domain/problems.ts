@@ -1,0 +1,123 @@
+/** What a host finds in a plan before the members vote on it. */
+import { type briefs, councils } from '@whoosh/contracts';
+import {
+  type Documents,
+  type Problem,
+  readGateTests,
+  readPlan,
+  TESTS_FOLDER,
+} from '@whoosh/repository-rules/plans';
+import { marked } from '../../prompts/marked.ts';
+
+const OUTPUT_CHARACTERS_MAX = 600;
+
+export interface PlanContext {
+  readonly folder: string;
+  /** The plan that this council revises or amends. Empty for the first council. */
+  readonly present: Documents;
+  readonly steps: briefs.PlanningInput['steps'];
+}
+
+/** Defects that are certain. They include what the council service cannot know: the folder, and how far the work is. */
+export function findProblems(documents: Documents, context: PlanContext): Problem[] {
+  const { plan, problems } = readPlan(documents);
+  const isRead = (kind: Problem['kind']) =>
+    documents[kind] !== undefined && !problems.some((problem) => problem.kind === kind);
+  const stepIds = plan.steps.map(({ id }) => id);
+  const stepTexts = isRead('scaffold_plan') ? lostSteps(stepIds, context) : [];
+  const testTexts = isRead('gate_tests') ? commandProblems(documents.gate_tests, context.folder) : [];
+  return [
+    ...problems,
+    ...stepTexts.map((text) => ({ kind: 'scaffold_plan' as const, text })),
+    ...testTexts.map((text) => ({ kind: 'gate_tests' as const, text })),
+  ];
+}
+
+/** A misspelled key turns a document into free text, which is valid but has no steps or tests. A list and Gherkin are intended. */
+export function doubtsAboutForm(documents: Documents, kinds: readonly Problem['kind'][]): Problem[] {
+  const { criteria, steps } = readPlan(documents).plan;
+  const { gate_tests: gates = '' } = documents;
+  const lacksSteps = criteria.length > 0 && steps.length === 0;
+  const lacksTests =
+    criteria.some(({ by_person: isByPerson }) => !isByPerson) &&
+    !readGateTests(gates).value.isExecutable &&
+    !/^\s*Feature:/m.test(gates);
+  return kinds.flatMap((kind): Problem[] => {
+    if (kind === 'scaffold_plan' && lacksSteps)
+      return [{ kind, text: 'It has no key `steps` at its top level, so no step serves a criterion.' }];
+    return kind === 'gate_tests' && lacksTests
+      ? [{ kind, text: 'It has no key `tests` at its top level, so no test runs.' }]
+      : [];
+  });
+}
+
+function lostSteps(ids: readonly string[], { present, steps }: PlanContext): string[] {
+  const planned = new Set(readPlan(present).plan.steps.map(({ id }) => id));
+  return steps
+    .filter(({ id, status }) => status === 'merged' && planned.has(id) && !ids.includes(id))
+    .map(({ id }) => `The step ${id} is merged, so it must stay in the plan with this id.`);
+}
+
+function commandProblems(source: string | undefined, folder: string): string[] {
+  const { tests, files } = readGateTests(source).value;
+  const prefix = `${folder}/${TESTS_FOLDER}/`;
+  const paths = Object.keys(files).map((name) => `${prefix}${name}`);
+  const problems = tests.flatMap(({ criterion, run }) => {
+    const words = run
+      .trim()
+      .split(/[\s"'=;&|<>()]+|::/)
+      .map((word) => word.replace(/^\.\//, ''));
+    return words.flatMap((word, at) => {
+      if (paths.includes(`${folder}/${word}`) && !words.includes('cd'))
+        return [`The test of ${criterion} runs in the root of the repository: write ${folder}/${word}.`];
+      if (!word.startsWith(prefix) || /[^\w./-]/.test(word)) return [];
+      if (!paths.some((path) => path === word || path.startsWith(word.replace(/\/?$/, '/'))))
+        return [`The test of ${criterion} names ${word}, and the plan has no such file.`];
+      return at === 0
+        ? [`${word} is committed without the executable bit. Start it with its interpreter, such as sh.`]
+        : [];
+    });
+  });
+  return [...new Set(problems)];
+}
+
+export function sizeProblem(content: string): string | undefined {
+  return new TextEncoder().encode(content).length > councils.ARTIFACT_BYTES_MAX
+    ? `It has more than ${councils.ARTIFACT_BYTES_MAX / 1024} KiB.`
+    : undefined;
+}
+
+export interface TestRun {
+  readonly run: string;
+  /** Null after the time limit. */
+  readonly exitCode: number | null;
+  readonly output: string;
+}
+
+/**
+ * What a run of a test suggests before its step is built. Undefined when it fails as it should. The author decides, because the repository
+ * may already meet a criterion, and a step may bring a program.
+ */
+export function doubtAbout(
+  { run, exitCode, output }: TestRun,
+  { folder, isBuilt }: { readonly folder: string; readonly isBuilt: boolean },
+): string | undefined {
+  const test = `The test ${JSON.stringify(run)}`;
+  if (exitCode === null) return `${test} did not end, although it should fail quickly.`;
+  if (exitCode === 0)
+    return isBuilt
+      ? undefined
+      : `${test} passes before any step is built. It proves nothing, unless the repository meets its criterion already.`;
+  const [program = ''] = run.trim().split(/\s/, 1);
+  if (!program.includes('/') && new RegExp(`: ${RegExp.escape(program)}: (command )?not found`).test(output))
+    return `${test} cannot start, because ${program} is not installed. That is right only if a step or \`install\` brings it.`;
+  // A parser of JSON reports the same error for the missing output of the product.
+  const isBroken = /syntax ?error(?!.*JSON)|IndentationError/i.test(output);
+  return isBroken && output.includes(`${folder}/${TESTS_FOLDER}/`)
+    ? `${test} seems to have a syntax error:\n${outputOf(output)}`
+    : undefined;
+}
+
+export function outputOf(output: string): string {
+  return marked('output', output.trim().slice(-OUTPUT_CHARACTERS_MAX).toWellFormed());
+}

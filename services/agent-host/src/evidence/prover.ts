@@ -1,0 +1,144 @@
+import { type proof as proofs, type work } from '@whoosh/contracts';
+import {
+  type CheckRun,
+  type CommitRun,
+  type Commits,
+  describeProof,
+  type Findings,
+  readChange,
+  runProof,
+  withoutRuns,
+} from '@whoosh/verifier';
+import { type Change, type Claim, kindOf } from '@whoosh/verifier/domain';
+import { proofPrompt } from '../prompts/proof.ts';
+import { type ExecutorAnswer } from '../results/answer.ts';
+import { fetchUpdate } from '../round/dependency-update.ts';
+import { type Prepared } from '../round/prepare.ts';
+import { endOfWork, type Round } from '../round/round.ts';
+import { type RoundChecks } from './round-checks.ts';
+
+/** Finds the proof for the head of a round, after its checks. */
+export class Prover {
+  /** Whether a run had to end the servers in the workspace of the agent. */
+  hasStoppedBackground = false;
+  /** For the pull request. */
+  readonly notices: string[] = [];
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #roundChecks: RoundChecks;
+  readonly #claims: Claim[] = [];
+  #reason: string | undefined;
+  #last: { readonly after: CheckRun; readonly change: Change; readonly findings: Findings } | undefined;
+
+  constructor(round: Round, prepared: Prepared, roundChecks: RoundChecks) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#roundChecks = roundChecks;
+  }
+
+  /** Call it with each answer of the agent. */
+  hear({ title, kind, changed_tests: reason }: ExecutorAnswer): void {
+    this.#reason = reason ?? this.#reason;
+    this.#claims.push({ title, kind });
+  }
+
+  /** Returns the request for a further turn, unless an earlier round has asked for one. */
+  async run(task: work.TaskWork): Promise<string | undefined> {
+    const { head } = this.#prepared.branch;
+    const after = this.#roundChecks.present;
+    const earlier = task.rounds.findLast(({ outcome }) => outcome === 'done');
+    if (after !== undefined && this.#last?.after !== after) {
+      const commits = await this.#commits(head);
+      const change = await this.#read(commits, after.head);
+      const known =
+        earlier?.head === head && earlier.proof?.verdict !== 'unknown' ? earlier.proof : undefined;
+      const findings = known
+        ? { ...known, notes: known.note === undefined ? [] : [known.note] }
+        : await this.#round.timer.measure('proof', () => this.#prove(commits, change, after));
+      this.#last = { after, change, findings };
+    }
+    const proof = await this.proofOf(head, task);
+    const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof) !== undefined;
+    // Neither a request on the pull request of a person nor an update is a bug report.
+    const isOwn = (task.request?.goal ?? 'change') === 'change' && task.request?.upkeep?.update === undefined;
+    return isOwn && !wasAsked ? proofPrompt(proof) : undefined;
+  }
+
+  /** For a commit that was not checked, it has only what the files show. */
+  async proofOf(head: string, task: work.TaskWork): Promise<proofs.Proof> {
+    const isChecked = head === this.#prepared.branch.head && this.#last?.after === this.#roundChecks.present;
+    const last = isChecked ? this.#last : undefined;
+    const change = last?.change ?? (await this.#read(await this.#commits(head)));
+    const findings =
+      last?.findings ?? withoutRuns(change, 'The round has ended before the tests ran on the base.');
+    const reason =
+      this.#reason ?? task.rounds.findLast(({ proof }) => proof?.weakened_reason)?.proof?.weakened_reason;
+    const { plan, present } = this.#roundChecks;
+    const isRepair = task.request?.upkeep?.failing !== undefined;
+    const earlier = task.rounds.map(({ title, proof }) => ({ title, kind: proof?.kind }));
+    const kind = kindOf(change, { title: task.title, labels: task.labels, isRepair }, [
+      ...earlier,
+      ...this.#claims,
+    ]);
+    const proof = describeProof(findings, kind, {
+      change,
+      checks: plan.checks,
+      outcomes: present?.head?.outcomes,
+      results: present?.results ?? [],
+      isFirst: this.#prepared.read.isEmpty === true,
+      isRepair,
+    });
+    return {
+      ...proof,
+      ...(proof.weakened.length > 0 && reason !== undefined && { weakened_reason: reason }),
+    };
+  }
+
+  async #commits(head: string): Promise<Commits> {
+    return { head, base: await this.#prepared.branch.origin(head) };
+  }
+
+  #read(commits: Commits, head?: CommitRun): Promise<Change> {
+    const lines = this.#roundChecks.plan.checks.map(({ run }) => run);
+    return readChange(this.#round.git.repository, commits, { lines, head, areNew: this.#hasNewChecks });
+  }
+
+  get #hasNewChecks(): boolean {
+    return this.#roundChecks.plan !== this.#prepared.read.plan;
+  }
+
+  async #prove(commits: Commits, change: Change, { head, results }: CheckRun): Promise<Findings> {
+    const { task, git, log } = this.#round;
+    const { workspace } = this.#prepared;
+    const background = {
+      countBackground: () => workspace.countBackground(),
+      stopBackground: () => {
+        this.hasStoppedBackground = true;
+        return workspace.stopBackground();
+      },
+    };
+    const options = {
+      repository: git.repository,
+      commits,
+      change,
+      head,
+      background,
+      areNew: this.#hasNewChecks,
+    };
+    const { plan } = this.#roundChecks;
+    try {
+      const known = { ...task.request?.upkeep, reproduction: task.reproduction };
+      if (known.update) await fetchUpdate(git.repository, known.update);
+      return await this.#roundChecks.withChecks(plan, (checks) =>
+        runProof({ ...options, checks, all: plan.checks }, results, known),
+      );
+    } catch (error) {
+      endOfWork(this.#round).throwIfAborted();
+      log.warn({ err: error, ...commits }, 'proof not finished');
+      return withoutRuns(
+        change,
+        'WHOOSH could not run the tests on the base. The log of the agent has the error.',
+      );
+    }
+  }
+}

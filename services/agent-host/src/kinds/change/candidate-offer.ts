@@ -1,0 +1,66 @@
+import { work } from '@whoosh/contracts';
+import { pause } from '@whoosh/lifecycle';
+import { type Hooks } from '../../branch/hooks.ts';
+import { type ExecutorAnswer } from '../../results/answer.ts';
+import { truncateText } from '../../results/fit-submission.ts';
+import { type Prepared } from '../../round/prepare.ts';
+import { newestFeedback, type Round } from '../../round/round.ts';
+
+/** A suite that ends sooner is not worth a review that its failure would waste. */
+const SLOW_SUITE_MS = 4_000;
+
+interface Work {
+  readonly answer: ExecutorAnswer;
+  /** The number of the newest feedback that the agent has read. */
+  readonly feedback: number;
+  readonly hooks: Pick<Hooks, 'watchPushes'>;
+}
+
+/** Lets the reviewer begin beside a slow suite, once in a round. It pushes the head as it would push unfinished work. */
+export class CandidateOffer {
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #saveProgress: () => Promise<void>;
+  #isMade = false;
+
+  constructor(round: Round, prepared: Prepared, saveProgress: () => Promise<void>) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#saveProgress = saveProgress;
+  }
+
+  async offer({ answer, feedback, hooks }: Work, suiteEnded: AbortSignal): Promise<void> {
+    const { task, session, number: round } = this.#round;
+    const { branch, publisher, start } = this.#prepared;
+    const { head } = branch;
+    const isOwnBranch = (task.request?.pull ?? task.request?.upkeep?.update) === undefined;
+    const isFinished = answer.outcome === 'done' && answer.answers.every((one) => one.answer === 'fixed');
+    if (this.#isMade || task.takes_candidate === false || !isOwnBranch || !isFinished || head === start)
+      return;
+    await pause(SLOW_SUITE_MS, suiteEnded);
+    if (suiteEnded.aborted || (await hooks.watchPushes()) || !(await this.#isWanted(feedback))) return;
+    this.#isMade = true;
+    const pushed = await publisher.pushDraft(head, this.#saveProgress);
+    await this.#saveProgress();
+    if (pushed !== head) return;
+    const summary = truncateText(answer.summary, work.SUMMARY_CHARACTERS_MAX);
+    await session.rest.submitCandidate(session.taskId, {
+      attempt: task.attempt,
+      round,
+      head,
+      summary,
+      feedback,
+    });
+  }
+
+  /** False when no reviewer follows, and when a person has changed something that the agent must take in first. */
+  async #isWanted(feedback: number): Promise<boolean> {
+    const { readTask, git } = this.#round;
+    const { branch, baseBranch } = this.#prepared;
+    const task = await readTask();
+    if (!task.takes_candidate || task.base_branch !== baseBranch.name || newestFeedback(task) > feedback)
+      return false;
+    await git.repository.fetch([baseBranch.name]);
+    return (await baseBranch.findForeign(branch.head)) === undefined;
+  }
+}

@@ -1,0 +1,434 @@
+import { type reproduction, type work } from '@whoosh/contracts';
+import { assert, pathList } from '@whoosh/stdx';
+import { unrunTests, VerifierError } from '@whoosh/verifier';
+import { conflictPrompt, type MergeConflicts } from '../../branch/domain/conflicts.ts';
+import { sanitizeCommitText } from '../../branch/domain/sanitize-commit-text.ts';
+import { Hooks } from '../../branch/hooks.ts';
+import { Prover } from '../../evidence/prover.ts';
+import { RoundChecks } from '../../evidence/round-checks.ts';
+import { clearScreenshots, uploadScreenshots } from '../../evidence/screenshots.ts';
+import {
+  followUp,
+  hookPrompt,
+  problemsPrompt,
+  laterReviewItemsPrompt,
+  resumedPrompt,
+  unansweredNotice,
+} from '../../prompts/follow-ups.ts';
+import { reproducedPrompt } from '../../prompts/plan.ts';
+import { missingFileNotices } from '../../prompts/review-items.ts';
+import { failedStepNotices, failedStepsPrompt } from '../../prompts/steps.ts';
+import { reviewItemsToAnswer } from '../../prompts/task.ts';
+import { agentNotice } from '../../results/agent-notice.ts';
+import { type ExecutorAnswer } from '../../results/answer.ts';
+import { withoutEmptyFixes } from '../../results/claimed-fixes.ts';
+import { findingReviewItems } from '../../results/finding-review-items.ts';
+import { type ExecutorResult } from '../../results/fit-submission.ts';
+import { updateProblems } from '../../round/dependency-update.ts';
+import { prepare, type Prepared } from '../../round/prepare.ts';
+import { handOver } from '../../round/pull-request.ts';
+import { failureOf } from '../../round/reason-of.ts';
+import { endOfWork, type Round, RoundFailure } from '../../round/round.ts';
+import { Conversation } from '../../turns/conversation.ts';
+import { ReviewItems } from '../../turns/review-items.ts';
+import { startTurns } from '../../turns/start-turns.ts';
+import { mayGiveUp, runTestOfAgent } from '../reproduction.ts';
+import { CandidateOffer } from './candidate-offer.ts';
+import { comparePlan } from './compare-plan.ts';
+import { firstPrompt } from './first-prompt.ts';
+import { FurtherTurns } from './further-turns.ts';
+import { recordChange } from './record-change.ts';
+import { roundBase } from './round-base.ts';
+import { pushUnfinished, saveProgress } from './save-work.ts';
+
+const SAVE_INTERVAL_MS = 10 * 60_000;
+
+/** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
+export async function executeRound(round: Round): Promise<ExecutorResult> {
+  await using prepared = await prepare(round, { willPush: true });
+  if (prepared.session === undefined) await clearScreenshots(round);
+  await using roundChecks = new RoundChecks(round, prepared);
+  const result = await handOver(round, prepared, await new Executor(round, prepared, roundChecks).work());
+  if (result.outcome === 'failed' || prepared.onlyReads) return result;
+  const { screenshots, notices } = await uploadScreenshots(round);
+  return {
+    ...result,
+    ...(screenshots.length > 0 && { screenshots }),
+    notices: [...(result.notices ?? []), ...notices],
+  };
+}
+
+class Executor {
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #roundChecks: RoundChecks;
+  readonly #candidate: CandidateOffer;
+  readonly #prover: Prover;
+  readonly #hooks: Hooks;
+  readonly #points: ReviewItems;
+  readonly #turns = new FurtherTurns();
+  #conversation: Conversation | undefined;
+  #task: work.TaskWork;
+  /** Hooks that have refused the present work, although the agent has tried again. */
+  #refusals: { commit?: work.CheckResult | undefined; push?: work.CheckResult | undefined } = {};
+  /** A commit of the base that the agent could not merge. */
+  #unmerged: { readonly commit: string; readonly notice: string } | undefined;
+  /** A merge has changed the checkout, or the checks had to stop its servers. */
+  #needsSetup = false;
+  /** A merge of the base alone is no change of the agent. */
+  #hasOwnChange: boolean;
+  /** Set when the agent has ended with "cannot_reproduce". */
+  #unreproduced: reproduction.Reproduction | undefined;
+
+  constructor(round: Round, prepared: Prepared, roundChecks: RoundChecks) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#roundChecks = roundChecks;
+    this.#candidate = new CandidateOffer(round, prepared, () => this.#saveProgress());
+    this.#prover = new Prover(round, prepared, this.#roundChecks);
+    this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
+    this.#points = new ReviewItems(round);
+    this.#task = round.task;
+    this.#hasOwnChange = prepared.branch.head !== prepared.start;
+  }
+
+  async work(): Promise<ExecutorResult> {
+    const { signal, endPrograms, log } = this.#round;
+    try {
+      await using turns = await startTurns(this.#round, this.#prepared, 'executing');
+      this.#conversation = new Conversation(
+        turns,
+        { points: this.#points, log },
+        { everyMs: SAVE_INTERVAL_MS, save: () => this.#save() },
+      );
+      await this.#begin();
+      while (await this.#takeFeedback());
+      await this.#finish();
+      if (this.#unreproduced !== undefined) return this.#withoutChange(this.#unreproduced);
+      return await this.#result();
+    } catch (cause) {
+      // What exists is pushed, so that a person or the next round can continue with it. After a cancel, the relay rejects this push, and
+      // the work stays in its folder.
+      await endPrograms();
+      const head = (await this.#save()) ?? null;
+      if (signal.aborted) throw cause;
+      const result = await this.#result(head);
+      const checks = head === this.#prepared.branch.head ? result.checks : [];
+      return { ...result, outcome: 'failed', checks, ...failureOf(cause, log) };
+    }
+  }
+
+  /** The first turn. In a later round, the agent begins with the newest commits of the base branch. */
+  async #begin(): Promise<void> {
+    const { branch, hasCommits, session } = this.#prepared;
+    const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
+    const merge = merges ? await this.#takeInBase() : undefined;
+    await this.#setUpAgain();
+    const feedback = [...findingReviewItems(this.#task), ...(await this.#points.forPrompt())];
+    const first = this.#conversation?.isResumed
+      ? resumedPrompt(feedback)
+      : await firstPrompt(this.#round, this.#prepared, feedback);
+    const prompt =
+      merge === undefined ? first : `${first}\n\n# Conflicts\n\n${followUp(conflictPrompt(merge))}`;
+    await this.#take(prompt, reviewItemsToAnswer(this.#task, feedback));
+    if (merge !== undefined) await this.#endMerge(merge);
+  }
+
+  /** Lets the agent work, and commits what it changed. */
+  async #take(prompt: string, points: readonly work.Feedback[] = []): Promise<void> {
+    assert(this.#conversation, 'the agent has started');
+    const { branch, checkout } = this.#prepared;
+    const before = branch.head;
+    const failures = await this.#setUpAgain();
+    await this.#saveProgress();
+    const beside = await this.#roundChecks.besideTurn();
+    const asking = this.#conversation.ask([...failures, prompt].join('\n\n'), points);
+    const message = this.#commitMessage(await asking.finally(() => beside[Symbol.dispose]()));
+    this.#prover.hear(this.#answer);
+    const refusal = await branch.commit(message, this.#hooks);
+    if (refusal !== undefined && this.#turns.take('hooks', `${(await checkout.snapshot()).tree} ${message}`))
+      return await this.#take(hookPrompt(refusal, message));
+    if (refusal !== undefined) await branch.commit(message);
+    // A commit that has passed no hook stays in the history.
+    this.#refusals.commit ??= refusal;
+    this.#hasOwnChange ||= branch.head !== before;
+    await recordChange(this.#round, before, branch.head);
+    await this.#saveProgress();
+  }
+
+  /** Returns the steps that have failed, for the prompt. */
+  async #setUpAgain(): Promise<readonly string[]> {
+    if (!this.#needsSetup) return [];
+    this.#needsSetup = false;
+    const { branch, checkout, workspace } = this.#prepared;
+    const before = await checkout.snapshot();
+    await workspace.refresh();
+    await branch.ignoreChangesSince(before.tree);
+    return failedStepsPrompt(workspace.steps);
+  }
+
+  /** Merges, checks and pushes until nothing is left to do for the agent. */
+  async #finish(): Promise<void> {
+    const { branch, publisher, start } = this.#prepared;
+    while (branch.head !== start || this.#isDone || this.#givesUp) {
+      if (this.#givesUp) {
+        if (await this.#tryTest()) continue;
+        return;
+      }
+      const problems = await publisher.problems(branch.head);
+      if (problems.length > 0) {
+        if (!this.#turns.take('problems')) throw new RoundFailure(notPushed(problems));
+        await this.#take(problemsPrompt(problems));
+        continue;
+      }
+      await publisher.cleanHistory();
+      await this.#roundChecks.readOrder();
+      if ((await this.#mergeOthers()) || (await this.#check()) || (await this.#prove())) continue;
+      if ((await this.#keepUpdate()) || (await this.#hasOtherBase()) || (await this.#takeFeedback()))
+        continue;
+      if (this.#task.request?.pull !== undefined && !this.#isSound) return;
+      if (await publisher.push(() => this.#saveProgress())) return;
+      if (!this.#turns.take('moved')) {
+        throw new RoundFailure(
+          `Other people push to ${this.#task.branch} all the time, so the agent cannot.`,
+        );
+      }
+    }
+  }
+
+  /** Runs the test of an agent that cannot reproduce the bug. Returns whether the agent had a further turn. */
+  async #tryTest(): Promise<boolean> {
+    const found = await runTestOfAgent(this.#round, this.#prepared, this.#roundChecks);
+    this.#needsSetup = true;
+    const isWrong = found.verdict === 'reproduced' && this.#turns.take('reproduced');
+    if (isWrong) await this.#take(followUp(reproducedPrompt(found)));
+    else this.#unreproduced = found;
+    return isWrong;
+  }
+
+  /** Runs the checks and the hook before a push. Returns whether the agent had a further turn. */
+  async #check(): Promise<boolean> {
+    const { branch, publisher } = this.#prepared;
+    const work = { answer: this.#answer, feedback: this.#points.newestRead, hooks: this.#hooks };
+    const request = await this.#roundChecks.run((suiteEnded) => this.#candidate.offer(work, suiteEnded));
+    this.#needsSetup ||= this.#roundChecks.present?.hasStoppedBackground === true;
+    if (request !== undefined && this.#turns.take('checks', branch.head)) {
+      await this.#take(followUp(request));
+      return true;
+    }
+    if (await this.#hooks.watchPushes()) await this.#setUpAgain();
+    this.#refusals.push = await this.#hooks.beforePush(
+      this.#task.branch,
+      branch.head,
+      publisher.pushed.known,
+    );
+    if (this.#refusals.push === undefined || !this.#turns.take('hooks', branch.head)) return false;
+    await this.#take(hookPrompt(this.#refusals.push, undefined));
+    return true;
+  }
+
+  /** Returns whether the agent had a further turn. */
+  async #prove(): Promise<boolean> {
+    const request = await this.#prover.run(this.#task);
+    this.#needsSetup ||= this.#prover.hasStoppedBackground;
+    if (request === undefined || !this.#isDone || !this.#turns.take('proof')) return false;
+    // The fix is finished, so a limit that ends this turn must not make the round fail.
+    await this.#take(followUp(request)).catch((cause: unknown) => {
+      if (
+        !(cause instanceof RoundFailure || cause instanceof VerifierError) ||
+        endOfWork(this.#round).aborted
+      )
+        throw cause;
+      this.#prover.notices.push(`The agent was asked for a test, and its turn has failed: ${cause.message}`);
+    });
+    return true;
+  }
+
+  /** Returns whether the agent had a further turn. */
+  async #keepUpdate(): Promise<boolean> {
+    if (this.#task.request?.upkeep?.update === undefined) return false;
+    const proof = await this.#prover.proofOf(this.#prepared.branch.head, this.#task);
+    const problems = await updateProblems(this.#round, this.#prepared, proof);
+    if (problems.length === 0) return false;
+    if (!this.#turns.take('update')) throw new RoundFailure(notPushed(problems));
+    await this.#take(problemsPrompt(problems, 'Keep the update, and restore the tests.'));
+    return true;
+  }
+
+  /** Merges new commits of the branch and of its base. Returns whether the agent had to resolve conflicts. */
+  async #mergeOthers(): Promise<boolean> {
+    const { publisher, baseBranch } = this.#prepared;
+    const { branch: own } = this.#task;
+    const heads = await this.#round.git.repository.fetch([own, baseBranch.name]);
+    const merge =
+      (await this.#merge(() => publisher.mergeTheirs(heads.get(own)))) ?? (await this.#takeInBase());
+    if (merge === undefined) return false;
+    await this.#take(followUp(conflictPrompt(merge)));
+    await this.#endMerge(merge);
+    return true;
+  }
+
+  async #takeInBase(): Promise<MergeConflicts | undefined> {
+    const { branch, baseBranch } = this.#prepared;
+    const { request, is_approved: isApproved = false } = this.#task;
+    if (request?.pull !== undefined || branch.base === this.#unmerged?.commit) return undefined;
+    const update = await baseBranch.planUpdate(branch.head);
+    // A new commit would cost the approval, and the merge queue updates the branch itself.
+    if (update === undefined || (isApproved && !this.#hasOwnChange && update.isForeign !== true))
+      return undefined;
+    return await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
+  }
+
+  /** Whether a person has changed the base since the work was checked, or dropped commits from it that the work has. */
+  async #hasOtherBase(): Promise<boolean> {
+    const { branch, baseBranch } = this.#prepared;
+    this.#task = await this.#round.readTask();
+    if (this.#task.request?.pull !== undefined) return false;
+    const isChanged = baseBranch.follow(this.#task);
+    await this.#round.git.repository.fetch([baseBranch.name]);
+    const mayMove = branch.base !== this.#unmerged?.commit;
+    if (!isChanged && !(mayMove && (await baseBranch.findForeign(branch.head)) !== undefined)) return false;
+    if (this.#turns.take('moved')) return true;
+    throw new RoundFailure('The base of the pull request changes all the time, so the agent cannot push.');
+  }
+
+  async #merge(merge: () => Promise<MergeConflicts | undefined>): Promise<MergeConflicts | undefined> {
+    const { branch } = this.#prepared;
+    const before = branch.head;
+    await this.#round.folder.forgetProgress();
+    const conflicts = await merge();
+    this.#needsSetup ||= conflicts !== undefined || branch.head !== before;
+    await this.#saveProgress();
+    return conflicts;
+  }
+
+  /** After the turn in which the agent should resolve the conflicts. */
+  async #endMerge({ name, theirs, conflicts }: MergeConflicts): Promise<void> {
+    const { branch } = this.#prepared;
+    this.#needsSetup = true;
+    if (!branch.isMerging) return;
+    await branch.abandonMerge();
+    const before = branch.head;
+    await branch.commit(this.#commitMessage(this.#answer));
+    this.#hasOwnChange ||= branch.head !== before;
+    await this.#saveProgress();
+    const files = pathList(conflicts.map(({ path }) => path));
+    if (name === this.#task.branch) {
+      throw new RoundFailure(`The agent could not merge the new commits of ${name}. Conflicts: ${files}.`);
+    }
+    this.#unmerged = { commit: theirs, notice: `The branch conflicts with \`${name}\` in ${files}.` };
+  }
+
+  /** Returns whether the agent had a further turn. */
+  async #takeFeedback(): Promise<boolean> {
+    const points = await this.#points.forPrompt();
+    if (points.length > 0) await this.#take(laterReviewItemsPrompt(points), points);
+    return points.length > 0;
+  }
+
+  #save(): Promise<string | undefined> {
+    return pushUnfinished(this.#round, this.#prepared, () => this.#saveProgress());
+  }
+
+  #saveProgress(): Promise<void> {
+    return saveProgress(this.#round, this.#prepared, this.#conversation?.sessionId);
+  }
+
+  #commitMessage({ title, summary }: ExecutorAnswer): string {
+    return `${sanitizeCommitText(title ?? this.#task.title)}\n\n${sanitizeCommitText(summary)}\n`;
+  }
+
+  get #answer(): ExecutorAnswer {
+    return (
+      this.#conversation?.answer ?? {
+        outcome: 'no_change',
+        summary: 'The agent has not answered.',
+        answers: [],
+      }
+    );
+  }
+
+  get #givesUp(): boolean {
+    return this.#answer.outcome === 'cannot_reproduce' && mayGiveUp(this.#round, this.#prepared);
+  }
+
+  #withoutChange(found: reproduction.Reproduction): ExecutorResult {
+    const { summary, answers } = this.#answer;
+    const { notices, newestRead: feedback } = this.#points;
+    return {
+      outcome: 'no_change',
+      head: null,
+      summary,
+      reproduction: found,
+      notices,
+      checks: [],
+      has_checks: false,
+      answers,
+      feedback,
+    };
+  }
+
+  /** In a later round, an agent can answer all points without a change. */
+  get #isDone(): boolean {
+    const { branch, start, hasCommits } = this.#prepared;
+    const { outcome } = this.#answer;
+    return branch.head === start ? outcome === 'done' && hasCommits : outcome !== 'question';
+  }
+
+  /** A person's branch gets only finished work that fails no check. */
+  get #isSound(): boolean {
+    const checks = [...(this.#roundChecks.present?.results ?? []), ...Object.values(this.#refusals)];
+    return this.#isDone && checks.every((check) => check?.status !== 'failed');
+  }
+
+  /** @param saved after a failure: the unfinished work that was pushed */
+  async #result(saved?: string | null): Promise<ExecutorResult> {
+    const { branch, baseBranch, rules, start, missing, steps } = this.#prepared;
+    const { outcome, title, summary, description, answers } = this.#answer;
+    const { plan, present } = this.#roundChecks;
+    const tested = present?.head?.acceptance;
+    const head =
+      saved === undefined && (branch.head !== start || this.#isDone) ? branch.head : (saved ?? null);
+    const notices = [
+      ...(await branch.notices()),
+      ...(await baseBranch.notices(start, branch.head)),
+      ...(present?.notices ?? []),
+      ...this.#prover.notices,
+      ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),
+      ...(this.#conversation?.unanswered ?? []).map(unansweredNotice),
+      ...missingFileNotices(this.#prepared.files),
+      ...this.#points.notices,
+      ...missing,
+      ...failedStepNotices(steps, present?.namedSteps),
+      ...agentNotice(rules.agent, this.#round.profile.id, this.#task.request?.agent),
+    ];
+    const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);
+    const proof = head === null ? undefined : await this.#prover.proofOf(head, this.#task);
+    const differences =
+      head === null ? undefined : await comparePlan(this.#round, this.#prepared, this.#task, head);
+    const hasNewTitle =
+      title !== undefined && title !== this.#task.rounds.findLast((round) => round.title)?.title;
+    return {
+      outcome: this.#isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
+      ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
+      head,
+      ...(proof && { proof }),
+      ...(this.#task.takes_base && { base: roundBase(this.#prepared, present) }),
+      ...(differences && { plan_differences: differences }),
+      ...(title && { title }),
+      summary,
+      ...(description && this.#task.rounds.length > 0 && { description }),
+      notices: [...new Set(notices)],
+      checks: [...(present?.results ?? []), ...unrunTests(proof), ...refusals],
+      ...(tested && head === branch.head && { acceptance: [...tested] }),
+      has_checks: plan.checks.length > 0 || refusals.length > 0,
+      ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),
+      answers: withoutEmptyFixes(answers, this.#hasOwnChange || hasNewTitle),
+      feedback: this.#points.newestRead,
+    };
+  }
+}
+
+function notPushed(problems: readonly string[]): string {
+  return `The agent's change was not pushed, because ${problems.join('; ')}.`;
+}

@@ -1,0 +1,37 @@
+import { type work } from '@whoosh/contracts';
+import { mayPush } from '../../round/domain/goal.ts';
+import { CANNOT_REPRODUCE, earlierWorkPrompt } from '../../prompts/plan.ts';
+import { executorPrompt } from '../../prompts/task.ts';
+import { TEMPLATE_PATHS } from '../../prompts/pull-request-template.ts';
+import { fixPrompt } from '../../prompts/request.ts';
+import { failedStepsPrompt } from '../../prompts/steps.ts';
+import { type Prepared } from '../../round/prepare.ts';
+import { readPullChange } from '../../round/pull-request.ts';
+import { applyReproduction, mayGiveUp } from '../reproduction.ts';
+import { type Round } from '../../round/round.ts';
+
+/** For a new session of an executor. The checkout gets the test of an earlier reproduction. */
+export async function firstPrompt(
+  round: Round,
+  prepared: Prepared,
+  feedback: readonly work.Feedback[],
+): Promise<string> {
+  const { task, git, folder } = round;
+  const { rules, read, hasCommits, branch, base, files, missing, workspace, pushWarning } = prepared;
+  const template = await git.repository.readFirst(base, TEMPLATE_PATHS);
+  const proposals = await branch.proposals();
+  const surroundings = {
+    rules,
+    plan: read.plan,
+    problems: [...missing, ...failedStepsPrompt(workspace.steps)],
+    pushWarning,
+    ...(mayPush(task.request) && { screenshots: folder.screenshots }),
+  };
+  const change = await readPullChange(round, prepared);
+  if (change) return fixPrompt(task, change, { surroundings, proposals, feedback, files });
+  return [
+    executorPrompt(task, { surroundings, template, hasCommits, proposals, feedback, files }),
+    ...earlierWorkPrompt(task, !hasCommits && (await applyReproduction(round))),
+    ...(mayGiveUp(round, prepared) && task.reproduction === undefined ? [CANNOT_REPRODUCE] : []),
+  ].join('\n\n');
+}

@@ -1,0 +1,16 @@
+import { type work } from '@whoosh/contracts';
+import { type CheckRun } from '@whoosh/verifier';
+import { failedStepNotices } from '../../prompts/steps.ts';
+import { type Prepared } from '../../round/prepare.ts';
+
+export function roundBase(
+  { baseBranch, base, read, steps }: Prepared,
+  run: CheckRun | undefined,
+): work.RoundBase {
+  return {
+    branch: baseBranch.name,
+    commit: base,
+    is_empty: read.isEmpty === true,
+    notices: [...read.notices, ...(run?.notices ?? []), ...failedStepNotices(steps, run?.namedSteps)],
+  };
+}

@@ -1,0 +1,20 @@
+import { type work } from '@whoosh/contracts';
+import { unmet } from '@whoosh/verifier/domain';
+
+/** Whether a review of the candidate holds for the result of its round: the result must have nothing that the reviewer should have known. */
+export function isReviewValid(
+  reviewed: { readonly head: string | null; readonly feedback: number },
+  result: work.RoundRecord | undefined,
+  feedback: number,
+): boolean {
+  if (result?.outcome !== 'done' || result.head !== reviewed.head || feedback !== reviewed.feedback)
+    return false;
+  const { checks, proof, acceptance, answers = [] } = result;
+  return (
+    checks.every(({ status }) => status === 'passed' || status === 'failed_before') &&
+    proof?.weakened.length === 0 &&
+    (proof.verdict === 'proven' || proof.kind !== 'fix') &&
+    unmet(acceptance).length === 0 &&
+    answers.every(({ answer }) => answer === 'fixed')
+  );
+}

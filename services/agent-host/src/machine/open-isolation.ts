@@ -1,0 +1,117 @@
+/** Decides what the sandboxes of a round may use of this machine. */
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { type AgentProfile } from '@whoosh/agent-profiles';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { type Log } from '@whoosh/lifecycle/telemetry';
+import { findProgram, machineSandbox } from '@whoosh/verifier';
+import {
+  type Isolation,
+  landlock,
+  landlockProblem,
+  noSandbox,
+  type OwnFiles,
+  type SandboxBackend,
+  sandboxIsolation,
+  SYSTEM_FOLDERS,
+  TemporaryFolders,
+} from '@whoosh/verifier/isolation';
+import { AGENT_PROGRAMS } from '../coding-agent/domain/adapters/adapters.ts';
+import { LOGIN_FILES, LOGIN_HOSTS } from '../coding-agent/domain/logins.ts';
+import { type StartEnv } from '../config.ts';
+import { RoundFailure } from '../results/round-failure.ts';
+import { type FolderLimit } from './folder-limit.ts';
+
+export interface SandboxRound {
+  readonly env: Readonly<StartEnv>;
+  readonly folder: string;
+  readonly limit: Pick<FolderLimit, 'include'>;
+  /** False for the code of an outsider. It gets nothing that the operator has added. */
+  readonly isTrusted?: boolean;
+  readonly log: Log;
+}
+
+/** Whether the code of an outsider may run. */
+export function isIsolated(
+  env: Pick<StartEnv, 'WHOOSH_AGENT_ISOLATED' | 'WHOOSH_SANDBOX' | 'WHOOSH_AGENT_PROFILE'>,
+): boolean {
+  return (
+    env.WHOOSH_AGENT_ISOLATED ||
+    (env.WHOOSH_SANDBOX === 'on' && env.WHOOSH_AGENT_PROFILE?.login !== 'operator')
+  );
+}
+
+/** Opens the temporary folders of a round, and its sandboxes unless everything runs beside the host. */
+export async function openIsolation({
+  env,
+  folder,
+  limit,
+  isTrusted = true,
+  log,
+}: SandboxRound): Promise<Isolation> {
+  const backend = env.WHOOSH_SANDBOX === 'on' ? onMachine(env, log) : await inContainer(env, log);
+  const temporaryFolder = join(folder, 'sandbox-tmp');
+  if (backend !== undefined) await deleteFolder(temporaryFolder);
+  // Under Landlock, only the work folder is hidden from the other sandboxes.
+  const isLandlock = backend !== undefined && env.WHOOSH_SANDBOX !== 'on';
+  const temporary = await TemporaryFolders.open(
+    folder,
+    [...(isLandlock ? [] : SYSTEM_FOLDERS), env.WHOOSH_WORK_DIR],
+    log,
+  );
+  limit.include(temporary);
+  if (backend === undefined) return noSandbox(temporary);
+  const { WHOOSH_AGENT_PROFILE: profile } = env;
+  const paths = isTrusted ? [...env.WHOOSH_SANDBOX_PATHS, ...(profile?.sandbox?.paths ?? [])] : [];
+  const ports = isTrusted
+    ? [...env.WHOOSH_SANDBOX_PORTS.map(Number), ...(profile?.sandbox?.ports ?? [])]
+    : [];
+  const readable = new Set(paths.map((path) => resolve(path)));
+  return sandboxIsolation({ backend, temporaryFolder, readable, ports: new Set(ports) }, temporary);
+}
+
+/** Adds what the coding agent needs: its programs, and with the operator's login, the hosts of its provider. */
+function onMachine(env: Readonly<StartEnv>, log: Log): SandboxBackend {
+  const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_WORK_DIR: work } = env;
+  const path = profile?.variables['PATH'];
+  const servers = Object.values(profile?.mcp_servers ?? {}).flatMap((server) =>
+    'command' in server ? server.command : [],
+  );
+  const words = profile === undefined ? [] : [...profile.command, ...servers, ...AGENT_PROGRAMS];
+  const hosts = profile?.login === 'operator' && profile.provider ? LOGIN_HOSTS[profile.provider] : [];
+  return machineSandbox({
+    settings: { ...env, WHOOSH_AGENT_EGRESS_ALLOW: [...env.WHOOSH_AGENT_EGRESS_ALLOW, ...hosts] },
+    path,
+    programs: words.flatMap((word) =>
+      word.includes('/') ? word : (findProgram(word, path ?? process.env['PATH']) ?? []),
+    ),
+    privateFolders: [work, dirname(work)],
+    log,
+  });
+}
+
+async function inContainer(env: Readonly<StartEnv>, log: Log): Promise<SandboxBackend | undefined> {
+  const { WHOOSH_DOCKER_SANDBOX: mode, WHOOSH_WORK_DIR: work } = env;
+  if (env.WHOOSH_AGENT_RUNTIME !== 'swarm' || mode === 'off') return undefined;
+  const problem = await landlockProblem();
+  if (problem === undefined) {
+    await mkdir(work, { recursive: true, mode: 0o700 });
+    return landlock(work);
+  }
+  if (mode === 'on')
+    throw new RoundFailure(`WHOOSH_DOCKER_SANDBOX is on, and no sandbox can start. ${problem}`);
+  log.warn({ problem }, 'no sandbox in this container: its programs can use the token of the host');
+  return undefined;
+}
+
+/** The files in which the agent of this profile keeps the operator's login. It renews its tokens there. */
+export function loginOf(profile: AgentProfile | undefined): OwnFiles['login'] {
+  if (profile?.login !== 'operator') return undefined;
+  const { login = [], settings = [] } =
+    LOGIN_FILES.find(({ command }) => command.test(profile.command.join(' '))) ?? {};
+  const mounts = (names: readonly string[], access: 'read' | 'write') =>
+    names.map((name) => ({ path: join(homedir(), name), access }));
+  return [...mounts(login, 'write'), ...mounts(settings, 'read')].filter(({ path }) => existsSync(path));
+}

@@ -1,0 +1,24 @@
+/** What all hosts with the same work folder share. */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { type Log } from '@whoosh/lifecycle/telemetry';
+import { Cache, RunSlots } from '@whoosh/verifier';
+import { type Env, type StartEnv } from '../config.ts';
+
+export function openCache(
+  env: Pick<Env, 'WHOOSH_WORK_DIR' | 'WHOOSH_AGENT_CACHE_SHARED' | 'WHOOSH_AGENT_CACHE_MAX_MIB'>,
+  log: Log,
+): Cache {
+  const {
+    WHOOSH_WORK_DIR: work,
+    WHOOSH_AGENT_CACHE_SHARED: isShared,
+    WHOOSH_AGENT_CACHE_MAX_MIB: mibMax,
+  } = env;
+  return new Cache({ folder: join(work, 'cache'), isShared, mibMax, log });
+}
+
+export function openRunSlots(env: Readonly<StartEnv>, cache: Cache): RunSlots {
+  const ports = [...env.WHOOSH_SANDBOX_PORTS, ...(env.WHOOSH_AGENT_PROFILE?.sandbox?.ports ?? [])];
+  const slots = env.WHOOSH_AGENT_EXTRA_RUNS_MAX ?? availableParallelism();
+  return new RunSlots(cache, slots, env.WHOOSH_SANDBOX === 'on' && ports.length === 0);
+}

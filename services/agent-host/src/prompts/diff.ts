@@ -1,0 +1,70 @@
+/** Fits a diff into a prompt, so that no large file hides another one. */
+import { pathList } from '@whoosh/stdx';
+import { type DiffPart, splitDiff } from '@whoosh/verifier/domain';
+import { limited, marked } from './marked.ts';
+
+const DIFF_CHARACTERS_MAX = 200_000;
+const LIST_CHARACTERS_MAX = 100_000;
+/** A shorter beginning of a file would show little more than its name. */
+const PART_CHARACTERS_MIN = 1_000;
+const GENERATED_PATH =
+  /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|go\.(?:work\.)?sum|Package\.resolved)$|(?:\.lock(?:file|\.json|\.hcl)?|\.min\.(?:js|css)|\.(?:js|css)\.map|\.snap|\.pb\.(?:go|cc|h)|_pb2\.pyi?)$|(?:^|[/._-])generated[/._-]|(?:^|\/)(?:dist|vendor|node_modules)\//;
+
+interface ShownPart extends DiffPart {
+  /** How many characters of its text fit. */
+  readonly shown: number;
+}
+
+/** Generated files come last. When a part is missing, the text also lists all changed files. */
+export function diffPrompt(diff: string, from: string, to: string): string {
+  const parts = fitParts(diff);
+  const texts = parts.flatMap(({ text, shown }) =>
+    shown === 0 ? [] : [limited(text, shown).replace(/\n$/, '').toWellFormed()],
+  );
+  const body = marked('diff', parts.length === 0 ? limited(diff, DIFF_CHARACTERS_MAX) : texts.join('\n'));
+  if (!parts.some(isCut)) return body;
+  const rows = parts.map((part) => {
+    const state = part.shown === 0 ? ' (not shown)' : ' (truncated)';
+    return `${part.path} +${part.added} -${part.removed}${isCut(part) ? state : ''}`;
+  });
+  return [
+    `The diff is too long to show all of it. It changes these ${parts.length} files. \`git diff ${from} ${to} -- PATH\` prints one of them: read what is missing, unless the file is generated.`,
+    marked('files', limited(rows.join('\n'), LIST_CHARACTERS_MAX)),
+    body,
+  ].join('\n\n');
+}
+
+/** Tells the readers of a review which files {@link diffPrompt} has not shown completely. */
+export function cutDiffNotices(diff: string): string[] {
+  const paths = fitParts(diff).flatMap((part) => (isCut(part) ? [part.path] : []));
+  if (paths.length === 0) return [];
+  return [
+    `The diff is too long for the reviewer's prompt, so WHOOSH has truncated or left out ${pathList(paths)}. The reviewer may not have read all of these changes.`,
+  ];
+}
+
+function isCut({ text, shown }: ShownPart): boolean {
+  return shown < text.length;
+}
+
+/** Small files stay whole, and the large ones share the rest. Generated files get only what the others leave. */
+function fitParts(diff: string): ShownPart[] {
+  const { written = [], generated = [] } = Object.groupBy(splitDiff(diff), ({ path }) =>
+    GENERATED_PATH.test(path) ? 'generated' : 'written',
+  );
+  const sizes = new Map<DiffPart, number>();
+  let left = DIFF_CHARACTERS_MAX;
+  for (const group of [written, generated]) {
+    for (const [index, part] of group.toSorted((a, b) => a.text.length - b.text.length).entries()) {
+      const share = Math.max(PART_CHARACTERS_MIN, Math.floor(left / (group.length - index)));
+      const size = Math.min(part.text.length, share);
+      sizes.set(part, size <= left ? size : 0);
+      if (size <= left) left -= size;
+    }
+  }
+  return [...written, ...generated].map((part) => ({ ...part, shown: sizes.get(part) ?? 0 }));
+}
+
+export function isGenerated(path: string): boolean {
+  return GENERATED_PATH.test(path);
+}

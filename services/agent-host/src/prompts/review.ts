@@ -1,0 +1,196 @@
+import { type proof, work } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { outcomesPrompt } from './acceptance.ts';
+import { diffPrompt } from './diff.ts';
+import { reviewOrderPrompt } from './earlier-findings.ts';
+import { type IssueFile } from './issue-files.ts';
+import { limited, marked } from './marked.ts';
+import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
+import { projectPrompt } from './project.ts';
+import { END_WITH_RESULT, findingOf, orderOf, RULES } from './task.ts';
+import { proposalsPrompt } from '../rules/proposals.ts';
+import { onlyReadingPrompt } from './request.ts';
+import { checksBlock } from './rules.ts';
+
+const SUMMARY_CHARACTERS_MAX = 8_000;
+const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
+  passed: 'passed',
+  failed: 'failed',
+  failed_before: 'fails on the base in the same way',
+  could_not_run: 'could not run, so nothing is known',
+};
+
+const PROOF_WORDS: Readonly<Record<proof.ProofResult, string>> = {
+  new_code: 'The tests show that the code is new, and no other behaviour.',
+  flaky: 'The new and changed tests are flaky.',
+  not_run: 'The checks do not run the new and changed tests.',
+  proven:
+    'New or changed tests fail without the change and pass with it. Check whether they test what the task asks for.',
+  passes_without: 'The new and changed tests also pass without the change, so they prove nothing about it.',
+  no_test: 'The change has no new or changed test.',
+  unknown: 'WHOOSH could not find out whether the tests need the change.',
+};
+
+const ONLY_THE_STEP =
+  'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
+
+const CHECKS_RUN =
+  '# The checks\n\nThe new and changed tests pass. WHOOSH runs the whole suite now, so you need not. A removed or weakened test is a blocking finding, unless the task needs it.';
+
+export interface ReviewSubject {
+  readonly task: work.TaskWork;
+  readonly files: readonly IssueFile[];
+  /** The commits or trees between which the change lies. */
+  readonly from: string;
+  readonly to: string;
+  readonly diff: string;
+  /** Files of the checkout with the branch's own versions of instructions. */
+  readonly proposals: readonly string[];
+  /** What the checkout or its environment lacks. */
+  readonly notices: readonly string[];
+  /** Those that WHOOSH has recognised, or that the repository declares. */
+  readonly checks?: readonly Check[];
+  /** The last review of this pull request, when there is one. */
+  readonly earlier: work.RoundRecord | undefined;
+  /** The checkout has the base branch, because the code of the pull request must not run here. */
+  readonly onlyReads?: boolean;
+  /** The newest feedback that the author has read. The change cannot follow later feedback yet. */
+  readonly answeredFeedback?: number;
+  /** The change is only what has happened since the last review of upkeep. */
+  readonly isPartial?: boolean;
+}
+
+/** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
+export function reviewPrompt({
+  task,
+  files,
+  from,
+  to,
+  diff,
+  proposals,
+  earlier,
+  onlyReads = false,
+  answeredFeedback = 0,
+  notices,
+  checks = [],
+  isPartial = false,
+}: ReviewSubject): string {
+  const done = task.rounds.findLast(({ outcome }) => outcome === 'done');
+  const result = task.candidate ?? done;
+  const order = task.request?.upkeep?.review;
+  const wishes = task.feedback.filter(({ number }) => number <= answeredFeedback);
+  return [
+    `You are a reviewer of the repository ${task.repository}.`,
+    RULES,
+    RESULT,
+    `# How to review
+
+1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
+2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
+3. A finding is blocking only if the task is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
+4. Write nothing about style, names or formatting.`,
+    `# This review\n\n${introduction(task, onlyReads ? to : undefined)}`,
+    orderOf(task, files),
+    ...projectPrompt(task, true),
+    ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
+    ...(checks.length === 0 ? [] : [`# The checks of this repository\n\n${checksBlock(checks)}`]),
+    ...earlierReviewItemsPrompt(wishes, []),
+    ...declinedWishes(wishes, task.rounds),
+    `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${diffPrompt(diff, from, to)}`,
+    ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
+    ...(notices.length === 0
+      ? []
+      : [`# What the checkout lacks\n\n${marked('notices', notices.join('\n'))}`]),
+    ...(result === undefined
+      ? []
+      : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
+    ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
+    ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
+    ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
+    END_WITH_RESULT,
+  ].join('\n\n');
+}
+
+/** @param foreign the commit of a pull request that is not checked out */
+function introduction({ request, base_branch: base }: work.TaskWork, foreign: string | undefined): string {
+  if (request?.goal === 'review')
+    return `A person has opened a pull request. Judge whether it is correct, and does what its title and text say. ${foreign === undefined ? 'The current folder is its checkout.' : onlyReadingPrompt(base, foreign)}`;
+  const subject = request?.goal === 'fix' ? "a person's pull request. Review only its commits" : 'an issue';
+  return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the task and is correct.`;
+}
+
+function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.RoundRecord[]): string[] {
+  const answers = rounds.flatMap((round) => round.answers ?? []);
+  const rows = wishes.flatMap((wish) => {
+    const given = answers.findLast(({ feedback }) => feedback === wish.number);
+    return given?.answer === 'declined' ? [`- ${quoteOf(wish)}: ${given.text.replaceAll(/\s+/g, ' ')}`] : [];
+  });
+  if (rows.length === 0) return [];
+  return [
+    `# Comments that led to no change\n\nJudge the reasons of the author.\n\n${marked('answers', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+  ];
+}
+
+/** What WHOOSH has found out by itself. Names of checks and tests come from the repository, so they are marked as data. */
+function hostResults(record: work.RoundRecord, reviewed: string): string[] {
+  const { head, checks, acceptance = [], proof: found } = record;
+  const about = head === reviewed ? '' : ` The results are about the earlier commit ${head}.`;
+  const rows = checks.map(({ name, status, new_failures: failures = [] }) =>
+    [`- \`${name}\`: ${STATUS_WORDS[status]}`, ...failures.map((test) => `  - fails: ${test}`)].join('\n'),
+  );
+  const parts =
+    rows.length === 0
+      ? []
+      : [
+          `# The checks\n\nWHOOSH has run them.${about}\n\n${marked('checks', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+        ];
+  parts.push(...outcomesPrompt(acceptance, about));
+  if (found === undefined) return parts;
+  const details = [
+    ...found.tests.map((test) => `- fails before, passes now: ${test}`),
+    ...(found.note === undefined ? [] : [found.note]),
+    ...found.weakened.map((test) => `- removed or weakened: ${test}`),
+    ...(found.weakened_reason === undefined ? [] : [`The author's reason: ${found.weakened_reason}`]),
+  ];
+  const proofParts = [
+    `# The proof\n\nThis comes from WHOOSH, not from the author.${about} ${PROOF_WORDS[found.finding ?? found.verdict]}`,
+    ...(details.length === 0 ? [] : [marked('proof', details.join('\n'))]),
+    ...(found.kind === 'fix' && found.verdict !== 'proven'
+      ? ['The change is a bug fix without proof, so check yourself that it repairs the bug.']
+      : []),
+    ...(found.weakened.length === 0
+      ? []
+      : ['A removed or weakened test is a blocking finding, unless the task needs it.']),
+  ];
+  return [...parts, proofParts.join('\n\n')];
+}
+
+function earlierFindings({ round, findings }: work.RoundRecord, rounds: readonly work.RoundRecord[]): string {
+  const answers = rounds.filter((later) => later.round > round).flatMap((later) => later.answers ?? []);
+  const rows = findings.map((finding, index) => {
+    const given = answers.findLast(({ feedback }) => feedback === work.findingPoint(index));
+    const answer = given && `\n  The author (${given.answer}): ${given.text.replaceAll(/\s+/g, ' ')}`;
+    return `${findingOf(finding)}${answer ?? ''}`;
+  });
+  return `# The findings of the last review
+
+The change above contains only what was changed since then. Check whether the blocking findings are fixed, and whether the new changes are correct. Report a blocking finding again if it still holds, also when the author has declined it. Do not search for other defects in older code.
+
+${marked('findings', rows.join('\n') || '- none')}`;
+}
+
+const RESULT = `# Result
+
+End with one message that has only this JSON object in a code block:
+
+\`\`\`json
+{
+  "outcome": "approved",
+  "summary": "What you checked, and your judgement, in a few lines of Markdown.",
+  "findings": [
+    { "path": "src/pay.ts", "line": 12, "blocking": false, "text": "Trigger, consequence and fix." }
+  ]
+}
+\`\`\`
+
+"outcome" is "approved", or "changes_requested" when at least one finding is blocking. "findings" can be empty. Each finding becomes a comment on its line: "path" is relative to the current folder, and "line" counts in the file as it is now, which is the new side of the diff. Choose a changed line where you can. Use null only for a finding that has no place.`;

@@ -1,0 +1,91 @@
+import { PROTECTED_FILES } from '@whoosh/agent-profiles';
+import { type project, proof } from '@whoosh/contracts';
+import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
+import { PLAN_RULE, testsPrompt } from './acceptance.ts';
+import { limited, marked } from './marked.ts';
+import { type RepositoryRules } from '../rules/repository-rules.ts';
+
+const CHECKS_CHARACTERS_MAX = 20_000;
+
+export interface Surroundings {
+  readonly rules: RepositoryRules;
+  readonly plan: EnvironmentPlan;
+  /** What the checkout lacks, and which steps have failed in it. */
+  readonly problems: readonly string[];
+  /** What the server has said against a trial commit. */
+  readonly pushWarning: string | undefined;
+  /** The folder whose images the pull request shows. */
+  readonly screenshots?: string;
+}
+
+/** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
+export function rulesPrompt(
+  task: {
+    readonly branch: string;
+    readonly base_branch: string;
+    readonly project?: project.ProjectWork | undefined;
+  },
+  { rules, plan, problems, pushWarning, screenshots }: Surroundings,
+  place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH begins each merge of its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
+): string {
+  const { limits, paths } = rules;
+  return [
+    '# This checkout',
+    place,
+    'Commit your work on this branch, with messages and sign-offs as the repository wants them. You may amend your own commits. WHOOSH commits what you leave, with your title as the subject.',
+    ...(screenshots === undefined
+      ? []
+      : [
+          `If your change can be seen, save screenshots in the folder \`${screenshots}\`, which is not committed. The pull request shows up to ${proof.SCREENSHOTS_MAX}: PNG, JPEG, GIF or WebP, each of at most ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB.`,
+        ]),
+    ...preparationOf(plan),
+    ...problems,
+    ...(pushWarning === undefined
+      ? []
+      : [
+          `The server has rejected a trial commit. Your commits must follow its rule:\n${marked('output', pushWarning)}`,
+        ]),
+    '# Rules of this repository',
+    plan.checks.length === 0
+      ? 'The repository defines no checks. Run the tests that it has.'
+      : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n${checksBlock(plan.checks)}`,
+    ...(task.project === undefined ? [] : testsPrompt(task.project)),
+    [
+      `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}.`,
+      ...(paths.allowed.length === 0
+        ? []
+        : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),
+      ...(task.project === undefined ? [] : [`- ${PLAN_RULE}`]),
+      `- Your branch may change at most ${limits.files} files. A rename counts once.`,
+      `- Each turn ends after ${limits.turnMinutes} minutes, and all turns together after ${limits.taskMinutes} minutes.`,
+    ].join('\n'),
+  ].join('\n\n');
+}
+
+function preparationOf({ install, setup, services, env }: EnvironmentPlan): string[] {
+  const commands = [install, setup].flatMap((step) => step?.run ?? []);
+  const names = Object.keys(env);
+  return [
+    ...(commands.length === 0
+      ? []
+      : [
+          `WHOOSH prepares each checkout with these commands, also this one:\n\n\`\`\`sh\n${limited(commands.join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``,
+        ]),
+    ...(services.length === 0
+      ? []
+      : [`WHOOSH starts these services for you: ${listOf(services.map(({ name }) => name))}.`]),
+    ...(names.length === 0 ? [] : [`These variables are set: ${listOf(names)}.`]),
+  ];
+}
+
+export function checksBlock(checks: readonly Check[]): string {
+  return `\`\`\`sh\n${limited(checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``;
+}
+
+function commandOf({ name, run }: Check): string {
+  return name === run ? run : `# ${name}\n${run}`;
+}
+
+function listOf(patterns: readonly string[]): string {
+  return patterns.map((pattern) => `\`${pattern}\``).join(', ');
+}

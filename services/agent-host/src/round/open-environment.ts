@@ -1,0 +1,58 @@
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import {
+  createEnvironment,
+  type Environment,
+  type EnvironmentOptions,
+  readCommitRules,
+} from '@whoosh/verifier';
+import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
+import { type RepositoryRules } from '../rules/repository-rules.ts';
+import { endOfWork, type Round } from './round.ts';
+
+const MINUTE_MS = 60_000;
+
+/** @param base the commit that the plan belongs to, unless it was recognised in the change itself */
+export async function openEnvironment(
+  round: Round,
+  plan: EnvironmentPlan,
+  { limits }: RepositoryRules,
+  base: string | undefined,
+): Promise<Environment> {
+  const { git, cache, isolation, installs, profile, run, transcript, report, log } = round;
+  // The install of the default branch can contain what only the secrets of the repository give access to.
+  const isTrusted = round.task.request?.pull?.is_trusted !== false;
+  return createEnvironment({
+    plan,
+    cache,
+    isolation,
+    installs,
+    variables: sharedProfileVariables(profile),
+    run,
+    transcript,
+    report,
+    log,
+    repositoryKey: git.key,
+    defaultBranch: base === undefined || !isTrusted ? undefined : await defaultBranchOf(round, plan, base),
+    source: git.source,
+    folder: round.folder.environment,
+    gitConfig: git.gitConfig,
+    timeoutMs: limits.turnMinutes * MINUTE_MS,
+    signal: endOfWork(round),
+  });
+}
+
+async function defaultBranchOf(
+  { task, git }: Round,
+  plan: EnvironmentPlan,
+  base: string,
+): Promise<EnvironmentOptions['defaultBranch']> {
+  const name = task.git?.default_branch;
+  if (name === task.base_branch) return { commit: base, plan };
+  const commit =
+    name === undefined || plan.install === undefined
+      ? undefined
+      : (await git.repository.fetch([name])).get(name);
+  if (commit === undefined) return undefined;
+  const read = await readCommitRules(git.repository, commit);
+  return typeof read === 'string' ? undefined : { commit, plan: read.plan };
+}

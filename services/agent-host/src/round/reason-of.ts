@@ -1,0 +1,40 @@
+import { type tasks, type work } from '@whoosh/contracts';
+import { type Log } from '@whoosh/lifecycle/telemetry';
+import { VerifierError } from '@whoosh/verifier';
+import { GitError } from '@whoosh/verifier/git';
+import { AgentUnusable } from '../coding-agent/coding-agent.ts';
+import { failureCause } from '../coding-agent/domain/failed-call.ts';
+import { rejectionReason } from '../git/domain/transfer-problem.ts';
+import { SetupFailure } from '../results/round-failure.ts';
+import { RoundFailure } from './round.ts';
+
+/** What the people at the issue read when a round failed. Every error has a reason: without a result, the task would wait for ever. */
+export function reasonOf(cause: unknown, log: Log): string {
+  if (
+    cause instanceof AgentUnusable ||
+    cause instanceof RoundFailure ||
+    cause instanceof VerifierError ||
+    cause instanceof GitError
+  ) {
+    log.warn({ err: cause }, 'round failed');
+    return (cause instanceof GitError ? rejectionReason(cause.stderr) : undefined) ?? cause.message;
+  }
+  log.error({ err: cause }, 'round failed unexpectedly');
+  const message = cause instanceof Error ? cause.message : String(cause);
+  return `An unexpected error on the machine of the agent ended the work: ${message}`;
+}
+
+export interface FailedRound {
+  readonly summary: string;
+  readonly cause?: tasks.FailureCause;
+}
+
+export function failureOf(error: unknown, log: Log): FailedRound {
+  return { summary: reasonOf(error, log), cause: failureCause(error) };
+}
+
+/** This result tells the monitor that the repository is not set up. The summary of the round has the output. */
+export function checksOfFailure(error: unknown): work.CheckResult[] {
+  if (!(error instanceof SetupFailure)) return [];
+  return [{ name: 'checks', status: 'could_not_run', cause: 'preparation', exit_code: null, output: '' }];
+}

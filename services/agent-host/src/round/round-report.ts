@@ -1,0 +1,25 @@
+import { type claimedWork } from '@whoosh/contracts';
+import { type Activity, type FilesInWork } from '../status/domain/activity.ts';
+import { type Round } from './round.ts';
+
+/** Adds what holds for the whole round to each activity: its promise, its files, and the progress of the last turn. */
+export function roundReport(
+  basis: claimedWork.ClaimBasis | undefined,
+  send: (activity: Activity) => void,
+): Pick<Round, 'report' | 'reportFiles'> {
+  const secondsLeft = basis?.seconds_left ?? null;
+  const dueAtMs = secondsLeft === null ? undefined : performance.now() + secondsLeft * 1_000;
+  let last: Activity = { state: 'planning' };
+  let files: FilesInWork | undefined;
+  const report = (activity: Activity) => {
+    last = { progress: last.progress, ...activity, dueAtMs, files };
+    send(last);
+  };
+  return {
+    report,
+    reportFiles(changed) {
+      files = changed;
+      report(last);
+    },
+  };
+}
