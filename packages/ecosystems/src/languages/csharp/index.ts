@@ -1,0 +1,6 @@
+import { type Language } from '../language.ts';
+
+export const csharp: Language = {
+  name: 'C#',
+  endings: ['cs'],
+};

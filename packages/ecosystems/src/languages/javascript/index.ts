@@ -1,0 +1,48 @@
+import { type Language } from '../language.ts';
+
+const ENDINGS = ['js', 'jsx', 'cjs', 'mjs', 'ts', 'tsx', 'cts', 'mts'];
+export const SCRIPT_FILE = new RegExp(String.raw`\.(?:${ENDINGS.join('|')})$`);
+
+export const javascript: Language = {
+  name: 'JavaScript and TypeScript',
+  endings: ENDINGS,
+  indexFile: 'index',
+  typeTests: [[/(?:-d|\btypes?(?:\b.*)?)\.[cm]?tsx?$/, 'cart.test-d.ts']],
+  staticTools: [[/\w*(?:prettier|biome)\w*|tsc|standard|knip/, 'prettier --check .']],
+  messages: {
+    cannotLoad: [
+      [/Cannot find (?:module|package)|Failed to (?:load url|resolve import)/, "Cannot find module './cart'"],
+      [/does not provide an export named|Named export .* not found/, "Named export 'total' not found"],
+      [/TSError/, 'TSError: Unable to compile TypeScript'],
+    ],
+    missingName: [
+      [/\b(\w+)\)? is not (?:a function|a constructor|defined)/, 'cart.total is not a function'],
+      [/(?:export named|Named export) [`'"](\w+)/, "does not provide an export named 'total'"],
+      [/Property `(\w+)` does not exist/, 'Property `total` does not exist in the provided object'],
+    ],
+    missingExport: [[/(?:provide an export named|Named export) '(\w+)'/, "Named export 'total' not found"]],
+    missingDependency: [
+      [/Cannot find (?:module|package) ['"]?([^\s'";]+)/, "Cannot find package 'zod'"],
+      [/Failed to (?:load url|resolve import) ['"]?([^\s'";]+)/, 'Failed to resolve import "zod"'],
+    ],
+    missingFile: [[/Cannot find module|Failed to (?:load|resolve)/, "Cannot find module './cart'"]],
+    notInstalled: [
+      [/Cannot find (?:module|package) '[^./][^']*'/, "Cannot find package 'zod'"],
+      [/spawn(?:Sync)? \S+ ENOENT/, 'spawn ffmpeg ENOENT'],
+      [/Missing script: \S+/, 'Missing script: "test"'],
+    ],
+    outOfMemory: [[/heap out of memory/, 'JavaScript heap out of memory']],
+    failedAssertion: [[/AssertionError|ERR_ASSERTION/, "code: 'ERR_ASSERTION'"]],
+    staticFinding: [
+      [/error TS\d+|TypeCheckError/, 'cart.ts(3,5): error TS2304'],
+      [/^\s+\d+:\d+ +error /, '  3:5  error  Unexpected var'],
+      [/Code style issues/, '[warn] Code style issues found in 2 files.'],
+    ],
+    findingLine: [
+      [/^\S+\.\w+\(\d+,\d+\): error/, 'cart.ts(3,5): error TS2304'],
+      [/^\s+\d+:\d+ +error /, '  3:5  error  Unexpected var'],
+      [/^\[warn\] /, '[warn] cart.js'],
+    ],
+    errorLine: [[/^[#\s]*error TS\d+:/, 'error TS18003: No inputs were found']],
+  },
+};

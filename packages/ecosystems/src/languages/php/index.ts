@@ -1,0 +1,6 @@
+import { type Language } from '../language.ts';
+
+export const php: Language = {
+  name: 'PHP',
+  endings: ['php'],
+};

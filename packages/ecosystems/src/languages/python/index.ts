@@ -1,0 +1,32 @@
+import { type Language } from '../language.ts';
+
+export const python: Language = {
+  name: 'Python',
+  endings: ['py'],
+  indexFile: '__init__',
+  staticTools: [[/mypy|pyright|ruff|flake8|black|isort|compileall/, 'ruff check .']],
+  messages: {
+    cannotLoad: [[/\b(?:Import|ModuleNotFound)Error\b/, "ImportError: cannot import name 'total'"]],
+    missingName: [
+      [/(?:name|attribute|keyword argument) [`'"](\w+)/, "module 'cart' has no attribute 'total'"],
+    ],
+    missingExport: [[/cannot import name '(\w+)'/, "cannot import name 'total' from 'cart'"]],
+    missingDependency: [
+      [/No module named ['"]?([^\s'";]+)/, "No module named 'yaml'"],
+      [
+        /cannot import name '\w+' from '([\w.]+)' \(.*site-packages/,
+        "cannot import name 'Self' from 'attrs' (/venv/site-packages/attrs/__init__.py)",
+      ],
+    ],
+    missingFile: [[/No module named/, "No module named 'cart'"]],
+    notInstalled: [[/No module named \S+/, "No module named 'yaml'"]],
+    missingSetting: [[/KeyError: '[A-Z]+_[A-Z\d_]+'|ImproperlyConfigured/, "KeyError: 'SECRET_KEY'"]],
+    outOfMemory: [[/\bMemoryError\b/, 'MemoryError']],
+    failedAssertion: [[/AssertionError/, 'AssertionError: 2 != 3']],
+    staticFinding: [
+      [/\.pyi?:\d+(?::\d+)?:? (?:- )?(?:error\b|[EF]\d{3,4}\b)/, 'cart.py:3:5: F821 undefined name'],
+      [/[Ww]ould reformat/, 'would reformat cart.py'],
+    ],
+    findingLine: [[/^[Ww]ould reformat /, 'would reformat cart.py']],
+  },
+};

@@ -1,0 +1,18 @@
+import { type Language } from '../language.ts';
+
+export const ruby: Language = {
+  name: 'Ruby',
+  endings: ['rb'],
+  staticTools: [[/rubocop|standardrb/, 'bundle exec rubocop']],
+  messages: {
+    cannotLoad: [[/\bLoadError\b/, 'cannot load such file -- cart (LoadError)']],
+    missingName: [
+      [/undefined (?:local variable or )?method [`'"](\w+)/, "undefined method 'total'"],
+      [/uninitialized constant (?:\w+::)*(\w+)/, 'uninitialized constant Shop::Cart'],
+    ],
+    missingDependency: [[/cannot load such file -- ['"]?([^\s'";]+)/, 'cannot load such file -- rack']],
+    missingFile: [[/cannot load/, 'cannot load such file -- cart']],
+    notInstalled: [[/cannot load such file -- \S+/, 'cannot load such file -- rack']],
+    staticFinding: [[/\d+ offenses? detected/, '3 files inspected, 1 offense detected']],
+  },
+};
