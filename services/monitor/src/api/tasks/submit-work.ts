@@ -7,6 +7,7 @@ import {
   type tasks as contract,
   type work as workContract,
 } from '@whoosh/contracts';
+import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
@@ -27,7 +28,6 @@ import { get, taskView } from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { earlierCosts } from '../../pull-requests/cost-of.ts';
 import { planComments } from '../../pull-requests/requests/domain/plan-text.ts';
-import { warningList } from '../../pull-requests/domain/pull-request-text.ts';
 
 export interface SubmitWorkDeps extends Shared {
   /** Starts the job that creates and updates pull requests. */

@@ -1,5 +1,5 @@
 /** Messages to the agent that come through the REST API instead of Gitea. */
-import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
+import { sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type StatusComment } from '../../tasks/domain/status-comment.ts';
 import { isFinal, isOpenForWork, type Task } from '../../tasks/domain/task.ts';

@@ -1,11 +1,11 @@
 /** Finds what would keep the result of a team, or the plan of a council, from becoming a pull request, before the work has its cost. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type ForgeRepository, isForgeError, type Issue, type User } from '@whoosh/forge';
+import { sanitizeLine } from '@whoosh/pull-request-text';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { Blocked } from '../../base/domain/blocked.ts';
 import { branchName } from '../../base/domain/branch-name.ts';
 import { code } from '../../base/domain/markdown.ts';
-import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { kickoffBranch } from '../../projects/planning/domain/plan-files.ts';
 import { signingWarning } from '../../pull-requests/domain/signatures.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';

@@ -1,5 +1,5 @@
+import { codeSpan } from '@whoosh/pull-request-text';
 import { visibleMarkdown } from '@whoosh/stdx';
-import { codeSpan } from '../../base/domain/sanitize.ts';
 import { findChosenAgent, listOffered } from '../../conversation/chosen-agent.ts';
 import { namesInLabels } from '../../conversation/domain/agent-choice.ts';
 import { type Content } from '../../tasks/domain/content.ts';

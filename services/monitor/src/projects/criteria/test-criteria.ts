@@ -1,9 +1,8 @@
 /** Keeps an outcome of the acceptance tests for the tip of the branch that gets the steps. */
 import { type acceptance } from '@whoosh/contracts';
 import { transaction } from '@whoosh/db';
-import { codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
+import { codeSpan, sanitizeLine, shortCommit } from '@whoosh/pull-request-text';
 import { type Service } from '../../base/service.ts';
-import { shortCommit } from '../../pull-requests/domain/inline-text.ts';
 import { newHeadRun } from '../../tasks/environments/new-head-run.ts';
 import * as runStore from '../../tasks/environments/run-store.ts';
 import * as workStore from '../../tasks/work-store.ts';

@@ -1,9 +1,9 @@
 /** Opens the pull request of the project branch, and keeps its text true. Only a person merges it. */
 import { type tasks } from '@whoosh/contracts';
 import { ForgeError, isForgeError, type PullRequest } from '@whoosh/forge';
+import { sanitizeLine } from '@whoosh/pull-request-text';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import { code } from '../../base/domain/markdown.ts';
-import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { type ConflictReader } from '../../pull-requests/ci/conflict-reader.ts';
 import { confirmed, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';

@@ -2,7 +2,7 @@
 import { type briefs } from '@whoosh/contracts';
 import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { jsonText } from '@whoosh/outbox';
-import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
+import { sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { type Service } from '../../base/service.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { type BriefFacts } from '../domain/facts.ts';

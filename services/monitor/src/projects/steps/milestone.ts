@@ -1,6 +1,6 @@
 /** The milestone with the issues of a brief's steps. */
 import { type Milestone } from '@whoosh/forge';
-import { sanitizeLine } from '../../base/domain/sanitize.ts';
+import { sanitizeLine } from '@whoosh/pull-request-text';
 import { ofAttempt } from '../../base/row-keys.ts';
 import { readBriefText } from '../brief-text.ts';
 import { findMilestone } from '../progress/milestone.ts';

@@ -1,5 +1,5 @@
+import { names, type Style } from '@whoosh/pull-request-text';
 import { RUNNER_ADVICE } from '../../repositories/domain/warnings.ts';
-import { names, type Style } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
 
 /** What pending CI does or waits for, as lines without a full stop. */

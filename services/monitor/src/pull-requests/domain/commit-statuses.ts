@@ -1,10 +1,9 @@
 /** The commit statuses that a branch protection can require. */
 import { type CommitStatus } from '@whoosh/forge';
-import { sanitizeLine } from '../../base/domain/sanitize.ts';
+import { countOf, PLAIN, sanitizeLine, worstOf } from '@whoosh/pull-request-text';
 import { type Evidence } from './evidence.ts';
-import { countOf, PLAIN } from './inline-text.ts';
 import { criteriaVerdict } from './step-criteria.ts';
-import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict, worstOf } from './verdicts.ts';
+import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
 
 export const DESCRIPTION_CHARACTERS_MAX = 250;
 

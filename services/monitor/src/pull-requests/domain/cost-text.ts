@@ -1,4 +1,4 @@
-import { CELL, names } from './inline-text.ts';
+import { CELL, names } from '@whoosh/pull-request-text';
 
 /** What the agents of a task have spent on models, in US dollars. */
 export type TaskCost =

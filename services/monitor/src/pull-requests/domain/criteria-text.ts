@@ -1,9 +1,8 @@
 /** The output of the acceptance tests that hold a step back, for people and for the agent. */
+import { CELL, codeBlock, foldedSection, shortCommit } from '@whoosh/pull-request-text';
 import { delimit, spaceClosingPhrases } from '@whoosh/stdx';
-import { codeBlock } from '../../base/domain/sanitize.ts';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { type StepCriteria } from './evidence.ts';
-import { CELL, foldedSection, shortCommit } from './inline-text.ts';
 import { CHECKS_CHARACTERS_MAX } from './repair-limits.ts';
 import { failedRequired } from './step-criteria.ts';
 

@@ -1,15 +1,24 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
 import { type proof, type taskPlans } from '@whoosh/contracts';
+import {
+  CELL,
+  checkDetails,
+  foldedSection,
+  names,
+  NAMES_MAX,
+  notCheckedLead,
+  sanitizeLine,
+  sanitizeMarkdown,
+  shortCommit,
+  warningList,
+} from '@whoosh/pull-request-text';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
-import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { isScheduled } from '../../tasks/domain/request.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type Work } from '../../tasks/domain/work.ts';
-import { checkDetails, notCheckedLead } from './checks-text.ts';
 import { criteriaDetails } from './criteria-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
-import { CELL, foldedSection, names, NAMES_MAX, shortCommit } from './inline-text.ts';
-import { folded, type ResultText, warningList } from './pull-request-text.ts';
+import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';

@@ -1,10 +1,10 @@
 /** The comments on an issue about the results of its agents and about its pull request. */
 import { code } from '../../base/domain/markdown.ts';
 import { tasks, type work } from '@whoosh/contracts';
-import { answerList, type ResultText, warningList } from './pull-request-text.ts';
+import { sanitizeMarkdown, warningList } from '@whoosh/pull-request-text';
+import { answerList, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
-import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { type StatusComment, LIST_ITEMS_MAX } from '../../tasks/domain/status-comment.ts';
 import { REPAIRS_MAX } from './repair-limits.ts';
 

@@ -1,9 +1,14 @@
 /** What the results of agents look like in a pull request and its comments. */
 import { type work } from '@whoosh/contracts';
-import { findCode } from '../../base/domain/find-code.ts';
-import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
-import { checkGroups, code } from './checks-text.ts';
-import { CELL } from './inline-text.ts';
+import {
+  CELL,
+  checkGroups,
+  code,
+  findCode,
+  sanitizeLine,
+  sanitizeMarkdown,
+  warningList,
+} from '@whoosh/pull-request-text';
 import { ANSWER_WORDS, isThreadAnswer } from './review-replies.ts';
 
 /** What the texts need of a submitted result. */
@@ -23,15 +28,6 @@ export interface ResultText {
 
 /** The rest of a longer summary is folded. */
 const SUMMARY_LINES_MAX = 8;
-const NOTICES_SHOWN_MAX = 10;
-
-/** What a person must know first. */
-export function warningList(warnings: readonly string[]): string {
-  const rows = warnings.map((warning) => `- ⚠️ ${sanitizeLine(warning, 1_000)}`);
-  const [shown, rest] = [rows.slice(0, NOTICES_SHOWN_MAX).join('\n'), rows.slice(NOTICES_SHOWN_MAX)];
-  if (rest.length === 0) return shown;
-  return `${shown}\n\n<details><summary>⚠️ ${rest.length} more</summary>\n\n${rest.join('\n')}\n\n</details>`;
-}
 
 /**
  * The comment after a further round. It repeats warnings and checks, because an edit of the table notifies nobody.

@@ -1,11 +1,11 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work, type tasks } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
+import { CELL, names } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../tasks/domain/feedback.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
 import { hold, type Hold } from './hold.ts';
-import { CELL, names } from './inline-text.ts';
 import { type CiState, type PullState } from './pull-request-state.ts';
 import { criteriaReasons } from './step-criteria.ts';
 

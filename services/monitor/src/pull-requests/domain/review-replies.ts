@@ -1,9 +1,9 @@
 /** The executor's answers to findings and to people's comments on lines, as replies in their threads. */
 import { work } from '@whoosh/contracts';
 import { type LineComment, type NewLineComment } from '@whoosh/forge';
+import { sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { visibleMarkdown } from '@whoosh/stdx';
 import { code } from '../../base/domain/markdown.ts';
-import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { withoutLineNote } from '../../conversation/domain/user-comment.ts';
 import { placeOf } from './review-place.ts';
 

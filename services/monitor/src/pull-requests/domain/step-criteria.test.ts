@@ -1,8 +1,8 @@
 import { type acceptance } from '@whoosh/contracts';
+import { PLAIN } from '@whoosh/pull-request-text';
 import { expect, test } from 'vitest';
 import { criteriaDetails, feedbackOfCriteria } from './criteria-text.ts';
 import { type StepCriteria } from './evidence.ts';
-import { PLAIN } from './inline-text.ts';
 import { CHECKS_CHARACTERS_MAX } from './repair-limits.ts';
 import { criteriaReasons, criteriaVerdict } from './step-criteria.ts';
 

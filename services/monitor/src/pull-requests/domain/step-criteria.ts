@@ -1,9 +1,8 @@
 /** What the acceptance tests of a project say about the head of a step, and which of them hold it back. */
 import { type acceptance, type project } from '@whoosh/contracts';
+import { names, type Style, type Verdict } from '@whoosh/pull-request-text';
 import { type StepCriteria } from './evidence.ts';
 import { hold, type Hold } from './hold.ts';
-import { names, type Style } from './inline-text.ts';
-import { type Verdict } from './verdicts.ts';
 
 /** What the acceptance tests of the plan demand of one step. */
 export interface Demands {

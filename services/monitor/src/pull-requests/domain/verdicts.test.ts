@@ -1,7 +1,6 @@
 import { type work } from '@whoosh/contracts';
+import { notCheckedLead, PLAIN } from '@whoosh/pull-request-text';
 import { expect, test } from 'vitest';
-import { notCheckedLead } from './checks-text.ts';
-import { PLAIN } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
 import { caveatOf, checksVerdict, proofVerdict } from './verdicts.ts';
 

@@ -1,34 +1,22 @@
 /** What checks, proof and review say about the head. Each verdict is a row of the table and a commit status, so the two cannot disagree. */
 import { type proof } from '@whoosh/contracts';
+import { lacksCheck } from '@whoosh/contracts/check-verdicts';
 import {
-  causeOf,
-  CHECK_CAUSES,
-  isBlocking,
-  lacksCheck,
-  PROOF_CAUSES,
-} from '@whoosh/contracts/check-verdicts';
-import { type CommitStatus } from '@whoosh/forge';
+  judgeChecks,
+  judgeProof,
+  judgeWeakened,
+  names,
+  PLAIN,
+  shortCommit,
+  type Style,
+  type Verdict,
+  verdict,
+  worstOf,
+} from '@whoosh/pull-request-text';
 import { RUNNER_ADVICE } from '../../repositories/domain/warnings.ts';
-import { checkGroups } from './checks-text.ts';
 import { ciWaitLines } from './ci-wait-text.ts';
 import { type Evidence } from './evidence.ts';
-import { countOf, names, shortCommit, someOf, type Style, PLAIN } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
-
-/** `pending`: nothing is known about this commit. `failure`: something is known, and it is no pass. */
-export interface Verdict {
-  readonly state: CommitStatus['state'];
-  /** Without a full stop at their ends. */
-  readonly lines: readonly string[];
-}
-
-const verdict = (state: Verdict['state'], ...lines: string[]): Verdict => ({ state, lines });
-
-export function worstOf(...all: readonly Verdict[]): Verdict {
-  const has = (state: Verdict['state']): boolean => all.some((each) => each.state === state);
-  const state = has('failure') ? 'failure' : has('pending') ? 'pending' : 'success';
-  return { state, lines: all.flatMap(({ lines }) => lines) };
-}
 
 /** The checks of the agent host, and CI. */
 export function checksVerdict(
@@ -37,27 +25,15 @@ export function checksVerdict(
 ): Verdict {
   const inGitea = ci === undefined ? verdict('pending') : ciVerdict(ci, style);
   if (checks === undefined) return worstOf(verdict('pending', 'No results for this commit yet'), inGitea);
-  if (checks.length > 0) {
-    const state = checks.some(isBlocking)
-      ? 'failure'
-      : checks.some(lacksCheck) && !hasPassedCi(ci)
-        ? 'pending'
-        : 'success';
-    const gap = checks.filter(lacksCheck).map(causeOf)[0];
-    const advice =
-      gap &&
-      (hasPassedCi(ci)
-        ? 'CI stands in where WHOOSH has no check'
-        : style.text(CHECK_CAUSES[gap].nextStep.slice(0, -1)));
-    return worstOf(verdict(state, ...checkGroups(checks, style), ...(advice ? [advice] : [])), inGitea);
-  }
-  const label = style.strong('Not checked:');
-  if (hasChecks)
+  if (checks.length === 0 && hasChecks)
     return worstOf(
-      verdict('failure', `${label} the agent has submitted no results for this commit`),
+      verdict(
+        'failure',
+        `${style.strong('Not checked:')} the agent has submitted no results for this commit`,
+      ),
       inGitea,
     );
-  if (ci !== undefined && ci.state !== 'none')
+  if (checks.length === 0 && ci !== undefined && ci.state !== 'none')
     return worstOf(
       inGitea,
       verdict(
@@ -65,11 +41,7 @@ export function checksVerdict(
         'WHOOSH knows no checks of its own for this repository',
       ),
     );
-  const advice = `Name them in a file ${style.name('.whoosh.yaml')}, for example ${style.name('checks: [npm test]')}`;
-  return worstOf(
-    verdict('pending', `${label} WHOOSH knows no checks for this repository. ${advice}`),
-    inGitea,
-  );
+  return worstOf(judgeChecks(checks, style, hasPassedCi(ci)), inGitea);
 }
 
 /** CI can stand in for a missing check only with a job that has passed. A job that fails on the base too can be the one with the tests. */
@@ -99,21 +71,11 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
 
 type ProofEvidence = Pick<Evidence, 'proof' | 'change' | 'submitted' | 'isRenewing'>;
 
-const NEEDS_NO_PROOF: Partial<Record<proof.Proof['kind'], string>> = {
-  documentation: 'only documentation changes',
-  tests: 'only tests change',
-  refactoring: 'a refactoring',
-};
-
 export function proofVerdict(evidence: ProofEvidence, style: Style): Verdict {
   const { proof: found } = evidence;
   if (found === undefined && evidence.isRenewing === true)
     return verdict('pending', 'The base or its environment has changed, and there is no new result yet');
-  if (found === undefined)
-    return verdict('pending', `${style.strong('Unknown:')} the agent's host has not looked for proof`);
-  const note = found.note === undefined ? [] : [style.text(found.note.replace(/\.\s*$/, ''))];
-  const { state, lines } = judgeProof(found, style);
-  return forHead(verdict(state, ...lines, ...note), evidence, style);
+  return found === undefined ? judgeProof(found, style) : forHead(judgeProof(found, style), evidence, style);
 }
 
 /** What the commit status says about the commit of this proof. */
@@ -121,58 +83,16 @@ export function isProofPassed(found: proof.Proof): boolean {
   return judgeProof(found, PLAIN).state === 'success' && found.weakened.length === 0;
 }
 
-function judgeProof(found: proof.Proof, style: Style): Verdict {
-  const { tests, kind, is_kind_claimed: isClaimed } = found;
-  if (found.verdict === 'proven') {
-    const label = tests.length > 1 ? 'Fail before and pass now:' : 'Fails before and passes now:';
-    return verdict('success', `${style.strong(label)} ${names(tests, style) || 'a new or changed test'}`);
-  }
-  const exemption = NEEDS_NO_PROOF[kind];
-  // An honest fix can end so too, so it is no failure.
-  if (found.finding === 'new_code')
-    return verdict(
-      kind === 'fix' ? 'pending' : 'success',
-      `${style.strong('New code, behaviour not shown:')} ${kind === 'fix' ? 'no test shows the bug' : 'its tests pass'}`,
-    );
-  const lack = {
-    flaky: 'the tests are flaky',
-    not_run: 'the tests have not run',
-    passes_without: 'the tests also pass without the change',
-    no_test: 'no test',
-    unknown: 'the tests could not decide',
-  }[found.finding ?? found.verdict];
-  if (found.cause === 'presentation')
-    return verdict('success', `${style.strong('Needs none:')} ${PROOF_CAUSES.presentation}`);
-  if (exemption === undefined || found.finding !== undefined) {
-    // A failure is only what the author could have done better.
-    if (found.cause !== undefined)
-      return verdict('pending', `${style.strong('No proof:')} ${PROOF_CAUSES[found.cause]}`);
-    return (found.finding ?? found.verdict) === 'unknown'
-      ? verdict('pending', `${style.strong('Unknown:')} ${lack}`)
-      : verdict('failure', `${style.strong('No proof:')} ${lack}`);
-  }
-  const needless = `${style.strong('Needs none:')} ${exemption}${isClaimed ? ", which is only the agent's word" : ''}`;
-  return verdict(
-    'success',
-    kind === 'documentation' && found.verdict === 'no_test' ? needless : `${needless}; ${lack}`,
-  );
-}
-
 export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict {
-  const weakened = evidence.proof?.weakened;
-  if (weakened === undefined) return verdict('pending', 'Unknown');
-  if (weakened.length === 0) return forHead(verdict('success', 'None found'), evidence, style);
-  const list = someOf(weakened, (line) => style.text(line.replace(/\.\s*$/, '')), '; ');
+  const found = judgeWeakened(evidence.proof, style);
+  if (evidence.proof === undefined) return found;
+  if (found.state === 'success') return forHead(found, evidence, style);
   const given = evidence.proof?.weakened_reason?.replace(/\.\s*$/, '');
   const reason =
     given === undefined
       ? 'The agent gives no reason'
       : `${style.strong("The agent's reason:")} ${style.text(given)}`;
-  return forHead(
-    verdict('failure', `${style.strong(`${countOf(weakened)}:`)} ${list}`, reason),
-    evidence,
-    style,
-  );
+  return forHead(verdict('failure', ...found.lines, reason), evidence, style);
 }
 
 /** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */

@@ -1,5 +1,5 @@
+import { sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { expect, test } from 'vitest';
-import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { CUT_NOTICE } from './content.ts';
 import { hidesText, visibleOrder, visibleStep } from './hidden-text.ts';
 

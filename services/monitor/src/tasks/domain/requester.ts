@@ -1,6 +1,6 @@
 /** The person who has asked for an attempt, in Gitea or through the API of WHOOSH. */
 import { type Principal, type tasks } from '@whoosh/contracts';
-import { codeSpan } from '../../base/domain/sanitize.ts';
+import { codeSpan } from '@whoosh/pull-request-text';
 
 export interface Requester {
   readonly name: string;

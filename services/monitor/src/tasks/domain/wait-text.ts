@@ -1,8 +1,8 @@
 /** What people read about a wait for the model provider. */
 import { type tasks } from '@whoosh/contracts';
+import { codeSpan } from '@whoosh/pull-request-text';
 import { type Instant, isoTime } from '@whoosh/stdx';
 import { code } from '../../base/domain/markdown.ts';
-import { codeSpan } from '../../base/domain/sanitize.ts';
 import { type StatusComment } from './status-comment.ts';
 
 /** Plain text for the history of the task. */

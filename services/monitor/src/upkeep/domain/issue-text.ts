@@ -1,9 +1,16 @@
 /** The issues of upkeep, and what its agents are told. */
 import { upkeep } from '@whoosh/contracts';
+import {
+  CELL,
+  codeBlock,
+  codeSpan,
+  names,
+  sanitizeLine,
+  shortCommit,
+  someOf,
+} from '@whoosh/pull-request-text';
 import { type Schedule, scheduleDoubts } from '@whoosh/repository-rules';
 import { code } from '../../base/domain/markdown.ts';
-import { codeBlock, codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
-import { CELL, names, shortCommit, someOf } from '../../pull-requests/domain/inline-text.ts';
 import { type FailedJob, type Run } from './run.ts';
 
 const NAME_CHARACTERS_MAX = 120;

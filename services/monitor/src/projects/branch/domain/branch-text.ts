@@ -1,7 +1,7 @@
 /** What people read about the project branch and its label. */
 import { briefs } from '@whoosh/contracts';
+import { sanitizeLine } from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
-import { sanitizeLine } from '../../../base/domain/sanitize.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { REFUSAL_TEXTS } from '../../../tasks/domain/trigger-text.ts';
 import { type Need } from '../../domain/facts.ts';

@@ -1,10 +1,9 @@
 /** The pull request from the project branch into the base, and what it asks of a person. */
 import { type briefs } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
+import { codeSpan, sanitizeLine, shortCommit, someOf } from '@whoosh/pull-request-text';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
-import { codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';
-import { shortCommit, someOf } from '../../../pull-requests/domain/inline-text.ts';
 import { type Need } from '../../domain/facts.ts';
 import { type Verdict } from '../trial/domain/decide.ts';
 import { idList } from '../trial/domain/verdict-text.ts';

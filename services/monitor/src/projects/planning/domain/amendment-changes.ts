@@ -1,7 +1,7 @@
 /** What an amendment changes in the merged plan. Commands come first, because its merge allows WHOOSH to run them. */
+import { codeSpan, sanitizeLine } from '@whoosh/pull-request-text';
 import { type Plan, type Step } from '@whoosh/repository-rules/plans';
 import { canonicalJson } from '@whoosh/stdx';
-import { codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';
 
 const TEXT_CHARACTERS_MAX = 500;
 

@@ -1,9 +1,9 @@
 /** The text of the pull request with a plan or an amendment. Its merge is a person's consent, so it names everything that follows. */
 import { briefs } from '@whoosh/contracts';
+import { codeBlock, codeSpan, sanitizeLine } from '@whoosh/pull-request-text';
 import { FILE_NAMES, layersOf, type Plan, type Problem, type Step } from '@whoosh/repository-rules/plans';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
-import { codeBlock, codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';
 import { type CostFacts, estimateText } from './estimate.ts';
 import { projectName } from './plan-files.ts';
 import { type Objection } from './planning.ts';

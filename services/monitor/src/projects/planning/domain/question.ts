@@ -1,6 +1,6 @@
 /** The one question of a council: its comment, and what counts as the reply. */
 import { type briefs } from '@whoosh/contracts';
-import { sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
+import { sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { addressesOthers, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
 import { type UserComment } from '../../../conversation/domain/user-comment.ts';
 import { type StoredQuestion } from './planning.ts';

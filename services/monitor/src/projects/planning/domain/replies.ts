@@ -1,7 +1,7 @@
 /** What WHOOSH tells people about their points. */
 import { type councils } from '@whoosh/contracts';
+import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { code, escape } from '../../../base/domain/markdown.ts';
-import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { withoutLineNote } from '../../../conversation/domain/user-comment.ts';
 import { AUTOMATIC_AMENDMENTS_MAX, type NextCouncil, REVISIONS_MAX } from './planning.ts';
 import { type OpenReviewItem, REVIEW_ITEM_CHARACTERS_MAX } from './review-item.ts';

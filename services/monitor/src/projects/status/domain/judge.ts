@@ -1,7 +1,7 @@
 /** The stage of a brief follows from the facts of one reconciliation and from its task. */
 import { type briefs, type project } from '@whoosh/contracts';
+import { codeBlock } from '@whoosh/pull-request-text';
 import { sha256Hex } from '@whoosh/stdx';
-import { codeBlock } from '../../../base/domain/sanitize.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import {
   type BriefFacts,

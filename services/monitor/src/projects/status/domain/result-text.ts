@@ -1,8 +1,7 @@
 /** What a project has achieved, for the final comment and the pull request of the project branch. */
 import { type briefs } from '@whoosh/contracts';
+import { CELL, codeBlock, shortCommit } from '@whoosh/pull-request-text';
 import { spaceClosingPhrases } from '@whoosh/stdx';
-import { codeBlock } from '../../../base/domain/sanitize.ts';
-import { CELL, shortCommit } from '../../../pull-requests/domain/inline-text.ts';
 import { type Cost } from './brief.ts';
 import { criteriaText } from './progress-text.ts';
 import { type Cut, fit } from './shorten.ts';

@@ -1,7 +1,7 @@
 /** The one comment on a brief that is kept current. */
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
 import { stepWord } from '@whoosh/contracts/words';
-import { CELL, foldedSection } from '../../../pull-requests/domain/inline-text.ts';
+import { CELL, foldedSection } from '@whoosh/pull-request-text';
 import { waitComment } from '../../../tasks/domain/wait-text.ts';
 import { type Content } from './brief.ts';
 import { costLine, criterionLine, LIST_BYTES_MAX, openList, TOO_LONG } from './result-text.ts';

@@ -1,8 +1,8 @@
 /** What the issue of a step says, and the comments that WHOOSH writes on it. */
 import { acceptance } from '@whoosh/contracts';
+import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { type Plan } from '@whoosh/repository-rules/plans';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
-import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { isRunning, type JudgedStep } from '../../progress/domain/progress.ts';
 import { type Marks, type StoredStep } from '../../progress/domain/step.ts';

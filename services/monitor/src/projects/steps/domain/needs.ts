@@ -1,6 +1,6 @@
 /** What the steps need from people. The issue of a step has its own comments, so questions and merges share one comment each. */
 import { type usage } from '@whoosh/contracts';
-import { sanitizeLine } from '../../../base/domain/sanitize.ts';
+import { sanitizeLine } from '@whoosh/pull-request-text';
 import { type Need } from '../../domain/facts.ts';
 import { type JudgedStep } from '../../progress/domain/progress.ts';
 

@@ -1,7 +1,7 @@
 import { type Check } from '@whoosh/forge';
+import { PLAIN } from '@whoosh/pull-request-text';
 import { expect, test } from 'vitest';
 import { ciWaitLines } from '../../domain/ci-wait-text.ts';
-import { PLAIN } from '../../domain/inline-text.ts';
 import { checksVerdict } from '../../domain/verdicts.ts';
 import {
   type CiFacts,

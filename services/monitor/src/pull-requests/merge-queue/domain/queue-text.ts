@@ -1,12 +1,11 @@
 /** What people and agents read about the queue. */
 import { type mergeQueue, work } from '@whoosh/contracts';
+import { codeBlock, shortCommit } from '@whoosh/pull-request-text';
 import { type Instant, isoTime, unreachable } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
-import { codeBlock } from '../../../base/domain/sanitize.ts';
 import { type NewFeedback } from '../../../tasks/domain/feedback.ts';
 import { type PlacedComment } from '../../../tasks/domain/status-comment.ts';
 import { feedbackOfConflict, rebaseRequest } from '../../ci/domain/conflicts.ts';
-import { shortCommit } from '../../domain/inline-text.ts';
 import { APPROVE_AGAIN } from './advice.ts';
 import { type Entry, hasEnded, headOf, isOwnAdmission } from './entry.ts';
 import { type Step } from './step-entry.ts';

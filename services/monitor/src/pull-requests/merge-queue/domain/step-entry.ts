@@ -6,9 +6,8 @@
 import { mergeQueue, type work } from '@whoosh/contracts';
 import { lacksCheck } from '@whoosh/contracts/check-verdicts';
 import { type Check, type MergeOutcome, type PullRequest, type MergeStyle } from '@whoosh/forge';
+import { codeSpan, sanitizeLine, someOf } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
-import { codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';
-import { someOf } from '../../domain/inline-text.ts';
 import { type CiState } from '../../domain/pull-request-state.ts';
 import { REFUSAL_ADVICE, START_AGAIN } from './advice.ts';
 import { type Admission, type Entry, hasTurn, headOf, type Refusal, isOwnAdmission } from './entry.ts';

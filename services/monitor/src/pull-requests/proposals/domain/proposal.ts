@@ -1,9 +1,9 @@
 /** The branch and the text of the pull request that proposes a `.whoosh.yaml`. */
 import { type environments, type work } from '@whoosh/contracts';
+import { codeBlock, sanitizeLine } from '@whoosh/pull-request-text';
 import { sha256Hex } from '@whoosh/stdx';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
-import { codeBlock, sanitizeLine } from '../../../base/domain/sanitize.ts';
 import { LIST_ITEMS_MAX } from '../../../tasks/domain/status-comment.ts';
 
 const LINE_CHARACTERS_MAX = 1_000;

@@ -1,6 +1,6 @@
 /** The comment with the findings on the issue of a trial. */
 import { acceptance } from '@whoosh/contracts';
-import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
+import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 
 /** The brief's final comment has the whole evidence. */
 const EVIDENCE_CHARACTERS_MAX = 400;

@@ -1,7 +1,7 @@
 /** What people read about the plan of a task. */
 import { type taskPlans } from '@whoosh/contracts';
+import { sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
-import { sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { costText } from '../../domain/cost-text.ts';
 

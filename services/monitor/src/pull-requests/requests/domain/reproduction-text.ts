@@ -1,8 +1,7 @@
 /** What people read about the test for a bug report. The verdict is that of the host, and only the summary is the agent's. */
 import { type reproduction } from '@whoosh/contracts';
+import { CELL, codeBlock, codeSpan, names, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
-import { codeBlock, codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
-import { CELL, names } from '../../domain/inline-text.ts';
 
 type Reproduction = reproduction.Reproduction;
 

@@ -1,16 +1,21 @@
 /** The comments about work that opens no pull request. They appear where the person has asked. */
 import { type acceptance, type proof, type reproduction, work } from '@whoosh/contracts';
+import {
+  CELL,
+  checkDetails,
+  codeBlock,
+  notCheckedLead,
+  sanitizeMarkdown,
+  warningList,
+} from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
-import { codeBlock, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { endReason } from '../../../conversation/domain/team-comment.ts';
 import { goalOf, isTrial } from '../../../tasks/domain/request.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { isFinal, type Task, type TeamHappened } from '../../../tasks/domain/task.ts';
 import { type Work } from '../../../tasks/domain/work.ts';
-import { checkDetails, notCheckedLead } from '../../domain/checks-text.ts';
 import { type DescribedResult, screenshotList } from '../../domain/description.ts';
-import { CELL } from '../../domain/inline-text.ts';
-import { answerList, warningList } from '../../domain/pull-request-text.ts';
+import { answerList } from '../../domain/pull-request-text.ts';
 import { checksVerdict, proofVerdict, weakenedVerdict } from '../../domain/verdicts.ts';
 import { findingsText, TRIAL_AGAIN } from './findings-text.ts';
 import { nextStep, reproductionText } from './reproduction-text.ts';

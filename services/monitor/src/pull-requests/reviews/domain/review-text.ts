@@ -1,8 +1,8 @@
 /** The texts of an agent's review: a comment for each finding with a place, and the verdict with all other findings. */
 import { type work } from '@whoosh/contracts';
 import { type NewLineComment } from '@whoosh/forge';
+import { sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
-import { sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { folded } from '../../domain/pull-request-text.ts';
 import { hasPlace, type Place, placeOf } from '../../domain/review-place.ts';
 

@@ -1,8 +1,7 @@
 /** The issue of a failed update, and what its agent is told. */
 import { type PullCommit } from '@whoosh/forge';
+import { CELL, names, sanitizeLine, shortCommit } from '@whoosh/pull-request-text';
 import { truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
-import { sanitizeLine } from '../../../base/domain/sanitize.ts';
-import { CELL, names, shortCommit } from '../../../pull-requests/domain/inline-text.ts';
 import { failedJobsText, type IssueText } from '../../domain/issue-text.ts';
 import { type Run } from '../../domain/run.ts';
 

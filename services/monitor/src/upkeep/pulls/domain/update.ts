@@ -1,8 +1,8 @@
 /** When the failed update of a bot gets a repair. */
 import { causeOf, CHECK_CAUSES, isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
 import { type PullCommit, type PullRequest } from '@whoosh/forge';
+import { checkDetails } from '@whoosh/pull-request-text';
 import { sha256Hex } from '@whoosh/stdx';
-import { checkDetails } from '../../../pull-requests/domain/checks-text.ts';
 import { isUsualBot } from '../../../repositories/access/domain/account.ts';
 import { type Run as Check } from '../../../tasks/environments/domain/run.ts';
 import { ended, type Run, type RunChange, type Update } from '../../domain/run.ts';

@@ -1,7 +1,7 @@
 /** What the acceptance tests, the trial and a person say together about each criterion. */
 import { type acceptance, type briefs } from '@whoosh/contracts';
+import { shortCommit } from '@whoosh/pull-request-text';
 import { type Plan } from '@whoosh/repository-rules/plans';
-import { shortCommit } from '../../../../pull-requests/domain/inline-text.ts';
 
 export interface CriteriaEvidence {
   readonly plan: Plan;

@@ -1,7 +1,7 @@
 /** Turns what the trial and the acceptance tests have found into steps. */
 import { acceptance, type briefs } from '@whoosh/contracts';
+import { codeBlock } from '@whoosh/pull-request-text';
 import { type Plan, type Step } from '@whoosh/repository-rules/plans';
-import { codeBlock } from '../../../../base/domain/sanitize.ts';
 import { hasTest } from './criteria.ts';
 
 const GAP_ID = /^gap:(\d+):\d+$/;

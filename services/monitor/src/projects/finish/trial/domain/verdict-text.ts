@@ -1,6 +1,6 @@
 /** What people read about the end of a brief. */
 import { acceptance, briefs } from '@whoosh/contracts';
-import { codeSpan, sanitizeLine } from '../../../../base/domain/sanitize.ts';
+import { codeSpan, sanitizeLine } from '@whoosh/pull-request-text';
 import { type Need } from '../../../domain/facts.ts';
 import { type Verdict } from './decide.ts';
 

@@ -2,7 +2,7 @@
 import { type work } from '@whoosh/contracts';
 import { causeOf, CHECK_CAUSES, describeTests, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
-import { codeBlock, codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
+import { codeBlock, codeSpan, sanitizeLine } from './sanitize.ts';
 import { CELL, foldedSection, someOf, type Style } from './inline-text.ts';
 
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { findCode } from '../../base/domain/find-code.ts';
+import { findCode } from './find-code.ts';
 import { checkDetails, checkGroups } from './checks-text.ts';
 import { CELL } from './inline-text.ts';
 

@@ -1,6 +1,6 @@
 /** Puts names and notes of users into one line of WHOOSH, so that they stay text there. */
 import { splitCodeSpans } from '@whoosh/stdx';
-import { codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
+import { codeSpan, sanitizeLine } from './sanitize.ts';
 
 export interface Style {
   strong(own: string): string;

@@ -1,0 +1,6 @@
+export * from './checks-text.ts';
+export * from './find-code.ts';
+export * from './inline-text.ts';
+export * from './run-report.ts';
+export * from './sanitize.ts';
+export * from './verdicts.ts';
