@@ -44,7 +44,7 @@ test-unit: ## The unit tests alone, without any server
 
 test-slow test-details: export TEST_SUITE = slow
 test-slow: ## All other integration and end-to-end tests, with a few points of each crash matrix
-	$(DEVKIT)/check.ts integration e2e
+	$(DEVKIT)/check.ts verifier integration e2e
 
 test-details: ## The integration tests of test-slow alone (TESTS=services/monitor for some)
 	$(DEVKIT)/check.ts integration

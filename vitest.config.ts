@@ -5,11 +5,13 @@ import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
 const globalSetup = ['packages/testkit/src/global-setup.ts'];
 const setupFiles = ['packages/testkit/src/file-setup.ts'];
+/** The verifier's tests need no server, so their project has no global setup. */
+const VERIFIER_TESTS = 'packages/verifier/test/**/*.int.test.ts';
 
 /** `make test` sets `TEST_SUITE` to `quick`, and `make test-slow` to `slow`. */
-function suiteFiles(ending: string, all: readonly string[]) {
+function suiteFiles(ending: string, all: readonly string[], others: readonly string[] = []) {
   const files = filesOfSuite(process.env['TEST_SUITE'], ending, all);
-  return { include: files.include, exclude: [...exclude, ...files.exclude] };
+  return { include: files.include, exclude: [...exclude, ...files.exclude, ...others] };
 }
 
 /**
@@ -70,14 +72,27 @@ export default defineConfig({
           name: 'integration',
           ...native,
           tags: [{ name: 'gitea', description: 'Needs the real Gitea instead of the in-memory forge' }],
-          ...suiteFiles('.int.test.ts', [
-            '{packages,services}/*/test/**/*.int.test.ts',
-            'test/{integration,releases}/**/*.int.test.ts',
-          ]),
+          ...suiteFiles(
+            '.int.test.ts',
+            ['{packages,services}/*/test/**/*.int.test.ts', 'test/{integration,releases}/**/*.int.test.ts'],
+            [VERIFIER_TESTS],
+          ),
           globalSetup,
           setupFiles,
           testTimeout: 120_000,
           hookTimeout: 120_000,
+          maxWorkers: WORKERS_WITH_SERVERS,
+          isolate: false,
+        },
+      },
+      {
+        test: {
+          name: 'verifier',
+          ...native,
+          include: [VERIFIER_TESTS],
+          exclude,
+          setupFiles,
+          testTimeout: 120_000,
           maxWorkers: WORKERS_WITH_SERVERS,
           isolate: false,
         },

@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import { type acceptance, type project } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { TestRepository } from './environment/test-repository.ts';
 import { playRound, TASK } from './play-round.ts';
 import { startHost } from './start-host.ts';
 import { TestGateway } from './test-gateway.ts';
@@ -198,10 +197,4 @@ test('on the tip of the target only the tests run, and none when the setup fails
     status: 'could_not_run',
     output: expect.stringContaining(OWN_TEST),
   });
-});
-
-test('a command is stopped at its own time limit', async () => {
-  await using repository = new TestRepository({}, { 'a.txt': '' });
-  await using workspace = await repository.open();
-  expect(await workspace.run('hangs', 'sleep 5', { timeoutMs: 20 })).toMatchObject({ exitCode: null });
 });

@@ -6,15 +6,13 @@ import { dirname, join } from 'node:path';
 import { deleteFolder, killProcessesWith } from '@whoosh/lifecycle';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { quietLog } from '@whoosh/testkit';
-import {
-  Cache,
-  type CheckoutSource,
-  createEnvironment,
-  type EnvironmentOptions,
-  type Workspace,
-} from '@whoosh/verifier';
-import { noSandbox } from '@whoosh/verifier/isolation';
-import { type NewEntry } from '../../src/transcript/domain/entry.ts';
+import { Cache } from '../src/cache/cache.ts';
+import { createEnvironment } from '../src/environment/environment.ts';
+import { type Workspace, type CommandEntry } from '../src/environment/types.ts';
+import { type Isolation, noSandbox } from '../src/isolation/isolation.ts';
+import { type LocalRepository, openLocalRepository } from '../src/local/local-repository.ts';
+import { UserCheckout } from '../src/local/user-checkout.ts';
+import { openVerifier, type VerifierOptions } from '../src/verify.ts';
 
 const EMPTY_PLAN: EnvironmentPlan = {
   tools: [],
@@ -33,6 +31,10 @@ export function declared(run: string) {
   return { run, isGuessed: false };
 }
 
+export function checksOf(lines: readonly string[]): EnvironmentPlan['checks'] {
+  return lines.map((run) => ({ name: run, ...declared(run), reports: [] }));
+}
+
 export function statuses({ steps }: Workspace): string[] {
   return steps.map(({ name, status }) => `${name}: ${status}`);
 }
@@ -44,35 +46,46 @@ export async function outputOf(workspace: Workspace, line: string): Promise<stri
   return output.trim();
 }
 
-/** A git repository with a cache, in a private folder. Each `open` is a task of its own. */
+/** A git repository with a cache, in a private folder. Its workspaces and verifiers share only that cache. */
 export class TestRepository implements AsyncDisposable {
-  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'whoosh environment-')));
+  readonly folder: string;
   readonly run = randomUUID();
-  readonly transcript: NewEntry[] = [];
+  readonly transcript: CommandEntry[] = [];
   readonly plan: EnvironmentPlan;
   /** The commit of the default branch. */
-  main: string;
-  readonly #origin = join(this.folder, 'origin');
+  main = '';
+  readonly #origin: string;
+  readonly #local: LocalRepository;
+  readonly #isolation: Isolation;
   readonly #environments = new AsyncDisposableStack();
 
-  readonly source: CheckoutSource = {
-    checkOut: async (folder, commit) => {
-      await deleteFolder(folder);
-      git(this.folder, 'clone', '-q', '-n', this.#origin, folder);
-      git(folder, 'checkout', '-q', commit);
-      return [];
-    },
-    restore: () => Promise.reject(new Error('The environment does not restore files.')),
-  };
-
-  constructor(plan: Partial<EnvironmentPlan>, files: Readonly<Record<string, string>> = {}) {
-    this.plan = { ...EMPTY_PLAN, ...plan };
-    git(this.folder, 'init', '-q', this.#origin);
-    this.main = this.commit(files);
+  private constructor(folder: string, plan: EnvironmentPlan, local: LocalRepository, isolation: Isolation) {
+    this.folder = folder;
+    this.plan = plan;
+    this.#origin = join(folder, 'origin');
+    this.#local = local;
+    this.#isolation = isolation;
   }
 
-  get objects(): string {
-    return join(this.#origin, '.git/objects');
+  static async create(
+    plan: Partial<EnvironmentPlan>,
+    files: Readonly<Record<string, string>> = {},
+    isolation: Isolation = noSandbox(),
+  ): Promise<TestRepository> {
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), 'whoosh environment-')));
+    git(folder, 'init', '-q', '--template=', 'origin');
+    const { signal } = new AbortController();
+    const checkout = await UserCheckout.open(join(folder, 'origin'), signal);
+    const local = await openLocalRepository(checkout, {
+      folder,
+      isolation,
+      signal,
+      run: randomUUID(),
+      log: quietLog(),
+    });
+    const created = new TestRepository(folder, { ...EMPTY_PLAN, ...plan }, local, isolation);
+    created.main = created.commit(files);
+    return created;
   }
 
   /** Null deletes a file. */
@@ -89,18 +102,17 @@ export class TestRepository implements AsyncDisposable {
     return new Cache({ folder: join(this.folder, name), isShared, mibMax: 10_000, log: quietLog() });
   }
 
-  options(changed: Partial<EnvironmentOptions> = {}): EnvironmentOptions {
+  options(changed: Partial<VerifierOptions> = {}): VerifierOptions {
     const { plan = this.plan } = changed;
     return {
       plan,
       repositoryKey: 'repository',
       defaultBranch: { commit: this.main, plan },
-      source: this.source,
+      ...this.#local,
       installs: { request: () => Promise.resolve({ state: 'unavailable', reason: 'No runtime.' }) },
       cache: this.cache(),
       folder: join(this.folder, randomUUID()),
-      isolation: noSandbox(),
-      gitConfig: undefined,
+      isolation: this.#isolation,
       run: this.run,
       timeoutMs: 100_000,
       transcript: { newId: randomUUID, add: (entry) => void this.transcript.push(entry) },
@@ -111,15 +123,19 @@ export class TestRepository implements AsyncDisposable {
     };
   }
 
-  async open(changed: Partial<EnvironmentOptions> & { readonly commit?: string } = {}): Promise<Workspace> {
+  openVerifier(changed: Partial<VerifierOptions> = {}): ReturnType<typeof openVerifier> {
+    return this.#environments.use(openVerifier(this.options(changed)));
+  }
+
+  async open(changed: Partial<VerifierOptions> & { readonly commit?: string } = {}): Promise<Workspace> {
     const options = this.options(changed);
     const checkout = join(options.folder, 'checkout');
-    await this.source.checkOut(checkout, changed.commit ?? this.main);
+    await options.source.checkOut(checkout, changed.commit ?? this.main);
     const environment = this.#environments.use(createEnvironment(options));
     return await environment.open({ checkout, home: join(options.folder, 'home') });
   }
 
-  /** Opens the folders of a disposed workspace as a restarted host does. */
+  /** Opens the folders of a disposed workspace again, as after a restart. */
   resume({ checkout }: Workspace): Promise<Workspace> {
     const environment = this.#environments.use(createEnvironment(this.options()));
     return environment.open({ checkout, home: join(checkout, '../home'), isResumed: true });
@@ -142,6 +158,13 @@ export function writeFiles(folder: string, files: Readonly<Record<string, string
 
 export function git(cwd: string, ...args: string[]): string {
   const env = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null' };
-  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
-  return execFileSync('git', [...author, ...args], { cwd, env, encoding: 'utf8' }).trim();
+  const settings = [
+    '-c',
+    'user.name=test',
+    '-c',
+    'user.email=test@example.com',
+    '-c',
+    'maintenance.auto=false',
+  ];
+  return execFileSync('git', [...settings, ...args], { cwd, env, encoding: 'utf8' }).trim();
 }

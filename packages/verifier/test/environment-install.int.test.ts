@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildInstall, type TrustedInstalls } from '@whoosh/verifier';
 import { expect, test } from 'vitest';
-import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
+import { buildInstall } from '../src/environment/install/build-install.ts';
+import { type TrustedInstalls } from '../src/environment/types.ts';
+import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
 const TOKEN = 'npm_s3cr3t/with+signs';
 
@@ -20,7 +21,7 @@ function installsRun({ transcript }: TestRepository): (string | undefined)[] {
     .map(({ title }) => title);
 }
 
-/** Does what the host of a run does, with a cache of its own when it writes an archive. */
+/** Runs a trusted install, with a cache of its own when it writes an archive. */
 function trusted(repository: TestRepository, secrets: Readonly<Record<string, string>>): TrustedInstalls {
   return {
     request: (requestedKey, archive) => {
@@ -43,13 +44,16 @@ function entries(repository: TestRepository): string[] {
     .map((name) => join(folder, name));
 }
 
-test('parallel and later tasks share one install, and each gets a copy with its home folder and its hooks', async () => {
+test('parallel and later workspaces share one install, and each gets a copy with its home folder and its hooks', async () => {
   const script = [
     'mkdir -p modules/a ~/go/pkg .husky && cp lock modules/a/version && ln -s "$PWD/modules/a" modules/link',
     'echo module > ~/go/pkg/file && chmod -R a-w ~/go && ln -s ../home/go/pkg/file near',
     'echo hook > .git/hooks/pre-commit && git config core.hooksPath "$PWD/.husky" && echo changed > tracked',
   ].join(' && ');
-  await using repository = new TestRepository(installing(script), { lock: '1\n', tracked: 'original\n' });
+  await using repository = await TestRepository.create(installing(script), {
+    lock: '1\n',
+    tracked: 'original\n',
+  });
   const [first] = await Promise.all([repository.open(), repository.open()]);
   await outputOf(first, 'echo poison >> modules/a/version');
   repository.main = repository.commit({ 'README.md': 'Not in the key' });
@@ -66,7 +70,7 @@ test('parallel and later tasks share one install, and each gets a copy with its 
 test('a restored virtual environment runs the code of its own checkout', async () => {
   const site = `$(.venv/bin/python -c 'import sysconfig; print(sysconfig.get_path("purelib"))')`;
   const script = `python3 -m venv --without-pip .venv && echo "$PWD/src" > "${site}/app.pth" && printf '#!/bin/sh\\nexec "%s" -m app\\n' "$PWD/.venv/bin/python" > .venv/bin/app && chmod +x .venv/bin/app`;
-  await using repository = new TestRepository(
+  await using repository = await TestRepository.create(
     { ...installing(script), path: ['.venv/bin'] },
     { lock: '', 'src/app.py': 'print("main")' },
   );
@@ -81,7 +85,7 @@ test('a restored virtual environment runs the code of its own checkout', async (
 test('a restore keeps the files that the branch tracks, and what was built from older sources looks older', async () => {
   const script =
     'sleep 1; cp source built; mkdir out; echo install | tee "out/[id].txt" out/other > generated';
-  await using repository = new TestRepository(installing(script), { lock: '', source: 'main' });
+  await using repository = await TestRepository.create(installing(script), { lock: '', source: 'main' });
   const commit = repository.commit({ source: 'branch', generated: 'branch\n', 'out/[id].txt': 'branch\n' });
   const workspace = await repository.open({ commit });
   expect(statuses(workspace)).toEqual(['install: passed']);
@@ -93,7 +97,7 @@ test('a restore keeps the files that the branch tracks, and what was built from 
 test('a branch with another key gets only the downloads, installs by itself, and does not write the cache', async () => {
   const script =
     'mkdir -p modules ~/.cache; for name in $(cat .deps/lock); do touch modules/$name ~/.cache/$name; done';
-  await using repository = new TestRepository(installing(script), { '.deps/lock': 'a b' });
+  await using repository = await TestRepository.create(installing(script), { '.deps/lock': 'a b' });
   const workspace = await repository.open({ commit: repository.commit({ '.deps/lock': 'a c' }) });
   expect(statuses(workspace)).toEqual(['install: passed']);
   expect(await outputOf(workspace, 'echo $(ls modules) / $(ls ~/.cache)')).toBe('a c / a b c');
@@ -102,7 +106,7 @@ test('a branch with another key gets only the downloads, installs by itself, and
 });
 
 test('a refresh installs again only after a file of the key has changed', async () => {
-  await using repository = new TestRepository(installing('cp lock installed'), { lock: '1' });
+  await using repository = await TestRepository.create(installing('cp lock installed'), { lock: '1' });
   const workspace = await repository.open();
   await workspace.refresh();
   writeFiles(workspace.checkout, { lock: '2' });
@@ -120,7 +124,10 @@ test.each([true, false])(
       'echo "token=$TOKEN" >> ~/.npmrc && printf "user:%s" "$TOKEN" | base64 > modules/login',
       'printf %.8s "$TOKEN" && sleep 0.1 && echo "${TOKEN#????????}"',
     ].join(' && ');
-    await using repository = new TestRepository({ ...installing(script), secrets: ['TOKEN'] }, { lock: '' });
+    await using repository = await TestRepository.create(
+      { ...installing(script), secrets: ['TOKEN'] },
+      { lock: '' },
+    );
     const workspace = await repository.open({
       cache: repository.cache('cache', isShared),
       installs: trusted(repository, { TOKEN }),
@@ -147,7 +154,10 @@ test.each([true, false])(
 test('a branch that adds a package keeps the private ones of the default branch, and gets no secret', async () => {
   const script =
     '[ -e private ] || { test -n "$TOKEN" && touch private; } && cp lock public && echo "[$TOKEN]"';
-  await using repository = new TestRepository({ ...installing(script), secrets: ['TOKEN'] }, { lock: '1' });
+  await using repository = await TestRepository.create(
+    { ...installing(script), secrets: ['TOKEN'] },
+    { lock: '1' },
+  );
   const workspace = await repository.open({
     installs: trusted(repository, { TOKEN }),
     commit: repository.commit({ lock: '2' }),
@@ -156,10 +166,13 @@ test('a branch that adds a package keeps the private ones of the default branch,
   expect(await outputOf(workspace, 'cat public')).toBe('2');
 });
 
-test('without a trusted install, a task installs by itself unless the install needs secrets', async () => {
-  await using repository = new TestRepository(installing('echo "denied: $TOKEN"; test -z "$TOKEN"'), {
-    lock: '',
-  });
+test('without a trusted install, a workspace installs by itself unless the install needs secrets', async () => {
+  await using repository = await TestRepository.create(
+    installing('echo "denied: $TOKEN"; test -z "$TOKEN"'),
+    {
+      lock: '',
+    },
+  );
   expect(statuses(await repository.open({ cache: repository.cache('own', false) }))).toEqual([
     'install: passed',
   ]);
@@ -177,15 +190,15 @@ test('without a trusted install, a task installs by itself unless the install ne
 });
 
 test('a trusted install does not run for a key that the default branch does not have', async () => {
-  await using repository = new TestRepository(installing('true'), { lock: '' });
+  await using repository = await TestRepository.create(installing('true'), { lock: '' });
   expect(await trusted(repository, {}).request('0'.repeat(64), undefined)).toMatchObject({
     state: 'unavailable',
   });
   expect(installsRun(repository)).toEqual([]);
 });
 
-test('after a damaged entry, the task installs by itself and the next task builds the entry again', async () => {
-  await using repository = new TestRepository(installing('seq 9999 > installed'), { lock: '' });
+test('after a damaged entry, the workspace installs by itself and the next workspace builds the entry again', async () => {
+  await using repository = await TestRepository.create(installing('seq 9999 > installed'), { lock: '' });
   await repository.open();
   truncateSync(join(entries(repository)[0] ?? '', 'checkout.tar'), 2_000);
   expect(statuses(await repository.open())).toEqual(['install: passed']);
@@ -194,7 +207,7 @@ test('after a damaged entry, the task installs by itself and the next task build
 
 test('a stale lock file fails the install with its cause, and without the usage text of npm', async () => {
   const install = { ...declared('npm ci --offline --no-audit'), key: ['package.json'] };
-  await using repository = new TestRepository(
+  await using repository = await TestRepository.create(
     { install },
     {
       'package.json': '{"dependencies": {"local": "file:local"}}',

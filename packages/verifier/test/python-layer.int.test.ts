@@ -3,9 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
-import { Cache, createPythonLayer, findProgram, shellWord } from '@whoosh/verifier';
-import { noSandbox } from '@whoosh/verifier/isolation';
 import { expect, onTestFinished, test } from 'vitest';
+import { Cache } from '../src/cache/cache.ts';
+import { findProgram, shellWord } from '../src/environment/programs.ts';
+import { createPythonLayer } from '../src/environment/python-layer.ts';
+import { noSandbox } from '../src/isolation/isolation.ts';
 
 test('a second home gets a working copy of the layer, unless its repository chooses a version', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'whoosh-python-'));

@@ -8,12 +8,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, test, vi } from 'vitest';
 import { processesWith } from '@whoosh/lifecycle';
-import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
+import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
-const DOWNLOAD = join(
-  import.meta.dirname,
-  '../../../packages/verifier/src/environment/tools/download-micromamba.ts',
-);
+const DOWNLOAD = join(import.meta.dirname, '../src/environment/tools/download-micromamba.ts');
 const INSTALL_TIMEOUT_MS = 300_000;
 /** A .tar.bz2 file whose `bin/micromamba` has the text "program". */
 const ARCHIVE = Buffer.from(
@@ -31,7 +28,7 @@ test(
       { spec: 'jq>=1.7', isGuessed: true, probe: 'false' },
       { spec: 'git=0.0.1', isGuessed: true, probe: 'git --version' },
     ];
-    await using repository = new TestRepository({ tools, setup: declared('jq --version') });
+    await using repository = await TestRepository.create({ tools, setup: declared('jq --version') });
     const both = await Promise.all([repository.open(), repository.open()]);
     const prefix = both[0].readableFolders[0] ?? '';
     for (const workspace of both)
@@ -63,7 +60,7 @@ test(
   { timeout: INSTALL_TIMEOUT_MS },
   async () => {
     const tools = [{ spec: 'jq>=1.7', isGuessed: true, homeVariable: 'JQ_HOME' }];
-    await using repository = new TestRepository({ tools });
+    await using repository = await TestRepository.create({ tools });
     const workspace = await repository.open();
     expect(await outputOf(workspace, '"$JQ_HOME/bin/jq" -n 1+1')).toBe('2');
     expect(workspace.variables['PATH']).not.toContain(workspace.variables['JQ_HOME']);
@@ -74,7 +71,7 @@ test(
 test.each(['other-channel::jq', '--file=list', 'https://127.0.0.1/jq.conda'])(
   'the tool %s is refused',
   async (spec) => {
-    await using repository = new TestRepository({
+    await using repository = await TestRepository.create({
       tools: [{ spec, isGuessed: false }],
       setup: declared('true'),
     });
@@ -91,7 +88,7 @@ test(
   'PostgreSQL from conda-forge runs as a service in a private folder, also for root',
   { timeout: INSTALL_TIMEOUT_MS },
   async () => {
-    await using repository = new TestRepository({
+    await using repository = await TestRepository.create({
       tools: [{ spec: 'postgresql=17', isGuessed: false }],
       services: [
         {
@@ -112,7 +109,7 @@ test(
 );
 
 test('micromamba is downloaded through a proxy, and is unpacked only with the right checksum', async () => {
-  await using repository = new TestRepository({});
+  await using repository = await TestRepository.create({});
   const requests: string[] = [];
   await using proxy = createServer(({ method }, response) => {
     requests.push(method ?? '');

@@ -1,17 +1,12 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { readProfiles } from '@whoosh/agent-profiles/read';
 import { processesWith } from '@whoosh/lifecycle';
-import { assert } from '@whoosh/stdx';
-import { quietLog, until } from '@whoosh/testkit';
-import { reservePort } from '@whoosh/verifier';
-import { acceptsConnections, noSandbox } from '@whoosh/verifier/isolation';
-import { CommandAgent } from '../src/coding-agent/command-agent.ts';
-import { sharedProfileVariables } from '../src/coding-agent/domain/variables.ts';
-import { endAgentPrograms, prepareAgent } from '../src/coding-agent/environment.ts';
-import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
+import { until } from '@whoosh/testkit';
+import { reservePort } from '../src/environment/services/ports.ts';
+import { acceptsConnections } from '../src/isolation/inside/sockets.ts';
+import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../node_modules/.bin');
 const NODE = `'${process.execPath}'`;
@@ -28,7 +23,7 @@ const WITH_SERVER = {
 afterEach(() => void vi.unstubAllEnvs());
 
 test("commands get the operator's programs, toolchains and mirrors, but no credential and no program of WHOOSH", async () => {
-  await using repository = new TestRepository(
+  await using repository = await TestRepository.create(
     { env: { OUT: '{checkout}/out' }, path: ['bin'] },
     { 'bin/own': '#!/bin/sh\necho own' },
   );
@@ -41,12 +36,11 @@ test("commands get the operator's programs, toolchains and mirrors, but no crede
   vi.stubEnv('HOME', home).stubEnv('RUSTUP_HOME', undefined);
   vi.stubEnv('PATH', `${OWN_PROGRAMS}:${home}/.cargo/bin:/usr/bin:/bin`);
   vi.stubEnv('GOPROXY', 'https://ada:hunter2@go.example.com,direct').stubEnv('GITEA_TOKEN', 'hunter2');
-  const variables = { REGISTRY_TOKEN: 'for-setup', KEY: '{model_token}', URL: '{model_url}/v1' };
-  const workspace = await repository.open({ variables: sharedProfileVariables({ variables }) });
+  const workspace = await repository.open({ variables: { REGISTRY_TOKEN: 'for-setup' } });
 
-  expect(
-    await outputOf(workspace, 'cargo; echo; own; echo $GOPROXY $REGISTRY_TOKEN ${KEY-none} ${URL-none}'),
-  ).toBe('stable\nown\nhttps://go.example.com,direct for-setup none none');
+  expect(await outputOf(workspace, 'cargo; echo; own; echo $GOPROXY $REGISTRY_TOKEN')).toBe(
+    'stable\nown\nhttps://go.example.com,direct for-setup',
+  );
   expect(await outputOf(workspace, 'cat ~/.npmrc')).toBe('registry=https://npm.example.com/');
   expect(await outputOf(workspace, 'env')).not.toContain('hunter2');
   expect(workspace.variables['PATH']).not.toContain(OWN_PROGRAMS);
@@ -55,7 +49,7 @@ test("commands get the operator's programs, toolchains and mirrors, but no crede
 });
 
 test('pip installs into the home folder of the workspace', async () => {
-  await using repository = new TestRepository({});
+  await using repository = await TestRepository.create({});
   const workspace = await repository.open();
   const target = await outputOf(
     workspace,
@@ -67,58 +61,8 @@ test('pip installs into the home folder of the workspace', async () => {
   expect(await outputOf(workspace, '. ~/.local/bin/activate; echo "$VIRTUAL_ENV/"')).toBe(local);
 });
 
-test("the coding agent and its helper run on WHOOSH's Node with the profile's settings, and its commands get the repository's", async () => {
-  const impostor = '#!/bin/sh\necho repository';
-  const env = {
-    OPENAI_BASE_URL: 'repository',
-    ANTHROPIC_MODEL: 'repository',
-    NODE_OPTIONS: '--invalid',
-    MODE: 'test',
-  };
-  await using repository = new TestRepository(
-    { ...WITH_SERVER, services: [{ name: 'idle', run: 'sleep 600', ready: 'true' }], path: ['bin'], env },
-    { 'bin/node': impostor, 'bin/pi': impostor, 'bin/my-agent': impostor },
-  );
-  const programs = join(repository.folder, 'programs');
-  const script = 'pi; node; echo $OPENAI_BASE_URL ${ANTHROPIC_MODEL-none} $MODE; sleep 600 >/dev/null 2>&1 &';
-  writeFiles(programs, {
-    'my-agent': `#!/usr/bin/env node\nconsole.log(process.version); child_process = require('child_process'); child_process.execSync(${JSON.stringify(script)}, { stdio: 'inherit' });`,
-    pi: '#!/usr/bin/env node\nconsole.log(process.version);',
-  });
-  vi.stubEnv('PATH', `${programs}:/usr/bin:/bin`);
-  const workspace = await repository.open();
-  const known = readProfiles({ WHOOSH_AGENT_COMMAND: 'my-agent {prompt_file}' }, undefined).profiles[0];
-  assert(known, 'the command gives a profile');
-  const profile = { ...known, variables: { OPENAI_BASE_URL: '{model_url}' } };
-  const { checkout } = workspace;
-  const place = {
-    profile,
-    isolation: noSandbox(),
-    checkout,
-    home: join(dirname(checkout), 'home'),
-    run: repository.run,
-  };
-  const prepared = await prepareAgent({ ...place, workspace, model: { url: 'relay', key: 'key' } });
-  const ignore = () => undefined;
-  const agent = new CommandAgent({
-    ...place,
-    ...prepared,
-    onEvent: ignore,
-    onUpdate: ignore,
-    log: quietLog(),
-  });
-
-  const { message } = await agent.prompt('Work', new AbortController().signal);
-  expect(message).toBe(`${process.version}\n${process.version}\nrepository\nrelay none test\n`);
-  const before = await processesWith('WHOOSH_RUN', repository.run);
-  await endAgentPrograms(repository.run);
-  const after = await processesWith('WHOOSH_RUN', repository.run);
-  expect(after).toHaveLength(before.length - 1);
-  expect(after).not.toEqual([]);
-});
-
 test('a command gets its input, and what it has started ends with it', async () => {
-  await using repository = new TestRepository({});
+  await using repository = await TestRepository.create({});
   const workspace = await repository.open();
   const result = await workspace.run('check', 'sleep 600 & cat; echo two >&2; seq 2000; exit 3', {
     input: 'one\n',
@@ -134,7 +78,7 @@ test('a command gets its input, and what it has started ends with it', async () 
 });
 
 test('what setup leaves running survives commands and a refresh, and ends with the workspace', async () => {
-  await using repository = new TestRepository({
+  await using repository = await TestRepository.create({
     setup: declared('[ -e pid ] || { sleep 600 & echo $! > pid; }; echo run >> runs'),
   });
   const workspace = await repository.open();
@@ -147,7 +91,7 @@ test('what setup leaves running survives commands and a refresh, and ends with t
 
 test('a repeated setup that fails beside its earlier server passes after this one was stopped', async () => {
   const server = `sh -c 'trap "rmdir lock; exit" TERM; touch started; while :; do sleep 1; done' &`;
-  await using repository = new TestRepository({
+  await using repository = await TestRepository.create({
     setup: declared(
       `mkdir lock || exit 1; rm -f started; ${server} until [ -e started ]; do sleep 0.05; done`,
     ),
@@ -163,7 +107,7 @@ test('a repeated setup that fails beside its earlier server passes after this on
 });
 
 test('a failed install ends the preparation only when the repository has declared it', async () => {
-  await using repository = new TestRepository({ setup: declared('true') });
+  await using repository = await TestRepository.create({ setup: declared('true') });
   const open = (isGuessed: boolean) =>
     repository.open({ plan: { ...repository.plan, install: { run: 'exit 2', key: [], isGuessed } } });
   expect(statuses(await open(false))).toEqual(['install: failed']);
@@ -171,7 +115,7 @@ test('a failed install ends the preparation only when the repository has declare
 });
 
 test('parallel workspaces have their own services; one that has died is named, and a refresh starts it again', async () => {
-  await using repository = new TestRepository(WITH_SERVER, FILES);
+  await using repository = await TestRepository.create(WITH_SERVER, FILES);
   const [one, other] = await Promise.all([repository.open(), repository.open()]);
   const pid = await outputOf(one, ASK);
   expect(await outputOf(other, ASK)).not.toBe(pid);
@@ -198,7 +142,7 @@ test.each([
   ],
   ['trap "" TERM; echo starting; sleep 600', null, /starting\s+\[The service was not ready within 2 s/],
 ])('the service `%s` fails with its output, and setup does not run', async (run, exitCode, output) => {
-  await using repository = new TestRepository({
+  await using repository = await TestRepository.create({
     services: [{ name: 'db', run, ready: 'port' }],
     setup: declared('true'),
   });
@@ -209,33 +153,39 @@ test.each([
   expect(await processesWith('WHOOSH_RUN', repository.run)).toEqual([]);
 });
 
-test('a server that has overwritten its environment ends when its host is killed', async () => {
-  await using repository = new TestRepository({}, FILES);
+test('a server that has overwritten its environment ends when the verifier is killed', async () => {
+  await using repository = await TestRepository.create({}, FILES);
   const { checkout } = await repository.open();
   using reserved = await reservePort();
   const line = `exec env -i ${NODE} server.cjs ${reserved.port}`;
-  const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../../../packages/verifier/src/environment/run-command.ts')};
+  const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../src/environment/run-command.ts')};
     const { noSandbox } = await import(${JSON.stringify(import.meta.resolve('@whoosh/verifier/isolation'))});
     new Command(process.argv[1], { folder: '.', isolation: noSandbox(), environment: {}, run: 'run' }).endWithHost();`;
-  const host = spawn(process.execPath, ['--input-type=module', '-e', script, line], {
+  const verifier = spawn(process.execPath, ['--input-type=module', '-e', script, line], {
     cwd: checkout,
     stdio: 'inherit',
   });
-  await until(() => acceptsConnections(reserved.port)).finally(() => void host.kill('SIGKILL'));
+  await until(() => acceptsConnections(reserved.port)).finally(() => void verifier.kill('SIGKILL'));
   await expect(until(async () => !(await acceptsConnections(reserved.port)))).resolves.toBe(true);
 });
 
 test('a resumed workspace keeps its install, and starts its services and its setup again', async () => {
   const install = { ...declared('echo installed > dependencies'), key: [] };
-  await using repository = new TestRepository(
+  await using repository = await TestRepository.create(
     { ...WITH_SERVER, install, setup: declared(`${ASK} >> setups`) },
     FILES,
   );
   const first = await repository.open();
-  writeFiles(first.checkout, { dependencies: 'changed by the agent' });
+  writeFiles(first.checkout, { dependencies: 'changed by the author' });
   await first[Symbol.asyncDispose]();
   const resumed = await repository.resume(first);
   expect(statuses(resumed)).toEqual(['install: cached', 'service web: passed', 'setup: passed']);
-  expect(readFileSync(join(first.checkout, 'dependencies'), 'utf8')).toBe('changed by the agent');
+  expect(readFileSync(join(first.checkout, 'dependencies'), 'utf8')).toBe('changed by the author');
   expect(await outputOf(resumed, 'sort -u setups | grep -c .')).toBe('2');
+});
+
+test('a command is stopped at its own time limit', async () => {
+  await using repository = await TestRepository.create({}, { 'a.txt': '' });
+  await using workspace = await repository.open();
+  expect(await workspace.run('hangs', 'sleep 5', { timeoutMs: 20 })).toMatchObject({ exitCode: null });
 });

@@ -1,15 +1,11 @@
 /** The checks with real checkouts, workspaces and test runs. */
-import { execFileSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Rest } from '@whoosh/deployed-agent';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { freePort } from '@whoosh/testkit';
-import { createChecks, createEnvironment } from '@whoosh/verifier';
-import { type Repository } from '@whoosh/verifier/git';
 import { afterEach, expect, test } from 'vitest';
-import { resultStore } from '../src/evidence/result-store.ts';
-import { git, TestRepository } from './environment/test-repository.ts';
+import { type ResultStore } from '../src/checks/stored-results.ts';
+import { TestRepository } from './test-repository.ts';
 
 const NODE = JSON.stringify(process.execPath);
 let resources = new AsyncDisposableStack();
@@ -17,12 +13,6 @@ afterEach(async () => {
   await resources.disposeAsync();
   resources = new AsyncDisposableStack();
 });
-
-function restore(cwd: string): Promise<string[]> {
-  const paths = execFileSync('git', ['diff', '--name-only', 'HEAD'], { cwd, encoding: 'utf8' });
-  execFileSync('git', ['reset', '-q', '--hard'], { cwd });
-  return Promise.resolve(paths.split('\n').filter((path) => path !== ''));
-}
 
 async function open(
   lines: Record<string, string>,
@@ -36,41 +26,32 @@ async function open(
     isLinter: name.endsWith('linter'),
     reports: ['out/*'],
   }));
-  const repository = resources.use(new TestRepository({ checks, ...plan }, files));
-  const options = repository.options();
+  const repository = resources.use(await TestRepository.create({ checks, ...plan }, files));
   const background = resources.use(await repository.open());
   const store = { results: new Map<string, string>(), isAway: false };
-  const rest: Pick<Rest, 'baseResult' | 'storeBaseResult'> = {
-    async baseResult({ commit, digest }) {
-      if (store.isAway) throw new Error('The gateway is away.');
+  const results: ResultStore = {
+    async read({ commit, digest }) {
+      if (store.isAway) throw new Error('The store is away.');
       return store.results.get(commit + digest) ?? null;
     },
-    async storeBaseResult({ commit, digest, result }) {
-      if (store.isAway) throw new Error('The gateway is away.');
+    async write({ commit, digest }, result) {
+      if (store.isAway) throw new Error('The store is away.');
       store.results.getOrInsert(commit + digest, result);
     },
   };
-  const folder = join(repository.folder, 'checks');
-  const environment = resources.use(createEnvironment(options));
-  const source = { ...repository.source, restore };
-  const treeOf = async (commit: string) => git(repository.objects, 'rev-parse', `${commit}^{tree}`).trim();
+  const folder = join(repository.folder, 'verifier');
   return {
     store,
-    folder,
+    folder: join(folder, 'checks'),
     countBaseRuns: () =>
       repository.transcript.filter(
         ({ title, status }) => title?.includes('without the change') && status === 'running',
       ).length,
-    /** Commits the files, and checks them as a new task would. */
+    /** Commits the files, and checks them with a new verifier. */
     check: (changed: Record<string, string>) =>
-      createChecks({
-        ...options,
-        environment,
-        source,
-        folder,
-        store: resultStore(rest, 'task'),
-        repository: { treeOf } as Repository,
-      }).run({ head: repository.commit(changed), base: repository.main }, background),
+      repository
+        .openVerifier({ folder, store: results })
+        .checks.run({ head: repository.commit(changed), base: repository.main }, background),
   };
 }
 
@@ -202,7 +183,7 @@ test.each([
   expect(JSON.stringify(results)).toContain('no package');
 });
 
-test("does not test the agent's server when the setup uses a fixed port", async () => {
+test("does not test the author's server when the setup uses a fixed port", async () => {
   const port = await freePort();
   const server = `require('http').createServer((_, r) => r.end(require('fs').readFileSync('answer'))).listen(${port}, '127.0.0.1');`;
   const ask = `curl -fsS --noproxy '*' http://127.0.0.1:${port}`;
