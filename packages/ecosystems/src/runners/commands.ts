@@ -1,0 +1,33 @@
+/** What a command line says about the runners that it starts. */
+import { RUNNERS } from './list.ts';
+import { OTHER_COMMANDS, PRINTED_SCRIPT, RUNNER_WRAPPER, TEST_SCRIPT } from './other-tools.ts';
+import { findAll } from './report.ts';
+
+const COMMANDS = [...RUNNERS.flatMap(({ command }) => command?.source ?? []), RUNNER_WRAPPER.source].join(
+  '|',
+);
+/** Example: `npx jest --ci`, but not `cat jest.config.js`. */
+const STARTS_RUNNER = new RegExp(String.raw`\b(?:${COMMANDS})(?![\w./-])`);
+/** Example: `node node_modules/mocha/bin/_mocha`. */
+const NAMES_RUNNER = new RegExp(String.raw`(?:\b|_)(?:${COMMANDS}|${OTHER_COMMANDS.source})\b`);
+/** Examples: `-failfast` and `--bail=1`, but not `--bail=0`. */
+const FAIL_FAST = /(?:^|\s)(?:--?fail-?fast|--bail)\b(?![= ](?:0|false))/;
+
+/** Whether the command starts a runner whose results WHOOSH would see. */
+export function startsRunner(command: string): boolean {
+  return STARTS_RUNNER.test(command);
+}
+
+/** Whether the command names any runner, or a script for tests. */
+export function mayRunTests(command: string): boolean {
+  return NAMES_RUNNER.test(command) || TEST_SCRIPT.test(command);
+}
+
+export function stopsAtFirstFailure(command: string): boolean {
+  return FAIL_FAST.test(command) || RUNNERS.some(({ failFast }) => failFast?.test(command));
+}
+
+/** Returns the scripts that an output shows as started. */
+export function printedScripts(lines: readonly string[]): string[] {
+  return findAll(lines, PRINTED_SCRIPT);
+}

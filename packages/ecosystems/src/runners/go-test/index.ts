@@ -1,0 +1,29 @@
+import { type Runner } from '../runner.ts';
+import { functionNames, joinWords } from '../words.ts';
+import { readGo, withoutPassedGoTests } from './output.ts';
+
+export const goTest: Runner = {
+  name: 'go-test',
+  command: /go test/,
+  variables({ titles, isRepeat }, present) {
+    const functions = functionNames(titles);
+    // Only `go test` obeys the flags with the prefix `test.`.
+    return {
+      GOFLAGS: joinWords(
+        present['GOFLAGS'],
+        '-test.v',
+        isRepeat && '-count=1',
+        functions && `-test.run=^(${functions.join('|')})$`,
+      ),
+    };
+  },
+  choice: { by: 'name', files: /\.go$/ },
+  readers: [readGo],
+  shorten: withoutPassedGoTests,
+  names: { subtestSeparator: '/' },
+  messages: {
+    // Example: `    abs_test.go:7: got -1`.
+    testError: /^ +\w+_test\.go:\d+: .*/,
+    skippedTest: /--- SKIP: /,
+  },
+};

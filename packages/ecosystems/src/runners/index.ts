@@ -1,0 +1,36 @@
+export { mayRunTests, printedScripts, startsRunner, stopsAtFirstFailure } from './commands.ts';
+export { RUNNERS } from './list.ts';
+export {
+  isLinterAsTest,
+  isReportedAs,
+  nameForChoice,
+  ownName,
+  titleInSource,
+  withoutParentTests,
+} from './names.ts';
+export { numbering, splitLines, type TestReport } from './report.ts';
+export {
+  runnerFiles,
+  runnerRequest,
+  runnerVariables,
+  type WantedTests,
+  withRunnerOptions,
+} from './request.ts';
+export {
+  countNonTests,
+  hasExitedEarly,
+  hasRunnerMessage,
+  readOutput,
+  readReportFiles,
+  REPORT_FILES,
+  runnerMessages,
+  shortenOutput,
+} from './results.ts';
+export { type Runner } from './runner.ts';
+export {
+  ignoresTestFailures,
+  isRunnerSettingsFile,
+  isRunnerSetupFile,
+  RUNNER_MANIFEST_KEYS,
+  runnerSections,
+} from './settings.ts';

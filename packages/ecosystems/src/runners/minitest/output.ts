@@ -1,0 +1,25 @@
+import { findAll, hasLine, type Reader, sumOf } from '../report.ts';
+
+/**
+ * The output names only failures.
+ *
+ *       1) Failure:
+ *     MathTest#test_adds [test/math_test.rb:5]:
+ *     2 runs, 2 assertions, 1 failures, 0 errors, 0 skips
+ */
+export const readMinitest: Reader = (lines) => {
+  const summaries = findAll(lines, /^\d+ runs, \d+ assertions, .*/);
+  if (summaries.length === 0) return undefined;
+  const failures = lines.flatMap((line, index) =>
+    /^(?: +\d+\) )?(?:Failure|Error):$/.test(line)
+      ? findAll(lines.slice(index + 1, index + 2), /^(.+#.+?)(?: \[.*\])?:$/).map((name) => ({ name }))
+      : [],
+  );
+  const failed = sumOf(summaries, /(\d+) failures/) + sumOf(summaries, /(\d+) errors/);
+  return {
+    passed: sumOf(summaries, /(\d+) runs/) - failed - sumOf(summaries, /(\d+) skips/),
+    failures,
+    isComplete: failures.length === failed,
+    isStopped: hasLine(lines, /^Interrupted\. Exiting/),
+  };
+};

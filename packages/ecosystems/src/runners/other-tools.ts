@@ -1,0 +1,25 @@
+/** Tools of which WHOOSH knows only a name or a file. Their tests count singly when they write one of the shared formats. */
+import { type RunnerSettings } from './runner.ts';
+
+/** tox prints the output of the runner that it starts. */
+export const RUNNER_WRAPPER = /tox/;
+
+export const OTHER_COMMANDS = /nextest|tap|nox|prove|phpunit/;
+
+export const OTHER_SETTINGS: RunnerSettings = {
+  // Examples: `playwright.config.ts`, `phpunit.xml.dist` and `tsconfig.spec.json`.
+  files:
+    /^(?:(?:karma|playwright|cypress)(?:[.-][\w.-]+)?\.(?:config|conf|workspace)\.\w+|\.taprc|phpunit\.xml(?:\.dist)?|nextest\.toml|tsconfig\.(?:test|spec)\.json)$/,
+  manifestKey: 'tap',
+};
+
+/** A script or target with `test` in its name, such as `./test.sh` and `npm run test:unit`, but not `npm run test:types`. */
+export const TEST_SCRIPT =
+  /^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
+
+/** A package manager prints the script that it runs, as in `> eslint . && mocha`. Gradle's `> Task :test` and Jest's `> 7 | code` are none. */
+export const PRINTED_SCRIPT = /^[>$] (?!Task |\d+ \|)(.+)$/;
+
+/** The words before a program that pass all later words on to it, such as `env CI=1 timeout 10m ` and `uv run --frozen `. */
+export const LAUNCHERS =
+  /^(?:(?:env|exec|time|timeout|nice|xvfb-run|(?:ba)?sh(?! +-\w*c)|(?:uv|poetry|pipenv|pdm|hatch) run|bundle exec) +(?:(?:-|\d|\w+=)\S* +)*)*/;

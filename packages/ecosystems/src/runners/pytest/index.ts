@@ -1,0 +1,45 @@
+import { type Runner } from '../runner.ts';
+import { functionNames, joinWords } from '../words.ts';
+import { readPytest } from './output.ts';
+
+/** A command without a redirection or an option that hides the summary, such as `uv run pytest -q`. */
+const ALWAYS_REPORTS =
+  /^(?!.*(?:[>|]| -qq| --(?:co\b|collect-only|version|help)))(?:.*(?: -m| run|&&) |\S*\/)?pytest(?: |$)/;
+
+export const pytest: Runner = {
+  name: 'pytest',
+  command: /pytest/,
+  variables({ folder, titles }, present) {
+    const functions = functionNames(titles);
+    return {
+      PYTEST_ADDOPTS: joinWords(
+        present['PYTEST_ADDOPTS'],
+        `--junitxml="${folder}/pytest.xml"`,
+        '--continue-on-collection-errors',
+        functions && `-k "${functions.join(' or ')}"`,
+      ),
+    };
+  },
+  choice: { by: 'name', files: /\.py$/ },
+  readers: [readPytest],
+  hasExitedEarly: ({ command, reports }) => reports.length === 0 && ALWAYS_REPORTS.test(command),
+  // Example: `app.py::mypy`.
+  names: { linter: /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i },
+  messages: {
+    unloadedFile: /ERROR collecting/,
+    timeout: /Failed: Timeout/i,
+    // Example: `pytest: error: unrecognized arguments: --cov=shop`.
+    missingPlugin: /error: unrecognized arguments: --[\w-]+/,
+    // Example: `fixture 'mocker' not found`.
+    missingDependency: /fixture '(\w+)' not found/,
+    // Example: `ERROR test_a.py::test_rows`.
+    failureHeading: /^ERROR\b/,
+  },
+  settings: {
+    // Example: `pytest.ini`.
+    files: /^\.?pytest\.(?:ini|toml)$/,
+    setupFiles: /^conftest\.py$/,
+    // Examples: `[tool.pytest.ini_options]` and `[tool:pytest]`, each up to the next section.
+    section: { files: ['pyproject.toml', 'setup.cfg'], pattern: /^\[tool[.:]pytest[^\n]*(?:\n(?!\[).*)*/gm },
+  },
+};

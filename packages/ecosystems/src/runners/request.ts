@@ -1,0 +1,83 @@
+/** Asks the runners of a check to name every test, and to run only chosen ones. */
+import { type Command, parse, type Statement } from 'unbash';
+import { RUNNERS } from './list.ts';
+import { ownName } from './names.ts';
+import { LAUNCHERS } from './other-tools.ts';
+import { PRELOAD_FILE, preloadSource, preloadVariables } from './preload.ts';
+import { type RunnerOption, type RunnerRequest, type Variables } from './runner.ts';
+import { joinWords } from './words.ts';
+
+export interface WantedTests {
+  /** The names of the tests to run. A runner that cannot choose them runs all. */
+  readonly only?: readonly string[] | undefined;
+  readonly isRepeat?: boolean;
+}
+
+export function runnerRequest(folder: string, { only = [], isRepeat = false }: WantedTests): RunnerRequest {
+  return { folder, only, titles: only.map(ownName), isRepeat };
+}
+
+/** Returns the files that the folder of a request needs, by their names. */
+export function runnerFiles(): Record<string, string> {
+  return { [PRELOAD_FILE]: preloadSource(RUNNERS.flatMap(({ preload }) => preload ?? [])) };
+}
+
+/** Returns the variables that change. */
+export function runnerVariables(present: Variables, request: RunnerRequest): Variables {
+  const { folder, only, titles } = request;
+  return RUNNERS.reduce(
+    (changed, { variables }) => Object.assign(changed, variables?.(request, { ...present, ...changed })),
+    preloadVariables(folder, { titles, parts: only.flatMap((name) => name.split(' › ')) }, present),
+  );
+}
+
+/** Adds options to each command of a shell line that starts a runner. A line with a syntax error stays as it is. */
+export function withRunnerOptions(line: string, request: RunnerRequest): string {
+  const script = parse(line);
+  if ((script.errors ?? []).length > 0) return line;
+  const options = RUNNERS.flatMap((runner) => runner.options?.(request) ?? []);
+  // The last command changes first, so that the earlier positions stay valid.
+  return script.commands
+    .flatMap(simpleCommands)
+    .reduceRight((text, command) => withOptions(text, command, options), line);
+}
+
+function simpleCommands(node: Statement | Statement['command']): Command[] {
+  switch (node.type) {
+    case 'Command':
+      return [node];
+    case 'Statement':
+      return simpleCommands(node.command);
+    case 'AndOr':
+    case 'Pipeline':
+      return node.commands.flatMap(simpleCommands);
+    case 'Subshell':
+    case 'BraceGroup':
+      return node.body.commands.flatMap(simpleCommands);
+    default:
+      return [];
+  }
+}
+
+function withOptions(line: string, { name, suffix }: Command, options: readonly RunnerOption[]): string {
+  if (name === undefined) return line;
+  const { end } = suffix.at(-1) ?? name;
+  const start = name.pos + (LAUNCHERS.exec(line.slice(name.pos, end))?.[0].length ?? 0);
+  const word = [name, ...suffix].find(({ pos }) => pos === start);
+  if (word === undefined) return line;
+  const program = programName(line.slice(word.pos, word.end));
+  const original = program + line.slice(word.end, end);
+  let text = original;
+  for (const { command, unless, first, last } of options) {
+    const matched = command.exec(original)?.[0];
+    if (matched === undefined || unless?.test(original) || /^\S/.test(original.slice(matched.length)))
+      continue;
+    text = joinWords(matched, first, text.slice(matched.length).trimStart(), last);
+  }
+  return line.slice(0, word.end) + text.slice(program.length) + line.slice(end);
+}
+
+/** The last name in the word counts: `"$HOME/bin/mvn"`, `${MVN:-mvn}` and `"$(test -x mvnw && echo ./mvnw || echo mvn)"` all give `mvn`. */
+function programName(word: string): string {
+  return word.match(/\w[\w.-]*/g)?.at(-1) ?? word;
+}
