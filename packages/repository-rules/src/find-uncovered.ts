@@ -2,49 +2,14 @@
  * Finds the changed source that no guessed check covers. A file belongs to the nearest folder with a manifest of its language. That project is
  * covered when it has a check, when it is a member of a project with a check, or when the output of the checks shows that they have entered it.
  */
+import { SOURCE_KINDS, type SourceKind } from '@whoosh/ecosystems';
 import { type CheckedProject } from './plan.ts';
-import { NOT_THE_PRODUCT } from './recognise/find-projects.ts';
+import { mayHoldProduct } from './recognise/find-projects.ts';
 
-interface Language {
-  readonly source: RegExp;
-  readonly manifest: RegExp;
-  /** Projects in other languages have such files too, such as the scripts of a page or a native extension. */
-  readonly isEmbedded?: boolean;
-  /** The checks of a workspace build each member, also one without tests. */
-  readonly isCompiled?: boolean;
-}
-
-const LANGUAGES: readonly Language[] = [
-  {
-    source: /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/,
-    manifest: /^(?:package\.json|deno\.jsonc?)$/,
-    isEmbedded: true,
-  },
-  { source: /\.py$/, manifest: /^(?:pyproject\.toml|setup\.(?:py|cfg)|Pipfile|requirements.*\.txt)$/ },
-  { source: /\.go$/, manifest: /^go\.mod$/, isCompiled: true },
-  { source: /\.rs$/, manifest: /^Cargo\.toml$/, isCompiled: true },
-  {
-    source: /\.(?:java|kt|scala|groovy)$/,
-    manifest: /^(?:pom\.xml|build\.sbt|(?:build|settings)\.gradle(?:\.kts)?)$/,
-    isCompiled: true,
-  },
-  {
-    source: /\.(?:c|cc|cpp|cxx|h|hpp)$/,
-    manifest: /^(?:CMakeLists\.txt|meson\.build)$/,
-    isEmbedded: true,
-    isCompiled: true,
-  },
-  { source: /\.e?rb$/, manifest: /^Gemfile$|\.gemspec$/ },
-  { source: /\.php$/, manifest: /^composer\.json$/ },
-  { source: /\.[cf]s$/, manifest: /\.[cf]sproj$/ },
-  { source: /\.exs?$/, manifest: /^mix\.exs$/ },
-  { source: /\.swift$/, manifest: /^Package\.swift$/ },
-  { source: /\.dart$/, manifest: /^pubspec\.yaml$/ },
-  { source: /\.zig$/, manifest: /^build\.zig$/ },
-];
-
+/** Matches `README.md`, `.editorconfig` and `testdata/a.json`. */
 const NO_SOURCE =
   /\.(?:mdx?|rst|adoc|png|jpe?g|gif|svg|webp|ico)$|(?:^|\/)(?:\.|LICEN[CS]E|(?:testdata|fixtures|__fixtures__|vendor)\/)/;
+/** Matches the paths below `tests/`, and names with `test_` or `.spec.`. */
 const TEST_FILE = /(?:^|\/)(?:(?:tests?|__tests__|spec)\/|tests?[_.])|[._-](?:test|spec)\.\w+$/;
 
 export interface CoverageFacts {
@@ -60,24 +25,26 @@ export interface CoverageFacts {
 /** Returns the changed files by the folders of their projects. Outside of such a folder, the first part of the path stands for it. */
 export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
   const manifests = new Map(
-    LANGUAGES.map((language) => [
+    SOURCE_KINDS.map((language) => [
       language,
       new Set(facts.paths.filter((path) => language.manifest.test(fileName(path))).map(parentFolder)),
     ]),
   );
   const known = new Map<string, boolean>();
-  const covers = (folder: string, language: Language): boolean =>
-    known.getOrInsertComputed(`${language.source.source} ${folder}`, () =>
+  const covers = (folder: string, language: SourceKind): boolean =>
+    known.getOrInsertComputed(`${language.ending.source} ${folder}`, () =>
       isCovered(folder, language, facts),
     );
   const uncovered = new Map<string, string[]>();
   for (const path of facts.changed.filter((each) => !NO_SOURCE.test(each))) {
     const [top = path] = path.split('/');
-    const own = LANGUAGES.find(({ source, manifest }) => source.test(path) || manifest.test(fileName(path)));
-    const languagesIn = (folder: string): Language[] =>
-      (own ? [own] : LANGUAGES).filter((language) => manifests.get(language)?.has(folder));
+    const own = SOURCE_KINDS.find(
+      ({ ending, manifest }) => ending.test(path) || manifest.test(fileName(path)),
+    );
+    const languagesIn = (folder: string): SourceKind[] =>
+      (own ? [own] : SOURCE_KINDS).filter((language) => manifests.get(language)?.has(folder));
     const folder = foldersAbove(path).find((each) => languagesIn(each).length > 0);
-    if (!folder && (own === undefined || NOT_THE_PRODUCT.test(top))) continue;
+    if (!folder && (own === undefined || !mayHoldProduct(top))) continue;
     const isChecked =
       folder === undefined
         ? facts.projects.some(
@@ -91,7 +58,7 @@ export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
 
 function isCovered(
   folder: string,
-  language: Language,
+  language: SourceKind,
   { projects, paths, reported }: CoverageFacts,
 ): boolean {
   const above = projects.filter((project) => isBelow(`${folder}/`, project.folder));
@@ -102,7 +69,7 @@ function isCovered(
     )
   )
     return true;
-  const allTests = paths.filter((path) => language.source.test(path) && TEST_FILE.test(path));
+  const allTests = paths.filter((path) => language.ending.test(path) && TEST_FILE.test(path));
   const tests = allTests.filter((path) => isBelow(path, folder));
   return above.some((project) => {
     const prefix = project.folder && `${project.folder}/`;
@@ -110,7 +77,7 @@ function isCovered(
     const isMember = hasLanguage(project, language) && project.members.some((glob) => matches(inside, glob));
     const hasCommonTests = allTests.some((path) => path.startsWith(`${prefix}test`));
     if (isMember && (language.isCompiled || tests.length > 0 || hasCommonTests)) return true;
-    // npm prints a script such as `> cd client && npm test`, and pytest names `api/test_tax.py` as `api.test_tax`.
+    // For example, npm prints a script such as `> cd client && npm test`, and pytest names `api/test_tax.py` as `api.test_tax`.
     const words =
       reported.match(/^[>$] .*/gm)?.flatMap((line) => line.split(/\/?(?:[\s=;]|$)(?:\.\/)?/)) ?? [];
     const stems = tests.map((path) => path.slice(prefix.length).replace(/\.\w+$/, ''));
@@ -123,8 +90,8 @@ function isCovered(
   });
 }
 
-function hasLanguage({ extension }: CheckedProject, language: Language | undefined): boolean {
-  return extension === undefined || language?.source.test(extension) === true;
+function hasLanguage({ extension }: CheckedProject, language: SourceKind | undefined): boolean {
+  return extension === undefined || language?.ending.test(extension) === true;
 }
 
 /** Workspaces name their members as in `./packages/*` and `apps/**`. */

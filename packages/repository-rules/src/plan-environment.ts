@@ -1,3 +1,4 @@
+import { fetchesTools, type Folder, quote } from '@whoosh/ecosystems';
 import { type RulesFile } from './file/rules-file.ts';
 import {
   type Check,
@@ -10,7 +11,7 @@ import {
 import { planLinters } from './plan-linters.ts';
 import { planTools } from './plan-tools.ts';
 import { findProjects, type FoundProject, PROJECTS_MAX } from './recognise/find-projects.ts';
-import { Folder, quote } from './recognise/project.ts';
+import { RepositoryFolder } from './recognise/repository-folder.ts';
 import { readVersionFiles } from './recognise/version-files.ts';
 
 const NAME_CHARACTERS_MAX = 80;
@@ -19,7 +20,7 @@ const NOTICES_MAX = 10;
 /**
  * What the file sets, completed by what the other files of the repository show.
  *
- * @param today a date such as 2027-01-31. It decides which release of Node.js is the newest LTS release. Without it, this is 26
+ * @param today a date such as 2027-01-31. The date decides which version a name such as `lts/*` means
  */
 export function planEnvironment(
   file: RulesFile,
@@ -32,18 +33,16 @@ export function planEnvironment(
   const installed = projects.filter(
     ({ ownSetup }) => file.install === undefined && !ownSetup?.test(file.setup || ''),
   );
-  const root = new Folder(files, '');
+  const root = new RepositoryFolder(files, '');
   const linted = planLinters(file, root, projects, installed);
   const folders = new Set([root, ...projects.map(({ folder }) => folder).filter(({ name }) => name !== '')]);
   const pins = [...folders].map((folder) => readVersionFiles(folder, today));
-  const fetchesTools = /\bnpm +(i|install) +(-g|--global)\b|\bcorepack\b/.test(
-    JSON.stringify([file.install, file.setup]),
-  );
+  const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
   const { tools, recognised } = planTools(file.tools, [
     ...pins.flatMap((it) => it.tools),
     ...projects.flatMap((project) => project.tools),
     ...projects.flatMap((project) =>
-      installed.includes(project) || fetchesTools ? [] : (project.toolsOfOwnInstall ?? []),
+      installed.includes(project) || hasOwnTools ? [] : (project.toolsOfOwnInstall ?? []),
     ),
   ]);
   const env = projects.flatMap((project) => Object.entries(project.env ?? {}));
@@ -154,7 +153,7 @@ function checkedProject(project: FoundProject): CheckedProject {
   return { folder: folder.name, extension, members, checks: guessedChecks(project).map(({ name }) => name) };
 }
 
-/** To repeat a check on the base, the host also runs all checks before it. */
+/** To repeat a check on the base, the verifier also runs all checks before it. */
 function lintersLast(one: Check, other: Check): number {
   return Number(one.isLinter ?? false) - Number(other.isLinter ?? false);
 }

@@ -1,8 +1,7 @@
+import { type Folder, LINT_RULES, type Linter, type ProjectCheck } from '@whoosh/ecosystems';
 import { type RulesFile } from './file/rules-file.ts';
-import { findLinters, type Linter } from './recognise/find-linters.ts';
+import { findLinters } from './recognise/find-linters.ts';
 import { type FoundProject } from './recognise/find-projects.ts';
-import { isPlain } from './recognise/lint-commands.ts';
-import { type Folder, type ProjectCheck } from './recognise/project.ts';
 
 const LINTERS_MAX = 8;
 /** With these limits, the sentence fits into one notice. */
@@ -23,21 +22,14 @@ export function planLinters(
   projects: readonly FoundProject[],
   installed: readonly FoundProject[],
 ): PlannedLinters {
-  const ofManifests = projects.flatMap(({ folder, linters = [] }) =>
-    linters.map((command) => ({
-      command,
-      file: folder.pathOf('package.json'),
-      folder: folder.name,
-      standsAlone: true,
-    })),
-  );
+  const ofManifests = projects.flatMap(({ linters = [] }) => linters);
   const folders = new Map([root, ...projects.map(({ folder }) => folder)].map((it) => [it.name, it]));
   const added = new Map<string, { readonly project: FoundProject; readonly check: ProjectCheck }>();
   const notRun = new Map<string, Linter>();
   for (const linter of [...findLinters(root, [...folders.values()]), ...ofManifests]) {
     const { command, folder, standsAlone } = linter;
     const lines = projects
-      .filter((project) => project.folder.name === folder && isPlain(command))
+      .filter((project) => project.folder.name === folder && LINT_RULES.isPlain(command))
       .map((project) => ({ project, run: project.lintLine?.(command, installed.includes(project)) }));
     const { project, run } = lines.find((it) => it.run !== undefined) ?? {};
     const key = `${folder}\n${run ?? command}`;

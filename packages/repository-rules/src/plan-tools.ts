@@ -1,7 +1,6 @@
+import { packageName, type ToolNeed } from '@whoosh/ecosystems';
 import { type RulesFile } from './file/rules-file.ts';
 import { type Tool } from './plan.ts';
-import { type ToolNeed } from './recognise/tool-needs.ts';
-import { packageName } from './tool-names.ts';
 
 /**
  * The tools of the file, and the needed ones that it does not name.

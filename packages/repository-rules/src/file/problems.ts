@@ -1,6 +1,6 @@
+import { CONDA_NAMES, packageName } from '@whoosh/ecosystems';
 import { nearestName } from '@whoosh/stdx';
 import { type Problem } from '@whoosh/yaml-files';
-import { CONDA_NAMES, packageName } from '../tool-names.ts';
 import { type RulesFile } from './rules-file.ts';
 
 /** Finds the mistakes that a schema cannot express. */

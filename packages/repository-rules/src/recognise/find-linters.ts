@@ -1,36 +1,29 @@
-/** Finds the lint and type commands in workflows, Makefiles and tox.ini. */
-import { make } from './ecosystems/make.ts';
-import { iniList } from './ecosystems/python-requirements.ts';
-import { commandsOf, isLintCommand, isPlain, LINT_NAME, NO_CHECK } from './lint-commands.ts';
-import { type Folder, keysAt, textAt, textsAt, valueAt } from './project.ts';
+/** Finds the lint and type commands in workflows, and in the files of task runners. */
+import {
+  commandsOf,
+  findDeclaredLinters,
+  type Folder,
+  isLintAction,
+  keysAt,
+  LINT_RULES,
+  type Linter,
+  textAt,
+  textsAt,
+  valueAt,
+} from '@whoosh/ecosystems';
 
 export const WORKFLOWS = /^\.(gitea|forgejo|github)\/workflows\/[^/]+\.ya?ml$/;
 const EVENTS = new Set(['push', 'pull_request', 'pull_request_target', 'merge_group', 'workflow_call']);
-const LINT_ACTION =
-  /^[\w.-]+\/[\w./-]*(lint|clippy|rustfmt|ruff|black|mypy|pyright|flake8|staticcheck|shellcheck|prek)|^pre-commit\//i;
 /** These actions check commit messages, or only install a program. */
 const OTHER_ACTION = /commit-?lint|setup|install|title/i;
-/** After such a line, the other lines of a script cannot run alone. */
+/** After a line such as `cd web` or `export A=1`, the other lines of a script cannot run alone. */
 const CHANGES_SHELL = /^(cd|pushd|export|source|\.|set \+e|if|for|while|case)( |$)|^\w+=\S*$|<</;
-
-export interface Linter {
-  readonly command: string;
-  readonly file: string;
-  /** The folder in which it runs. Empty for the root. */
-  readonly folder: string;
-  /** False when it needs something of its surroundings, or when its failure does not count there. */
-  readonly standsAlone: boolean;
-  /** The make target or the tox environment that it is a part of. */
-  readonly partOf?: string;
-}
 
 /** @param folders the root, and the folders of projects */
 export function findLinters(root: Folder, folders: readonly Folder[]): Linter[] {
-  const declared = folders.flatMap((folder) => [...ofMakefile(folder), ...ofTox(folder)]);
-  const isDeclared = ({ command, folder }: Linter): boolean => {
-    const name = /(?:^make|\btox -e) ?(\S+)$/.exec(command)?.[1];
-    return name !== undefined && declared.some((it) => it.partOf === name && it.folder === folder);
-  };
+  const declared = folders.flatMap(findDeclaredLinters);
+  const isDeclared = ({ command, folder }: Linter): boolean =>
+    declared.some((it) => it.folder === folder && it.startedBy?.test(command));
   const ofWorkflows = root.paths
     .filter((path) => WORKFLOWS.test(path))
     .flatMap((path) => ofWorkflow(root, path));
@@ -53,14 +46,14 @@ function ofWorkflow(root: Folder, file: string): Linter[] {
       /nightly/.test(`${textAt(step, 'uses')} ${textAt(step, 'with', 'toolchain')}`),
     );
     return steps.flatMap((step): Linter[] => {
-      const [place = ''] = [
+      const [written = ''] = [
         step,
         valueAt(job, 'defaults', 'run'),
         valueAt(workflow, 'defaults', 'run'),
       ].flatMap((it) => textAt(it, 'working-directory') ?? []);
-      const folder = place.replace(/^\.(\/|$)/, '').replace(/\/$/, '');
+      const folder = written.replace(/^\.(\/|$)/, '').replace(/\/$/, '');
       const action = textAt(step, 'uses')?.replace(/@.*/, '') ?? '';
-      if (LINT_ACTION.test(action) && !OTHER_ACTION.test(action))
+      if (isLintAction(action) && !OTHER_ACTION.test(action))
         return [{ command: action, file, folder: '', standsAlone: false }];
       const commands = commandsOf(textAt(step, 'run') ?? '');
       const mayFail = [step, job].some((it) => Boolean(valueAt(it, 'continue-on-error')));
@@ -70,7 +63,7 @@ function ofWorkflow(root: Folder, file: string): Linter[] {
         valueAt(step, 'env') === undefined &&
         !commands.some((it) => CHANGES_SHELL.test(it));
       const linters = commands
-        .filter(isLintCommand)
+        .filter((command) => LINT_RULES.isLintCommand(command))
         .map((command) => ({ command, file, folder, standsAlone }));
       // The name of a step also shows a linter that WHOOSH does not know.
       const title = textAt(step, 'name') ?? '';
@@ -83,29 +76,5 @@ function ofWorkflow(root: Folder, file: string): Linter[] {
         return linters;
       return [{ command: last, file, folder, standsAlone: false }];
     });
-  });
-}
-
-/** A recipe of plain lint commands is used without make. Another one may download or need programs. */
-function ofMakefile(folder: Folder): Linter[] {
-  const path = folder.paths.find((it) => make.reads.test(it)) ?? '';
-  const rules = folder.text(path).matchAll(/^([\w-]+) *:(?![:=])([^=#\n]*)(?:#.*)?$((?:\n\t.*)*)/gm);
-  return [...rules].flatMap(([, target = '', prerequisites = '', recipe = '']) => {
-    if (!LINT_NAME.test(target) || NO_CHECK.test(target)) return [];
-    const commands = commandsOf(recipe.replaceAll('\t@', '')).filter((it) => !it.startsWith('echo '));
-    const standsAlone =
-      prerequisites.trim() === '' && commands.every((it) => isPlain(it) && isLintCommand(it));
-    const source = { file: folder.pathOf(path), folder: folder.name, standsAlone, partOf: target };
-    return (standsAlone ? commands : [`make ${target}`]).map((command) => ({ ...source, command }));
-  });
-}
-
-/** An environment has dependencies of its own, such as type stubs and plugins. So its commands do not stand alone. */
-function ofTox(folder: Folder): Linter[] {
-  const text = folder.text('tox.ini');
-  return [...text.matchAll(/^\[testenv:([\w-]+)\]/gm)].flatMap(([, name = '']) => {
-    if (!LINT_NAME.test(name) && !iniList(text, `testenv:${name}`, 'commands').some(isLintCommand)) return [];
-    const source = { file: folder.pathOf('tox.ini'), folder: folder.name, standsAlone: false, partOf: name };
-    return NO_CHECK.test(name) ? [] : [{ ...source, command: `tox -e ${name}` }];
   });
 }

@@ -1,53 +1,47 @@
+import {
+  type Ecosystem,
+  type Folder,
+  isPackageFolder,
+  LINT_RULES,
+  type Project,
+  RECOGNISED,
+} from '@whoosh/ecosystems';
 import { type RepositoryFiles } from '../plan.ts';
-import { cargo } from './ecosystems/cargo.ts';
-import { cmake } from './ecosystems/cmake.ts';
-import { go } from './ecosystems/go.ts';
-import { gradle } from './ecosystems/gradle.ts';
-import { make } from './ecosystems/make.ts';
-import { maven } from './ecosystems/maven.ts';
-import { node } from './ecosystems/node.ts';
-import { pip } from './ecosystems/pip.ts';
-import { poetry } from './ecosystems/poetry.ts';
-import { uv } from './ecosystems/uv.ts';
 import { WORKFLOWS } from './find-linters.ts';
-import { type Ecosystem, Folder, type Project } from './project.ts';
+import { RepositoryFolder } from './repository-folder.ts';
 import { VERSION_FILES } from './version-files.ts';
 
+const BUILD_TOOLS = RECOGNISED.filter(({ recogniser }) => recogniser.isFallback);
 /** In each language, the first ecosystem that recognises a folder counts. */
-const LANGUAGES: readonly (readonly Ecosystem[])[] = [
-  [node],
-  [uv, poetry, pip],
-  [go],
-  [cargo],
-  [maven, gradle],
+const LANGUAGES = [
+  ...Map.groupBy(
+    RECOGNISED.filter((it) => !BUILD_TOOLS.includes(it)),
+    (it) => it.basedOn ?? it,
+  ).values(),
 ];
-/** Projects of all languages have these files, so they count only where nothing else has a check. */
-const BUILD_TOOLS: readonly Ecosystem[] = [cmake, make];
 
 const FILES_READ_MAX = 150;
 const FOLDERS_MAX = 30;
 export const PROJECTS_MAX = 8;
 
-const MANIFEST =
-  /^([^/]+)\/(package\.json|pyproject\.toml|setup\.py|requirements[^/]*\.txt|go\.mod|Cargo\.toml|pom\.xml|(build|settings)\.gradle(\.kts)?|CMakeLists\.txt|(GNUm|M|m)akefile)$/;
 /** The name becomes a part of commands, glob patterns and Markdown. */
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_. -]{0,99}$/u;
-export const NOT_THE_PRODUCT =
-  /^(docs?|documentation|website|site|examples?|samples?|demos?|playground|bench(es|marks?)?|perf|fuzz(ing)?|e2e|(.*[-_])?tests?|testdata|fixtures|templates?|scripts?|tools|ci|contrib|vendor|deps|external|(third|3rd)[-_]?party|node_modules|dist|build)$/i;
+const NOT_THE_PRODUCT =
+  /^(docs?|documentation|website|site|examples?|samples?|demos?|playground|bench(es|marks?)?|perf|fuzz(ing)?|e2e|(.*[-_])?tests?|testdata|fixtures|templates?|scripts?|tools|ci|contrib|vendor|deps|external|(third|3rd)[-_]?party|dist|build)$/i;
 
 export interface FoundProject extends Project {
+  /** The name of its ecosystem. */
+  readonly name: string;
   readonly folder: Folder;
 }
 
 /** The files whose texts `planEnvironment` needs. */
 export function filesToRead(paths: readonly string[]): readonly string[] {
-  const patterns = [
-    VERSION_FILES,
-    WORKFLOWS,
-    ...[...LANGUAGES.flat(), ...BUILD_TOOLS].map(({ reads }) => reads),
-  ];
+  const patterns = [WORKFLOWS, ...RECOGNISED.map(({ recogniser }) => recogniser.reads)];
   const wanted = foldersOf({ paths, texts: new Map() }).flatMap((folder) =>
-    folder.paths.filter((path) => patterns.some((it) => it.test(path))).map((path) => folder.pathOf(path)),
+    folder.paths
+      .filter((path) => VERSION_FILES.includes(path) || patterns.some((it) => it.test(path)))
+      .map((path) => folder.pathOf(path)),
   );
   const depth = (path: string): number => path.split('/').length;
   return [...new Set(wanted)].toSorted((a, b) => depth(a) - depth(b)).slice(0, FILES_READ_MAX);
@@ -77,17 +71,29 @@ export function findProjects(files: RepositoryFiles): readonly FoundProject[] {
 }
 
 function recogniseFirst(ecosystems: readonly Ecosystem[], folder: Folder): FoundProject[] {
-  for (const ecosystem of ecosystems) {
-    const project = ecosystem.recognise(folder);
-    if (project !== undefined) return [{ ...project, folder }];
+  for (const { name, recogniser } of ecosystems) {
+    const project = recogniser.recognise(folder, LINT_RULES);
+    if (project !== undefined) return [{ ...project, name, folder }];
   }
   return [];
 }
 
 function foldersOf(files: RepositoryFiles): [Folder, ...Folder[]] {
-  const names = [...new Set(files.paths.flatMap((path) => MANIFEST.exec(path)?.[1] ?? []))]
-    .filter((name) => PLAIN_NAME.test(name) && !NOT_THE_PRODUCT.test(name))
+  const names = [...new Set(files.paths.flatMap((path) => markedFolder(path) ?? []))]
+    .filter((name) => PLAIN_NAME.test(name) && mayHoldProduct(name))
     .toSorted()
     .slice(0, FOLDERS_MAX);
-  return [new Folder(files, ''), ...names.map((name) => new Folder(files, name))];
+  return [new RepositoryFolder(files, ''), ...names.map((name) => new RepositoryFolder(files, name))];
+}
+
+/** Returns the folder of a file that lies one folder down, and marks a project. */
+function markedFolder(path: string): string | undefined {
+  const [folder, name, deeper] = path.split('/');
+  if (name === undefined || deeper !== undefined) return undefined;
+  return RECOGNISED.some(({ recogniser }) => recogniser.marker.test(name)) ? folder : undefined;
+}
+
+/** Returns false for a folder such as `docs`, `examples` or `vendor`. */
+export function mayHoldProduct(name: string): boolean {
+  return !NOT_THE_PRODUCT.test(name) && !isPackageFolder(name);
 }

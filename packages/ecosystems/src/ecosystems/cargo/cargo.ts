@@ -1,0 +1,58 @@
+import { keepLines } from '../common/settings.ts';
+import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
+import { type Ecosystem } from '../ecosystem.ts';
+import { cargoRecogniser, RUST } from './recognise.ts';
+
+export const cargo: Ecosystem = {
+  name: 'Cargo',
+  recogniser: cargoRecogniser,
+  programs: [RUST],
+  source: { ending: /\.rs$/, isCompiled: true },
+  files: {
+    manifests: ['Cargo.toml'],
+    locks: ['Cargo.lock'],
+    dependencies: /Cargo\.toml/,
+    build: ['Cargo.toml'],
+    ignored: [
+      '**/target/debug/',
+      '**/target/release/',
+      '**/target/CACHEDIR.TAG',
+      '**/target/.rustc_info.json',
+    ],
+    cacheFolders: ['.cargo', '.rustup', 'target'],
+  },
+  commands: {
+    linter: /cargo( \+\S+)? (clippy|check)/,
+    formatter: /cargo( \+\S+)? fmt|rustfmt/,
+    lintNames: ['clippy'],
+    lintActions: ['clippy', 'rustfmt'],
+  },
+  machine: {
+    variables: ['RUSTUP_TOOLCHAIN', 'RUSTUP_AUTO_INSTALL', 'RUSTUP_DIST_SERVER', 'CARGO_HTTP_CAINFO'],
+    toolchains: ['RUSTUP_HOME'],
+    foldersInHome: { RUSTUP_HOME: '.rustup' },
+    // A repository must not add toolchains to the operator's installation.
+    defaults: { RUSTUP_AUTO_INSTALL: '0' },
+    settings: [{ path: '.cargo/config.toml', keep: cargoSources }],
+    mainProgram: 'cargo',
+  },
+  home: {
+    folders: { CARGO_HOME: '.cargo', CARGO_INSTALL_ROOT: '.cargo' },
+    path: ['.cargo/bin'],
+    installed: ['.cargo/bin', '.cargo/.crates.toml', '.cargo/.crates2.json'],
+  },
+  output: { wrongVersion: /requires rustc \d|not stabilized in this version of Cargo/ },
+  network: {
+    registries: ['index.crates.io', 'static.crates.io', 'crates.io', 'static.rust-lang.org'],
+    storage: GITHUB_SOURCES,
+  },
+};
+
+/** Keeps the addresses in sections such as `[source.crates-io]`. */
+function cargoSources(text: string): string {
+  return text
+    .split(/^(?=\s*\[)/m)
+    .filter((section) => /^\s*\[(?:source\.|registries\.|http\])/.test(section))
+    .map(keepLines(/^(?:\[|(?:replace-with|registry|index|protocol|cainfo)\s*=)/))
+    .join('');
+}

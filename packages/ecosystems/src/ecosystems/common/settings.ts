@@ -1,0 +1,15 @@
+/** Removes the user and the password from each URL in a text. */
+export function withoutLogins(text: string): string {
+  return text.replaceAll(/:\/\/[^\s/]*@/g, '://').replace(/^[^\s/@:]+:[^\s/]*@/, '');
+}
+
+/** Returns a filter that keeps the matching lines of a settings file, without logins. */
+export function keepLines(kept: RegExp): (text: string) => string {
+  return (text) =>
+    text
+      .split('\n')
+      .map((line) => line.trim())
+      .filter((line) => kept.test(line))
+      .map((line) => `${withoutLogins(line)}\n`)
+      .join('');
+}

@@ -1,0 +1,59 @@
+import { keepLines } from '../common/settings.ts';
+import { type PartialEcosystem } from '../ecosystem.ts';
+
+/** The file in which asdf and mise pin any program, with lines such as `ruby 3.3.0`. */
+export const TOOL_VERSIONS = '.tool-versions';
+
+/** What belongs to no language: the system, conda, the version managers asdf and mise, task runners, and conventions. */
+export const general: PartialEcosystem = {
+  name: 'General tools',
+  programs: [
+    { name: 'terraform', version: 'terraform version', lineLength: 1 },
+    { name: 'shellcheck', version: 'shellcheck --version', lineLength: 2 },
+    { name: 'jq', version: 'jq --version', lineLength: 1 },
+  ],
+  files: {
+    locks: ['*.lock', '*-lock.json', '*-lock.yaml', '*.lock.hcl'],
+    build: ['BUILD', 'BUILD.bazel', 'justfile', 'Justfile', 'Taskfile.yml', 'Taskfile.yaml'],
+    ignored: ['.DS_Store'],
+    cacheFolders: ['.cache'],
+  },
+  commands: {
+    taskRunners: ['just', 'task', 'sh', 'bash'],
+    linter: /codespell|shellcheck|(pre-commit|prek) run/,
+    formatter: /terraform fmt/,
+    lintActions: ['shellcheck', 'prek'],
+  },
+  machine: {
+    variables: [
+      'PATH HOME USER LOGNAME LANG LANGUAGE TZ HTTP_PROXY HTTPS_PROXY NO_PROXY',
+      'SSL_CERT_FILE SSL_CERT_DIR NIX_SSL_CERT_FILE CURL_CA_BUNDLE GIT_SSL_CAINFO',
+      'ASDF_DIR MISE_CONFIG_DIR CONDA_CHANNEL_ALIAS',
+    ].flatMap((line) => line.split(' ')),
+    toolchains: ['ASDF_DATA_DIR', 'MISE_DATA_DIR'],
+    foldersInHome: {
+      ASDF_DATA_DIR: '.asdf',
+      MISE_DATA_DIR: '.local/share/mise',
+      MISE_CONFIG_DIR: '.config/mise',
+    },
+    // A repository must not add toolchains to the operator's installation.
+    defaults: { MISE_AUTO_INSTALL: 'false' },
+    checkoutVariables: ['MISE_TRUSTED_CONFIG_PATHS'],
+    settings: [{ path: TOOL_VERSIONS, keep: keepLines(/^[\w-]+\s+\S/) }],
+    etc: ['R'],
+    installationSigns: ['conda-meta', 'Cellar'],
+  },
+  output: { warning: /\[?(?:warn|deprecat)/ },
+  network: {
+    registries: [
+      'conda.anaconda.org',
+      'repo.anaconda.com',
+      'deb.debian.org',
+      'security.debian.org',
+      'archive.ubuntu.com',
+      'security.ubuntu.com',
+      'ports.ubuntu.com',
+      'dl-cdn.alpinelinux.org',
+    ],
+  },
+};

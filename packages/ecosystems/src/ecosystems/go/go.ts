@@ -1,0 +1,48 @@
+import { keepLines } from '../common/settings.ts';
+import { GOOGLE_STORAGE } from '../common/storage-hosts.ts';
+import { type Ecosystem } from '../ecosystem.ts';
+import { GO, GOFMT_CHECK, goRecogniser } from './recognise.ts';
+
+const keep = keepLines(/^GO(?:PROXY|SUMDB|NOSUMDB|NOPROXY|PRIVATE|TOOLCHAIN)=/);
+
+export const go: Ecosystem = {
+  name: 'Go',
+  recogniser: goRecogniser,
+  programs: [GO],
+  source: { ending: /\.go$/, isCompiled: true },
+  files: {
+    manifests: ['go.mod'],
+    locks: ['go.sum', 'go.work.sum'],
+    dependencies: /go\.mod/,
+    rewritten: ['go.mod'],
+    generated: ['*.pb.go'],
+    cacheFolders: ['go'],
+  },
+  commands: {
+    linter: /golangci-lint|go vet|staticcheck/,
+    formatCheck: /\b(gofmt|goimports|gofumpt)( -s)? -[ld]\b/,
+    plain: GOFMT_CHECK,
+    changing: /^gofmt\b.* -w\b/,
+    lintNames: ['vet'],
+    lintActions: ['staticcheck'],
+  },
+  machine: {
+    variables: ['GOTOOLCHAIN', 'GOPROXY', 'GOSUMDB', 'GONOSUMDB', 'GONOPROXY', 'GOPRIVATE'],
+    toolchains: ['GOENV_ROOT', 'GOROOT'],
+    foldersInHome: { GOENV_ROOT: '.goenv' },
+    settings: ['.config/go/env', 'Library/Application Support/go/env'].map((path) => ({ path, keep })),
+    mainProgram: 'go',
+    installationSigns: ['pkg/tool'],
+  },
+  home: {
+    folders: { GOPATH: 'go', GOBIN: 'go/bin' },
+    path: ['go/bin'],
+    installed: ['go/bin'],
+    readOnly: ['go'],
+    // The GOROOT of the machine belongs to another Go.
+    activate: (has) => (has('bin/go') ? { GOROOT: '' } : {}),
+  },
+  output: { wrongVersion: /requires go >= / },
+  // The proxy redirects the downloads of large modules and of toolchains.
+  network: { registries: ['proxy.golang.org', 'sum.golang.org'], storage: [GOOGLE_STORAGE] },
+};

@@ -1,0 +1,93 @@
+import semver from 'semver';
+import {
+  anyVersion,
+  pinnedVersion,
+  type Program,
+  type ToolNeed,
+  versionInRange,
+} from '../common/tool-needs.ts';
+import { type Recogniser } from '../ecosystem.ts';
+import { javaLintLine, jdkRange, OPENJDK, wrapperOr } from '../jvm/project.ts';
+
+export const GRADLE: Program = {
+  name: 'gradle',
+  version: "gradle --version | grep '^Gradle'",
+  lineLength: 1,
+};
+
+const WRAPPER = 'gradle/wrapper/gradle-wrapper.properties';
+
+export const gradleRecogniser: Recogniser = {
+  marker: /^(build|settings)\.gradle(\.kts)?$/,
+  reads: /^(([^/]+\/)?build\.gradle(\.kts)?|gradle\/wrapper\/gradle-wrapper\.properties)$/,
+  recognise(folder) {
+    const evidence = folder.find(
+      'build.gradle.kts',
+      'build.gradle',
+      'settings.gradle.kts',
+      'settings.gradle',
+    );
+    if (evidence === undefined) return undefined;
+    const scripts = folder.paths
+      .filter((path) => gradleRecogniser.reads.test(path))
+      .map((path) => folder.text(path))
+      .join('\n');
+    const version = /gradle-(\d+\.\d+(?:\.\d+)?)/.exec(folder.text(WRAPPER))?.[1];
+    const toolchain = /(?:JavaLanguageVersion\.of|jvmToolchain)\((\d\d?)\)/.exec(scripts)?.[1];
+    const target = /sourceCompatibility *=? *['"]?(?:JavaVersion\.VERSION_)?(?:1[._])?(\d\d?)/.exec(
+      scripts,
+    )?.[1];
+    const runsOn = jdksOfGradle(version);
+    const isApart = toolchain !== undefined && !semver.satisfies(`${Number(toolchain)}.0.0`, runsOn);
+    const apart = isApart ? [toolchainJdk(toolchain, folder.pathOf(evidence))] : [];
+    const range = isApart ? runsOn : (toolchain ?? `${jdkRange(Number(target ?? 8))} ${runsOn}`);
+    const command = `${folder.has('gradlew') ? wrapperOr('gradlew', 'gradle') : 'gradle'} --no-daemon --console=plain`;
+    return {
+      evidence,
+      tools: [
+        versionInRange(OPENJDK, range, folder.pathOf(evidence)),
+        ...apart,
+        pinnedVersion(GRADLE, version ?? '', folder.pathOf(WRAPPER)) ?? anyVersion(GRADLE),
+      ],
+      install: {
+        steps: [...apart.map(announceJdk), `${command} --quiet dependencies`],
+        key: ['**/*.gradle', '**/*.gradle.kts', '**/gradle.properties', '**/*.lockfile', 'gradle/**'],
+      },
+      lintLine: (line) => javaLintLine(/^(\.\/)?gradlew?$/, command, line),
+      ownSetup: /\bgradlew?\b/,
+      extension: '.java',
+      members: ['**'],
+      checks: [
+        {
+          name: 'gradle test',
+          run: `${command} --continue test`,
+          reports: ['**/build/test-results/**/*.xml'],
+        },
+      ],
+    };
+  },
+};
+
+/** The JDK that compiles and tests, when Gradle itself needs another one. */
+function toolchainJdk(version: string, file: string): ToolNeed {
+  const homeVariable = `JDK${version}_HOME`;
+  const probe = `test -x "$${homeVariable}/bin/javac"`;
+  return { spec: `openjdk=${version}`, probe, homeVariable, reason: `the toolchain in \`${file}\`` };
+}
+
+/** In this file, the setting also holds for the commands of the agent. */
+function announceJdk({ homeVariable }: ToolNeed): string {
+  const setting = `org.gradle.java.installations.fromEnv=${homeVariable}`;
+  return `mkdir -p "$GRADLE_USER_HOME" && echo ${setting} >> "$GRADLE_USER_HOME/gradle.properties"`;
+}
+
+/** Gradle does not start on a JDK that is newer than itself, and since version 9 on none before 17. */
+function jdksOfGradle(version: string | undefined): string {
+  const [major = 9, minor = 1] = version?.split('.').map(Number) ?? [];
+  const isBelow = (a: number, b: number): boolean => major < a || (major === a && minor < b);
+  if (isBelow(5, 0)) return '<9';
+  if (isBelow(7, 3)) return '<12';
+  if (isBelow(8, 5)) return '<18';
+  if (isBelow(9, 0)) return '<22';
+  return isBelow(9, 1) ? '>=17 <25' : '>=17';
+}

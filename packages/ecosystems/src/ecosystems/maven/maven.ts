@@ -1,0 +1,42 @@
+import { withoutLogins } from '../common/settings.ts';
+import { type Ecosystem } from '../ecosystem.ts';
+import { jvm } from '../jvm/jvm.ts';
+import { javaOptions } from '../jvm/options.ts';
+import { MAVEN, mavenRecogniser } from './recognise.ts';
+
+export const maven: Ecosystem = {
+  name: 'Maven',
+  basedOn: jvm,
+  recogniser: mavenRecogniser,
+  programs: [MAVEN],
+  files: {
+    manifests: ['pom.xml'],
+    dependencies: /pom\.xml/,
+    build: ['pom.xml', 'mvnw', 'maven.config'],
+    ignored: [
+      '**/target/classes/',
+      '**/target/test-classes/',
+      '**/target/surefire-reports/',
+      '**/target/maven-status/',
+    ],
+    cacheFolders: ['.m2', 'target'],
+  },
+  machine: {
+    variables: ['MVNW_REPOURL'],
+    toolchains: ['MAVEN_HOME', 'M2_HOME'],
+    settings: [{ path: '.m2/settings.xml', keep: mavenMirrors }],
+    etc: ['maven/m2.conf', 'maven/logging'],
+    installationSigns: ['boot'],
+  },
+  home: { folders: { MAVEN_USER_HOME: '.m2' }, derive: javaOptions('MAVEN_OPTS') },
+  output: {
+    prefix: /\[(?:ERROR|INFO)\]/,
+    noise: /To see the full stack trace|Re-run Maven|For more information about the errors|\[Help \d/,
+    wrongVersion: /Detected (?:JDK|Maven) version|requires Maven version/,
+  },
+};
+
+function mavenMirrors(text: string): string {
+  const mirrors = /<mirrors>.*?<\/mirrors>/s.exec(text.replaceAll(/<!--.*?-->/gs, ''))?.[0];
+  return mirrors === undefined ? '' : `<settings>${withoutLogins(mirrors)}</settings>\n`;
+}

@@ -1,0 +1,120 @@
+import { keysAt, textAt, textsAt, valueAt } from '../common/parsed-data.ts';
+import { anyPattern } from '../common/patterns.ts';
+import { type Folder, type LintRules, type Project, type ProjectCheck } from '../common/project.ts';
+import { versionInRange } from '../common/tool-needs.ts';
+import { type Recogniser } from '../ecosystem.ts';
+import { nodeLinters, splitTestScript } from './linters.ts';
+import { managerNames, type PackageManager } from './package-manager.ts';
+import { NODEJS } from './versions.ts';
+
+/** Matches `a.test.ts` and `core/tests/a.js`. */
+const TEST_FILE = /(\.(test|spec)|\/(tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
+
+/**
+ * Makes the recogniser of a package manager for package.json.
+ *
+ * @param describe returns undefined when the project uses another package manager
+ * @param reads the further files whose texts `describe` reads
+ */
+export function packageJsonRecogniser(
+  describe: (folder: Folder) => PackageManager | undefined,
+  reads?: RegExp,
+): Recogniser {
+  const marker = /^package\.json$/;
+  return {
+    marker,
+    reads: anyPattern([marker, reads]),
+    recognise(folder, lint) {
+      const manager = folder.has('package.json') ? describe(folder) : undefined;
+      return manager && describeProject(folder, manager, lint);
+    },
+  };
+}
+
+function describeProject(folder: Folder, manager: PackageManager, lint: LintRules): Project | undefined {
+  const manifest = folder.json('package.json');
+  const isWorkspace = valueAt(manifest, 'workspaces') !== undefined || folder.has('pnpm-workspace.yaml');
+  const dependencies = ['dependencies', 'devDependencies', 'optionalDependencies'].flatMap((kind) =>
+    keysAt(manifest, kind).map((name) => textAt(manifest, kind, name) ?? ''),
+  );
+  const checks = checksOf(folder, manager, lint, isWorkspace);
+  const needsInstall = isWorkspace || dependencies.length > 0 || manager.name !== 'npm';
+  if (!needsInstall && checks.length === 0) return undefined;
+  // A dependency on a folder of the repository is copied by the install.
+  const key = dependencies.some((version) => version.startsWith('file:'))
+    ? ['**']
+    : [isWorkspace ? '**/package.json' : 'package.json', '.npmrc', ...manager.key];
+  return {
+    evidence: manager.evidence,
+    tools: [versionInRange(NODEJS, textAt(manifest, 'engines', 'node'), folder.pathOf('package.json'))],
+    toolsOfOwnInstall: manager.tools,
+    install: needsInstall ? { steps: manager.install, key } : undefined,
+    setup: needsInstall ? manager.setup : [],
+    // A setup such as `pnpm install`, a bare `yarn` or `cp -r /opt/node_modules .` installs by itself.
+    ownSetup: new RegExp(
+      String.raw`\b${managerNames(manager.name)} +(ci|i|install|clean-install)\b|\byarn *($|[;&|]|--)|\bcorepack\b|node_modules(?!\/\.bin)`,
+      'm',
+    ),
+    extension: '.js',
+    members: listMembers(folder, manifest),
+    checks,
+    ...nodeLinters(folder, manager, lint, checks),
+  };
+}
+
+/** Without arguments, `node --test` searches all folders, and does not name the files that it runs. */
+function listMembers(folder: Folder, manifest: unknown): string[] {
+  if (/^node(?: --\S+)* --test(?: --\S+)*$/.test(textAt(manifest, 'scripts', 'test') ?? '')) return ['**'];
+  return [
+    ...textsAt(manifest, 'workspaces'),
+    ...textsAt(manifest, 'workspaces', 'packages'),
+    ...textsAt(folder.yaml('pnpm-workspace.yaml'), 'packages'),
+  ];
+}
+
+function checksOf(
+  folder: Folder,
+  manager: PackageManager,
+  lint: LintRules,
+  isWorkspace: boolean,
+): ProjectCheck[] {
+  const manifest = folder.json('package.json');
+  const name = ['test', 'test:ci', 'test:unit'].find((it) => runsTests(textAt(manifest, 'scripts', it)));
+  const script = textAt(manifest, 'scripts', name ?? '') ?? '';
+  const hasTestFiles = folder.paths.some((path) => TEST_FILE.test(path));
+  let test: string;
+  if (name !== undefined) {
+    test = name === 'test' ? (manager.testScript ?? `${manager.name} test`) : `${manager.name} run ${name}`;
+  } else if (isWorkspace && hasTestFiles) {
+    test = manager.testMembers;
+  } else if (manager.testWithoutScript !== undefined && hasTestFiles) {
+    test = manager.testWithoutScript;
+  } else return [];
+  // After the first failure, the other tests would have no result to compare with the base.
+  const stopsEarly = /\b(mocha|jest)\b[^&|;]* (--bail|-b)( [^&|;]*)?$/.test(script);
+  const run = stopsEarly ? `${test}${manager.beforeOptions ?? ''} --no-bail` : test;
+  const buildsItself = /\bbuild\b/.test(`${script} ${textAt(manifest, 'scripts', 'pretest') ?? ''}`);
+  const needsBuild =
+    textAt(manifest, 'scripts', 'build') !== undefined &&
+    !buildsItself &&
+    (isWorkspace || lacksEntry(folder, manifest));
+  const build = `${manager.name} run build`;
+  const tests = (name !== undefined && !stopsEarly && splitTestScript(manifest, manager, lint, name)) || [
+    { name: test, run },
+  ];
+  return [...(needsBuild ? [{ name: build, run: build }] : []), ...tests];
+}
+
+function runsTests(script: string | undefined): boolean {
+  if (script === undefined) return false;
+  const commands = script.replaceAll(/"[^"]*"|'[^']*'/g, '').split(/[&|;]+/);
+  const isPlaceholder = commands.every((command) => /^(echo\b.*|exit \d+|true|:|)$/.test(command.trim()));
+  return !isPlaceholder && !/--watch(All)?(?![\w=-])/.test(script);
+}
+
+/** Whether the package's entry point is a result of its build. Tests often import it. */
+function lacksEntry(folder: Folder, manifest: unknown): boolean {
+  const entries = JSON.stringify([valueAt(manifest, 'main'), valueAt(manifest, 'exports')]);
+  const top = /"(?:\.\/)?([\w-]+)\/[^"]*\.[cm]?js"/.exec(entries)?.[1];
+  return top !== undefined && !folder.paths.some((path) => path.startsWith(`${top}/`));
+}

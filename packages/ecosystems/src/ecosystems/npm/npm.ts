@@ -1,0 +1,45 @@
+import { textAt } from '../common/parsed-data.ts';
+import { type Folder } from '../common/project.ts';
+import { keepLines } from '../common/settings.ts';
+import { type Ecosystem } from '../ecosystem.ts';
+import { node } from '../node/node.ts';
+import { type PackageManager, TEST_MEMBERS } from '../node/package-manager.ts';
+import { packageJsonRecogniser } from '../node/project.ts';
+
+/** npm takes every package.json, so it is the last of its language in the list. */
+export const npm: Ecosystem = {
+  name: 'npm',
+  basedOn: node,
+  recogniser: packageJsonRecogniser(describeNpm),
+  files: { locks: ['package-lock.json', 'npm-shrinkwrap.json'], cacheFolders: ['.npm'] },
+  commands: { launcher: /npm exec/ },
+  machine: {
+    variables: ['NPM_CONFIG_REGISTRY', 'NPM_CONFIG_CAFILE'],
+    settings: [{ path: '.npmrc', keep: keepLines(/^(?:(?:@[\w.-]+:)?registry|cafile|strict-ssl)\s*=/) }],
+  },
+  home: { folders: { NPM_CONFIG_PREFIX: '.local' } },
+  output: {
+    prefix: /npm (?:error|ERR!)/,
+    noise: /A complete log of this run|Run "npm help/,
+    warning: /npm (?:warn|deprecat)/,
+    wrongVersion: /notsup Required:/,
+  },
+  network: { registries: ['registry.npmjs.org'] },
+};
+
+function describeNpm(folder: Folder): PackageManager {
+  const manifest = folder.json('package.json');
+  const lock = folder.find('npm-shrinkwrap.json', 'package-lock.json');
+  const scripts = ['prepublish', 'prepare'].filter((name) => textAt(manifest, 'scripts', name) !== undefined);
+  return {
+    name: 'npm',
+    exec: 'npm exec --no --',
+    beforeOptions: ' --',
+    evidence: lock ?? 'package.json',
+    tools: [],
+    install: [`npm ${lock === undefined ? 'install --no-package-lock' : 'ci'} --ignore-scripts --no-audit`],
+    key: [lock ?? 'package-lock.json'],
+    setup: ['npm rebuild', ...scripts.map((name) => `npm run ${name}`)],
+    testMembers: TEST_MEMBERS,
+  };
+}

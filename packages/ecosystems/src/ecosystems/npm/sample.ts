@@ -1,0 +1,4 @@
+import { type Sample } from '../../sample.ts';
+import { packageJsonSample } from '../node/sample-project.ts';
+
+export const SAMPLES: readonly Sample[] = [packageJsonSample('npm test')];

@@ -1,0 +1,87 @@
+import { keysAt, valueAt } from '../common/parsed-data.ts';
+import { type Folder } from '../common/project.ts';
+import { quote } from '../common/shell.ts';
+import { type Recogniser } from '../ecosystem.ts';
+import { CREATE_VENV, PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from '../python/project.ts';
+import {
+  filesOfTests,
+  forTests,
+  installSteps,
+  listedPackages,
+  packagesOfTests,
+  REQUIREMENTS,
+  requirementsFiles,
+  testExtras,
+  testGroups,
+} from '../python/requirements.ts';
+
+const PIP = `${VENV_PYTHON} -m pip install`;
+
+export const pipRecogniser: Recogniser = {
+  marker: /^(pyproject\.toml|setup\.py|requirements.*\.txt)$/,
+  reads: new RegExp(`${PYTHON_FILES.source}|${REQUIREMENTS.source}`),
+  recognise(folder, lint) {
+    const pyproject = folder.toml('pyproject.toml');
+    const isProject = valueAt(pyproject, 'project') !== undefined;
+    const isPackage = isProject || folder.has('setup.py') || valueAt(pyproject, 'build-system') !== undefined;
+    const all = folder.paths.filter((path) => REQUIREMENTS.test(path));
+    const main = folder.find('requirements.txt', 'requirements/base.txt');
+    const ofProject = requirementsFiles(folder).filter((path) => /^(requirements\/)?[^/]+$/.test(path));
+    const files = [
+      ...new Set([...(main === undefined ? [] : [main]), ...forTests(ofProject), ...filesOfTests(folder)]),
+    ];
+    const evidence = isPackage
+      ? folder.find(isProject ? 'pyproject.toml' : 'setup.py', 'pyproject.toml')
+      : files[0];
+    if (evidence === undefined || (!isPackage && !folder.paths.some((path) => path.endsWith('.py'))))
+      return undefined;
+
+    const { python, runner, ...project } = pythonProject(folder);
+    const extras = testExtras(folder, [
+      ...keysAt(pyproject, 'project', 'optional-dependencies'),
+      ...keysAt(pyproject, 'tool', 'setuptools', 'dynamic', 'optional-dependencies'),
+      ...keysAt(pyproject, 'tool', 'flit', 'metadata', 'requires-extra'),
+      ...setuptoolsExtras(folder),
+    ]);
+    const groups = testGroups(folder);
+    const more = [...packagesOfTests(folder), ...runner];
+    const steps = [
+      CREATE_VENV,
+      ...installSteps(PIP, files, []),
+      // pip cannot install only the dependencies of a package. The setup installs the package again.
+      ...(isPackage ? [`${PIP} -e ${quote(extras.length === 0 ? '.' : `.[${extras.join(',')}]`)}`] : []),
+      ...(groups.length === 0
+        ? []
+        : [`${PIP} 'pip>=25.1'`, `${PIP} ${groups.map((it) => `--group ${it}`).join(' ')}`]),
+      ...installSteps(PIP, [], more),
+    ];
+    const copiesFolder = all.some((file) => /^(\.{1,2}\/\w|file:|\.\s*$)/m.test(folder.text(file)));
+    return {
+      ...project,
+      evidence,
+      tools: [python],
+      install: {
+        steps,
+        key: copiesFolder
+          ? ['**']
+          : ['pyproject.toml', 'setup.py', 'setup.cfg', '*constraints*.txt', ...new Set([...all, ...files])],
+      },
+      setup: isPackage ? [`${PIP} -e .`] : [],
+      lintLine: pythonLintLine(folder, lint, [
+        ...files.map((file) => folder.text(file)),
+        ...listedPackages(folder, extras, groups),
+        ...more,
+      ]),
+    };
+  },
+};
+
+/** pip only warns about an extra that does not exist, so a wrong match does no harm. */
+function setuptoolsExtras(folder: Folder): string[] {
+  const inCode = /extras_require/i.test(folder.text('setup.py'))
+    ? folder.text('setup.py').matchAll(/\b(\w{1,20})['"]\]? *[:=]/g)
+    : [];
+  const section =
+    /^\[options\.extras_require\]\n((?:(?!\[).*\n?)*)/m.exec(folder.text('setup.cfg'))?.[1] ?? '';
+  return [...new Set([...inCode, ...section.matchAll(/^([\w-]+) *=/gm)].map(([, name = '']) => name))];
+}

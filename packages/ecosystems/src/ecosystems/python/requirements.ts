@@ -1,0 +1,135 @@
+/** Where a Python project lists what its tests need. */
+import { keysAt, textsAt, valueAt } from '../common/parsed-data.ts';
+import { type Folder } from '../common/project.ts';
+import { quote } from '../common/shell.ts';
+
+export const REQUIREMENTS =
+  /^((tests?|testing)\/((unit|integration)\/)?)?([\w-]*requirements[\w.-]*|requirements\/[\w.-]+)\.(txt|in)$/;
+const IN_TEST_FOLDER = /^(tests?|testing)\//;
+const PACKAGES_MAX = 50;
+/** A name, with extras, versions and markers. An option, a path and an address do not match. */
+const PACKAGE = /^[A-Za-z][\w.-]*(\[[\w, -]+\])? *([<>=!~][\w<>=!~.,* ]+)?(;[\w<>=!~.'" ]+)?$/;
+const PLAIN_NAME = /^\w[\w./-]*$/;
+/** The first pattern that matches any name decides. */
+const PURPOSES = [
+  /(^|[-_./])(py|unit)?test(s|ing)?($|\.(txt|in)$|[-_]requirements)/i,
+  /(^|[-_./])dev(el|elop|elopment)?($|\.(txt|in)$|[-_]requirements)/i,
+  /(^|[-_./])(ci|local)($|\.(txt|in)$|[-_]requirements)|^test(s|ing)?[-_](core|base|unit|min\w*|deps)$/i,
+];
+
+/** Chooses among extras, dependency groups or requirements files: those for tests, or else those for development. */
+export function forTests(names: readonly string[]): string[] {
+  const plain = names.filter((name) => PLAIN_NAME.test(name));
+  const chosen = PURPOSES.map((purpose) => plain.filter((name) => purpose.test(name)));
+  return chosen.find((it) => it.length > 0) ?? [];
+}
+
+/** @param defined the extras of the package */
+export function testExtras(folder: Folder, defined: readonly string[]): string[] {
+  const named = [...toxList(folder, 'extras'), ...hatchList(folder, 'features')];
+  return chooseNamed(
+    defined,
+    named.flatMap((it) => it.split(/\s*,\s*/)),
+  );
+}
+
+export function projectExtras(folder: Folder): string[] {
+  return testExtras(folder, keysAt(folder.toml('pyproject.toml'), 'project', 'optional-dependencies'));
+}
+
+export function testGroups(folder: Folder): string[] {
+  const defined = keysAt(folder.toml('pyproject.toml'), 'dependency-groups');
+  return chooseNamed(defined, toxList(folder, 'dependency_groups'));
+}
+
+function chooseNamed(defined: readonly string[], named: readonly string[]): string[] {
+  const known = named.filter((name) => defined.includes(name) && PLAIN_NAME.test(name));
+  return [...new Set([...forTests(defined), ...known])];
+}
+
+/** A file with the ending `.in` counts only when nobody has compiled it. */
+export function requirementsFiles(folder: Folder): string[] {
+  return folder.paths.filter(
+    (path) => REQUIREMENTS.test(path) && !(path.endsWith('.in') && folder.has(path.replace(/in$/, 'txt'))),
+  );
+}
+
+/** The requirements files beside the tests, and those that tox installs. */
+export function filesOfTests(folder: Folder): string[] {
+  const beside = requirementsFiles(folder).filter((path) => IN_TEST_FOLDER.test(path));
+  const general = beside.filter((path) => /\/requirements(\/base)?\.(txt|in)$/.test(path));
+  const ofTox = toxList(folder, 'deps').flatMap(
+    (line) =>
+      /^(?:-r|--requirement[ =]) *(?:\{tox_?(?:inidir|root)\}\/|\.\/)?(\w[\w./-]*)$/.exec(line)?.[1] ?? [],
+  );
+  return [...new Set([...general, ...forTests(beside), ...ofTox.filter((path) => folder.has(path))])];
+}
+
+/** The packages in the settings of tox, Hatch, PDM and setuptools. Entries that hold only for some environments are left out. */
+export function packagesOfTests(folder: Folder): string[] {
+  const tool = valueAt(folder.toml('pyproject.toml'), 'tool');
+  const pdm = valueAt(tool, 'pdm', 'dev-dependencies');
+  const inCode = /\btests_require\s*=\s*[[(]((?:\s*(?:"[^"]*"|'[^']*'|#.*\n),?)*)/.exec(
+    folder.text('setup.py'),
+  )?.[1];
+  const all = [
+    ...toxList(folder, 'deps'),
+    ...['dependencies', 'extra-dependencies'].flatMap((key) => hatchList(folder, key)),
+    ...forTests(keysAt(pdm)).flatMap((group) => textsAt(pdm, group)),
+    ...iniList(folder.text('setup.cfg'), 'options', 'tests_require'),
+    ...[...(inCode ?? '').matchAll(/#.*|(["'])(.*?)\1/g)].flatMap((match) => match[2] ?? []),
+  ];
+  return [...new Set(all.filter((it) => PACKAGE.test(it)))].slice(0, PACKAGES_MAX);
+}
+
+/** Each file has its own command, because hashes in one file would be demanded of all. */
+export function installSteps(
+  install: string,
+  files: readonly string[],
+  packages: readonly string[],
+): string[] {
+  return [
+    ...files.map((file) => `${install} -r ${quote(file)}`),
+    ...(packages.length === 0 ? [] : [`${install} ${[...new Set(packages)].map(quote).join(' ')}`]),
+  ];
+}
+
+/** The entries of these extras and dependency groups. */
+export function listedPackages(
+  folder: Folder,
+  extras: readonly string[],
+  groups: readonly string[],
+): string[] {
+  const pyproject = folder.toml('pyproject.toml');
+  return [
+    ...extras.flatMap((name) => textsAt(pyproject, 'project', 'optional-dependencies', name)),
+    ...groups.flatMap((name) => textsAt(pyproject, 'dependency-groups', name)),
+  ];
+}
+
+function toxList(folder: Folder, key: string): string[] {
+  const tables = [folder.toml('tox.toml'), valueAt(folder.toml('pyproject.toml'), 'tool', 'tox')];
+  return [
+    ...iniList(folder.text('tox.ini'), 'testenv', key),
+    ...tables.flatMap((table) => textsAt(table, 'env_run_base', key)),
+  ];
+}
+
+function hatchList(folder: Folder, key: string): string[] {
+  const all =
+    valueAt(folder.toml('hatch.toml'), 'envs') ??
+    valueAt(folder.toml('pyproject.toml'), 'tool', 'hatch', 'envs');
+  const names = forTests(keysAt(all));
+  return (names.length > 0 ? names : ['default']).flatMap((name) => textsAt(all, name, key));
+}
+
+/** The lines of one value in an INI file. */
+export function iniList(text: string, section: string, key: string): string[] {
+  const body = text.split(/^(?=\[)/m).find((it) => it.startsWith(`[${section}]`)) ?? '';
+  const value = new RegExp(`^${key} *=(.*(?:\\n(?:[ \\t#].*)?)*)`, 'm').exec(body)?.[1] ?? '';
+  return value
+    .replaceAll(/\\\n\s*/g, '')
+    .split('\n')
+    .map((line) => line.replace(/(^|\s)#.*/, '').trim())
+    .filter((line) => line !== '');
+}

@@ -1,0 +1,31 @@
+import { type HomeLayer, type VariableContext, type Variables } from '../ecosystem.ts';
+import { collectFacts } from '../list.ts';
+
+/** The folders of a home folder that belong on the PATH. */
+export const HOME_PATH: readonly string[] = ['.local/bin', ...collectFacts((it) => it.home?.path).toSorted()];
+export const INSTALLED_IN_HOME: readonly string[] = [
+  '.local/bin',
+  '.local/lib',
+  ...collectFacts((it) => it.home?.installed),
+];
+export const READ_ONLY_IN_HOME: readonly string[] = collectFacts((it) => it.home?.readOnly);
+export const HOME_LAYERS: readonly HomeLayer[] = collectFacts((it) => it.home?.layer);
+
+/** Returns the variables that send global installs into this home folder, also for a program with another HOME. */
+export function installFolders(home: string): Variables {
+  const folders = collectFacts((it) => Object.entries(it.home?.folders ?? {}));
+  return Object.fromEntries(folders.map(([name, folder]) => [name, `${home}/${folder}`]));
+}
+
+export function derivedVariables(context: VariableContext): Variables {
+  return Object.fromEntries(collectFacts((it) => Object.entries(it.home?.derive?.(context) ?? {})));
+}
+
+export function activationDefaults(has: (path: string) => boolean): Variables {
+  return Object.fromEntries(collectFacts((it) => Object.entries(it.home?.activate?.(has) ?? {})));
+}
+
+/** Returns the folder of the toolchain that the variables of an activation name. */
+export function activatedToolchain(activated: Variables): string | undefined {
+  return collectFacts((it) => it.home?.toolchainVariable).flatMap((name) => activated[name] ?? [])[0];
+}
