@@ -8,7 +8,7 @@ import { PullRequestView, TaskOrder } from './tasks.ts';
 import { text } from './text.ts';
 
 /** With this label on a brief, WHOOSH merges the steps into a branch of the project. */
-export const PROJECT_BRANCH_LABEL = 'whoosh-project-branch';
+export { PROJECT_BRANCH_LABEL } from './task-needs.ts';
 /** How often the gaps of a trial become steps. */
 export const GAP_ROUNDS_MAX = 2;
 export const QUESTION_CHARACTERS_MAX = 2_000;

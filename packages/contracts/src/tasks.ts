@@ -14,6 +14,7 @@ import { call, entityEvents, keyedCall } from './define.ts';
 import { BriefSummary, PlanRequest, StepLink } from './project.ts';
 import { text } from './text.ts';
 import { UpkeepRequest } from './upkeep.ts';
+import { ASKS_FOR, GOALS, workRules } from './work-kinds.ts';
 import { Reproduction } from './reproduction.ts';
 
 export const TASK_STATUSES = [
@@ -107,6 +108,7 @@ export const TASK_KINDS = ['brief', 'work', 'other'] as const;
 /** The issue labels that ask for a council and for a team. */
 export const BRIEF_LABEL = 'chorus-entrypoint';
 export const WORK_LABEL = 'bzzz-task';
+export const TRIGGER_LABELS = { brief: BRIEF_LABEL, work: WORK_LABEL } as const;
 
 /** Compares without case: Gitea lets a person create `Bzzz-Task` beside `bzzz-task`. */
 export function hasLabel(labels: readonly string[], name: string): boolean {
@@ -196,15 +198,13 @@ export const RoundResult = z.object({
 export type RoundResult = z.infer<typeof RoundResult>;
 
 export const TaskGoal = z
-  .enum(['change', 'answer', 'review', 'fix', 'suggestion'])
+  .enum(GOALS)
   .describe(
     "`change`: a pull request. `answer`: a comment, and nothing is pushed. On a person's pull request: a `review`, a `fix` on its branch, or a `suggestion` in a comment",
   );
 export type TaskGoal = z.infer<typeof TaskGoal>;
 
-const AsksFor = z
-  .enum(['plan', 'reproduction'])
-  .describe('With the goal `answer`: what the comment contains');
+const AsksFor = z.enum(ASKS_FOR).describe('With the goal `answer`: what the comment contains');
 /** The name of a tag, a branch or a commit. */
 export const Since = text(200).regex(/^\S+$/, 'must be a tag, a branch or a commit');
 export const CommandName = z.enum(['plan', 'go', 'reproduce', 'brief']);
@@ -368,7 +368,9 @@ export function isOpenForWork({
   goal,
   status,
 }: Pick<TaskView, 'issue_state' | 'goal' | 'status'>): boolean {
-  return state === 'open' || (goal === 'answer' && status !== 'completed' && status !== 'cancelled');
+  return (
+    state === 'open' || (workRules({ goal }).onlyAnswers && status !== 'completed' && status !== 'cancelled')
+  );
 }
 
 export const TaskOrder = z.object({ title: z.string(), body: z.string() });

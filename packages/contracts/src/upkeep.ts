@@ -6,10 +6,7 @@ import { PROOF_ITEM_CHARACTERS_MAX, PROOF_ITEMS_MAX, PROOF_NOTE_CHARACTERS_MAX }
 import { Bisection, FAILURE_CHARACTERS_MAX } from './reproduction.ts';
 import { text } from './text.ts';
 
-/** The sources that watch the default branch, people's pull requests, and those of bots. Each other source is a schedule with its own name. */
-export const RED_BRANCH = 'red-branch';
-export const FIRST_REVIEW = 'first-review';
-export const FAILED_UPDATES = 'failed-updates';
+export { FAILED_UPDATES, FIRST_REVIEW, RED_BRANCH } from './work-kinds.ts';
 export const EARLIER_FINDINGS_MAX = 100;
 export const FAILURES_UNTIL_PAUSE = 3;
 export const KNOWN_FAILURES_MAX = 500;

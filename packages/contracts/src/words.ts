@@ -2,6 +2,7 @@
 import type { BriefView } from './briefs.ts';
 import type { TaskTimes } from './task-details.ts';
 import type { TaskView } from './tasks.ts';
+import { STEP_RULES } from './work-kinds.ts';
 
 type Task = Pick<
   TaskView,
@@ -25,7 +26,7 @@ export function taskWord(task: Task): string {
 export function stepWord({ kind, status }: Pick<BriefView['steps'][number], 'kind' | 'status'>): string {
   // Scripts take "failed" in a comment for the end of a round.
   if (status === 'failed') return 'no result';
-  return kind === 'trial' && status === 'unchanged' ? 'tried' : spaced(status);
+  return status === 'unchanged' && STEP_RULES[kind].reportsToProject ? 'tried' : spaced(status);
 }
 
 export const CRITERION_WORDS = {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
@@ -11,13 +12,9 @@ import { type Env } from './config.ts';
 import { readAttachment, uploadScreenshot } from './git/attachments.ts';
 import { openRepository } from './git/open-repository.ts';
 import { trustedInstalls } from './installs/trusted-installs.ts';
-import { answerRound } from './kinds/answer.ts';
-import { executeRound } from './kinds/change/executor.ts';
-import { planRound } from './kinds/plan.ts';
-import { reproduceRound } from './kinds/reproduction.ts';
+import { runExecutor } from './kinds/executors.ts';
 import { reviewInTurn } from './kinds/review/early-review.ts';
 import { reviewRound } from './kinds/review/reviewer.ts';
-import { trialRound } from './kinds/trial/trial-round.ts';
 import { FolderLimit } from './machine/folder-limit.ts';
 import { openIsolation } from './machine/open-isolation.ts';
 import { sandboxNotices } from './machine/sandbox-notices.ts';
@@ -30,7 +27,6 @@ import {
   type ReviewResult,
   withKnownCause,
 } from './results/fit-submission.ts';
-import { isTrial, mayPush } from './round/domain/goal.ts';
 import { checksOfFailure, type FailedRound, failureOf } from './round/reason-of.ts';
 import { RoundFolder } from './round/round-folder.ts';
 import { roundReport } from './round/round-report.ts';
@@ -189,7 +185,7 @@ async function workOf(open: () => Promise<Round>, role: string, known: KnownRoun
   const done = await open()
     .then(async (round): Promise<ExecutorResult> => {
       ({ isolation } = round);
-      const ended = await chooseWork(task)(round);
+      const ended = await runExecutor(round);
       return task.takes_times ? { ...ended, times: round.timer.read(round.workingTime) } : ended;
     })
     .catch((cause: unknown) => ({ ...failedResult(reason(cause)), checks: checksOfFailure(cause) }));
@@ -203,14 +199,6 @@ async function workOf(open: () => Promise<Round>, role: string, known: KnownRoun
         : { ...failedResult(rejected(rejection)), head: result.head };
     return rest.submitResult(taskId, { ...fitResult(sent), ...common });
   };
-}
-
-function chooseWork(task: work.TaskWork): (round: Round) => Promise<ExecutorResult> {
-  if (isTrial(task)) return trialRound;
-  const { goal, asks_for: asked = 'answer' } = task.request ?? {};
-  return goal === 'answer'
-    ? { plan: planRound, reproduction: reproduceRound, answer: answerRound }[asked]
-    : executeRound;
 }
 
 function rejected(reason: string): FailedRound {
@@ -249,7 +237,7 @@ async function openRound(
     folder: folder.path,
     remote: { ...access, knownName: task.repository },
     facts: task.git,
-    mayPush: mayPush(task.request),
+    mayPush: workRules(task).pushesTo !== null,
     branches: { own: task.branch, base: task.base_branch },
     signal: delayed(signal, SAVE_WITHIN_MS),
   });

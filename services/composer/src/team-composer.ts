@@ -1,5 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type tasks, work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection, type DB } from '@whoosh/db';
 import { type EntityWriter, type UnitOfWork, storeRepository } from '@whoosh/outbox/entities';
 import { type Clock, isoTime, truncateUtf8 } from '@whoosh/stdx';
@@ -79,7 +80,7 @@ export class TeamComposer {
   async optionsFor(task: tasks.TaskView, all: readonly agents.AgentView[]): Promise<TeamOptions> {
     const { bus, settings, log } = this.#deps;
     const hasNoChoice =
-      all.length === 1 && settings.decision.size.max === 1 && (task.goal ?? 'change') === 'change';
+      all.length === 1 && settings.decision.size.max === 1 && workRules(task).opensPullRequest;
     if (all.length === 0 || hasNoChoice || task.repository === null) return { available: all };
     try {
       const wanted = await bus.call(work.getPreferredProfile, { id: task.id });

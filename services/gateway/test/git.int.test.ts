@@ -4,6 +4,8 @@ import { type ClientRequest, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CallError, gitea as connections, work as contract } from '@whoosh/contracts';
+import { viewFields } from '@whoosh/contracts/testing';
+import { WORK_KINDS, type WorkKind } from '@whoosh/contracts/work-kinds';
 import { openTestGitea, type TestGitea, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
@@ -12,6 +14,11 @@ import { gitAt } from './run-git.ts';
 import { runGateway, type RunningGateway, token } from './running-gateway.ts';
 
 const BRANCH = 'whoosh/7-add-retry';
+/** Every kind of work that is not named here, apart from a fix, must be refused. */
+const WITH_OWN_BRANCH: WorkKind[] = ['change', 'branch_repair', 'update_repair', 'schedule'];
+const WITHOUT_PUSH = (Object.keys(WORK_KINDS) as WorkKind[]).filter(
+  (kind) => kind !== 'fix' && !WITH_OWN_BRANCH.includes(kind),
+);
 const MIB = 1024 * 1024;
 
 const resources = new AsyncDisposableStack();
@@ -37,7 +44,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   work.seat = { ...work.seat, has_ended: false, generation: 2 };
-  work.task = { ...work.task, branch: BRANCH, status: 'in_progress', goal: 'change' };
+  work.task = { ...work.task, branch: BRANCH, status: 'in_progress', ...viewFields('change') };
   work.submodules = [];
 });
 afterAll(async () => {
@@ -86,14 +93,19 @@ describe('an agent', () => {
     expect(await refs()).toBe(before);
   });
 
-  test.each(['answer', 'review', 'suggestion'] as const)(
-    'with the goal %s cannot push at all',
-    async (goal) => {
-      work.task = { ...work.task, goal };
-      const { code, output } = await push(`refs/heads/${BRANCH}`);
-      expect([code, output]).toEqual([128, expect.stringContaining('the agent cannot push')]);
-    },
-  );
+  test.each(WITH_OWN_BRANCH)('with the work %s pushes only to its own branch', async (kind) => {
+    work.task = { ...work.task, ...viewFields(kind) };
+    const head = await commit(`${kind}.txt`, kind);
+    expect((await push('refs/heads/main')).code).toBe(1);
+    await push(`refs/heads/${BRANCH}`);
+    expect(await refs()).toContain(`${head}\trefs/heads/${BRANCH}`);
+  });
+
+  test.each(WITHOUT_PUSH)('with the work %s cannot push at all', async (kind) => {
+    work.task = { ...work.task, ...viewFields(kind) };
+    const { code, output } = await push(`refs/heads/${BRANCH}`);
+    expect([code, output]).toEqual([128, expect.stringContaining('the agent cannot push')]);
+  });
 
   test("pushes a fix to a person's branch only while the monitor agrees", async () => {
     work.task = { ...work.task, goal: 'fix', branch: 'mine' };

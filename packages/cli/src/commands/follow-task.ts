@@ -1,4 +1,5 @@
 import type { councils, history, tasks, teams } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { type Until } from '../domain/brief-text.ts';
@@ -42,7 +43,7 @@ function watchTimeline(context: Context, taskId: string) {
   let waitingFor = '';
   return async () => {
     const details = await findDetails(rest, taskId);
-    if (details === undefined || details.task.kind === 'brief') return undefined;
+    if (details === undefined || workRules(details.task).leadsProject) return undefined;
     const { task, timeline } = details;
     const news = timeline.filter(({ key, attempt }) => attempt === task.attempt && !printed.has(key));
     for (const entry of news) {
@@ -69,7 +70,12 @@ function watch(context: Context, taskId: string, until: Until) {
     const task = await rest.get<tasks.TaskView>(`/api/v1/tasks/${taskId}`);
     looks += 1;
     // A new brief gets its stage within a moment. With an older WHOOSH, it gets none.
-    if (looks === 1 && task.kind === 'brief' && task.brief === undefined && task.status !== 'completed')
+    if (
+      looks === 1 &&
+      workRules(task).leadsProject &&
+      task.brief === undefined &&
+      task.status !== 'completed'
+    )
       return { task, end: undefined };
     const { items } = await rest.get<history.HistoryPage>(`/api/v1/history/${taskId}`);
     const news = items.filter((entry) => !printed.has(keyOf(entry)));

@@ -1,6 +1,7 @@
 /** `whoosh brief` and `whoosh task`: issues that start agents. */
 import { randomUUID } from 'node:crypto';
 import type { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Command, Option } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
@@ -41,14 +42,28 @@ const STATES = [
   'stopped',
   'done',
 ] satisfies tasks.TaskState[];
+/** What differs between `whoosh brief` and `whoosh task`. */
+const GROUP_WORDS: Readonly<Record<Kind, Record<'noun' | 'creates' | 'shows' | 'followsUntil', string>>> = {
+  brief: {
+    noun: 'brief',
+    creates: 'a council, which plans a project',
+    shows: 'its stage, the graph of its steps, its criteria and its cost',
+    followsUntil: 'it is done or needs you',
+  },
+  work: {
+    noun: 'task',
+    creates: 'a team, which opens a pull request',
+    shows: 'its state, its checks and review, and its timeline',
+    followsUntil: 'a person must act',
+  },
+};
 const APPEARS_EVERY_MS = 2_000;
 /** For an issue that a person names: it can also be one that never gets a task. */
 const NAMED_TRIES_MAX = 5;
 
 export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
-  const noun = kind === 'brief' ? 'brief' : 'task';
-  const creates =
-    kind === 'brief' ? 'a council, which plans a project' : 'a team, which opens a pull request';
+  const { noun, creates, shows, followsUntil } = GROUP_WORDS[kind];
+  const { leadsProject } = workRules({ kind });
   const group = program.command(noun).description(`create, follow and stop ${noun}s`);
 
   const list = group.command('list', { isDefault: true }).description(`list the newest ${noun}s`);
@@ -67,20 +82,13 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     .option('--repo <owner/name>', 'the repository; not needed when there is only one');
   create.option('--body-file <file>', 'the text, `-` for standard input; otherwise your editor opens');
   create.option('-f, --follow', 'print what happens, until a person must act');
-  if (kind === 'brief') create.addOption(untilOption('with --follow; the default is plan'));
+  if (leadsProject) create.addOption(untilOption('with --follow; the default is plan'));
   else create.option('--plan', 'only plan, until `whoosh task go`');
   run<NewOptions>(create, async (context, [title = ''], options) =>
     createIssue(context, { kind, title, ...options }),
   );
 
-  const show = group
-    .command('show')
-    .argument('<issue>')
-    .description(
-      kind === 'brief'
-        ? 'show its stage, the graph of its steps, its criteria and its cost'
-        : 'show its state, its checks and review, and its timeline',
-    );
+  const show = group.command('show').argument('<issue>').description(`show ${shows}`);
   run(show, async (context, [issue = '']) => {
     const task = await findTask(context.rest, issue);
     const brief = await findBrief(context.rest, task);
@@ -96,10 +104,8 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   const follow = group
     .command('follow')
     .argument('<issue>')
-    .description(
-      `print what happens, until ${kind === 'brief' ? 'it is done or needs you' : 'a person must act'}`,
-    );
-  if (kind === 'brief')
+    .description(`print what happens, until ${followsUntil}`);
+  if (leadsProject)
     follow.addOption(
       untilOption('the default is end, and plan for a script that starts before the merge of the plan'),
     );
@@ -107,15 +113,11 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     const task = await findNewTask(context, issue);
     // Scripts of earlier releases wait for the plan, and merge it afterwards.
     const goesOn = context.terminal.width !== undefined || task.pull_request?.state === 'merged';
-    await followTask(
-      context,
-      task.id,
-      until ?? (kind === 'brief' && !context.isJson && goesOn ? 'end' : 'plan'),
-    );
+    await followTask(context, task.id, until ?? (leadsProject && !context.isJson && goesOn ? 'end' : 'plan'));
   });
 
   addLogsCommand(group, run);
-  if (kind === 'work') {
+  if (!leadsProject) {
     addReplyCommand(group, run);
     addRetryCommand(group, run);
     addTaskCommands(group, run);
@@ -156,7 +158,7 @@ async function listTasks(
   const started = await rest.list<Task>('/api/v1/tasks', { ...filter, kind, limit });
   // A blocked issue gets its kind only when its work starts.
   const blocked = (await unfinishedTasks({ rest, terminal }, filter)).filter(
-    (task) => task.is_blocked === true && isBrief(task) === (kind === 'brief'),
+    (task) => task.is_blocked === true && kindByLabel(task) === kind,
   );
   const items = [...blocked, ...started].slice(0, limit);
   const rows = items.map((task) => [
@@ -168,15 +170,15 @@ async function listTasks(
   const empty =
     (q ?? state ?? repo) !== undefined
       ? 'None matches.'
-      : `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
+      : `There is none yet. Create one with \`whoosh ${GROUP_WORDS[kind].noun} new TITLE\`.`;
   print(
     items,
     items.length === 0 ? empty : table(['ISSUE', 'STATE', 'PULL REQUEST', 'TITLE'], rows, terminal),
   );
 }
 
-function isBrief({ labels }: Task): boolean {
-  return labels.some((label) => label.toLowerCase() === 'chorus-entrypoint');
+function kindByLabel({ labels }: Task): Kind {
+  return labels.some((label) => label.toLowerCase() === 'chorus-entrypoint') ? 'brief' : 'work';
 }
 
 interface NewOptions {
@@ -212,7 +214,7 @@ async function createIssue(
     randomUUID(),
   );
   const name = `${repository.full_name}#${issue.number}`;
-  const command = `whoosh ${kind === 'brief' ? 'brief' : 'task'} follow ${name}`;
+  const command = `whoosh ${GROUP_WORDS[kind].noun} follow ${name}`;
   if (follow === undefined && until === undefined) {
     print(issue, `Created ${issue.url}\nFollow it with \`${command}\`.`);
     return;

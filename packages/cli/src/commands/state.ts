@@ -1,5 +1,6 @@
 /** `whoosh status` and `whoosh doctor`. */
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
@@ -40,7 +41,9 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
   const working = online.filter(({ activity }) => activity === 'working');
   const counts = countTasks(allTasks);
   const notStarted = counts.not_started === 0 ? '' : `; ${count(counts.not_started, 'issue')} not started`;
-  const plans = allTasks.filter((task) => task.kind === 'brief' && task.pull_request?.state === 'open');
+  const plans = allTasks.filter(
+    (task) => workRules(task).leadsProject && task.pull_request?.state === 'open',
+  );
   const briefs = stagesOf(allTasks);
   const attention = attentionOf(allTasks);
   const failing = Object.entries(readiness.failing ?? {}).map(([service, why]) => `${service}: ${why}`);

@@ -1,4 +1,5 @@
 import type { history, tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { stateOfTask } from './deprecated/older-state.ts';
 import { type End } from './end.ts';
 import { deliveredText, failureText, notStartedText } from './task-state.ts';
@@ -46,7 +47,7 @@ export function endOf(
       // A draft becomes ready by itself.
       if (pull?.state !== 'open') return undefined;
       return succeeded(
-        `${task.kind === 'brief' ? "The council's plan" : 'The pull request'} waits for your review: ${pull.url}`,
+        `${workRules(task).needsCouncil ? "The council's plan" : 'The pull request'} waits for your review: ${pull.url}`,
       );
     case 'failed':
       return failed(ofOwner ?? failureText(task) ?? failure);
@@ -66,10 +67,10 @@ const succeeded = (text: string): End => ({ isSuccess: true, text });
 const failed = (text: string): End => ({ isSuccess: false, text });
 
 function doneText(task: Task): string {
-  const { kind, url, pull_request: pull } = task;
+  const { url, pull_request: pull } = task;
   const delivered = deliveredText(task);
   if (delivered !== undefined) return `${delivered}: ${url ?? 'see the issue'}`;
-  if (kind !== 'brief') return 'The task is completed.';
+  if (!workRules(task).leadsProject) return 'The task is completed.';
   if (pull?.state === 'merged') return `The plan is merged. Its issue shows the steps: ${url ?? ''}`;
   // The monitor opens the pull request a moment after the end of the council, and only for a coding agent.
   const read = `Read it with \`whoosh councils read ${url ?? 'ISSUE'}\`.`;

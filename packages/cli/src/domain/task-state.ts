@@ -1,5 +1,6 @@
 /** Why a task does not go on, and the numbers of `whoosh status`. */
 import type { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { unixMs } from '../unix-ms.ts';
 import { isOver, stageText } from './brief-text.ts';
 import { stateOfTask } from './deprecated/older-state.ts';
@@ -45,18 +46,19 @@ const REPRODUCTIONS = {
 
 /** What work without a pull request of its own has delivered. */
 export function deliveredText({
-  goal = 'change',
+  goal,
   result,
   pull_request: pull,
 }: Pick<Task, 'goal' | 'result' | 'pull_request'>): string | undefined {
   if (result?.reproduction !== undefined) return REPRODUCTIONS[result.reproduction];
   if (result?.has_plan === true) return 'The plan waits for you';
   if (result?.is_answer === true && pull == null) return 'The question is answered';
-  if (goal === 'change' || result == null || result.outcome === 'question' || result.outcome === 'failed')
+  const { opensPullRequest, givesVerdict, pushesTo } = workRules({ goal });
+  if (opensPullRequest || result == null || result.outcome === 'question' || result.outcome === 'failed')
     return undefined;
-  if (goal === 'review') return 'The pull request is reviewed';
+  if (givesVerdict) return 'The pull request is reviewed';
   if (result.outcome === 'no_change') return 'Nothing was pushed, and a comment says why';
-  return goal === 'fix' ? 'The fix is pushed' : 'The change is suggested in a comment';
+  return pushesTo !== null ? 'The fix is pushed' : 'The change is suggested in a comment';
 }
 
 /** Undefined while nothing holds the task up. */

@@ -13,3 +13,4 @@ export {
 } from './views.ts';
 export { rotation, windowClose } from './backbeat-messages.ts';
 export { cloudEventOf, type EventParts } from './cloud-event.ts';
+export { viewFields, WORK_EXAMPLES } from './work-examples.ts';

@@ -3,6 +3,7 @@
  * brief in Gitea, and follows the events to the council's first BarReport.
  */
 import { setTimeout as delay } from 'node:timers/promises';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
 import { openSampleBrief, type Issue } from './sample-issues.ts';
@@ -28,7 +29,7 @@ const activePollMs = 750;
 
 interface TaskSummary {
   readonly id: string;
-  readonly kind: string;
+  readonly kind: 'brief' | 'work' | 'other';
   readonly repository: string | null;
   readonly number: number | null;
   readonly title: string;
@@ -77,7 +78,9 @@ async function unfinishedBrief(
     .filter((task) => task.repository === repository)
     .find(
       ({ kind, status, issue_state }) =>
-        kind === 'brief' && issue_state === 'open' && ['open', 'forming', 'in_progress'].includes(status),
+        workRules({ kind }).needsCouncil &&
+        issue_state === 'open' &&
+        ['open', 'forming', 'in_progress'].includes(status),
     );
   if (open?.number === undefined || open.number === null) return undefined;
   return { number: open.number, title: open.title, html_url: open.url ?? '' };

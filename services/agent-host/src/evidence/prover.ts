@@ -1,4 +1,5 @@
 import { type proof as proofs, type work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   type CheckRun,
   type CommitRun,
@@ -59,9 +60,7 @@ export class Prover {
     }
     const proof = await this.proofOf(head, task);
     const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof) !== undefined;
-    // Neither a request on the pull request of a person nor an update is a bug report.
-    const isOwn = (task.request?.goal ?? 'change') === 'change' && task.request?.upkeep?.update === undefined;
-    return isOwn && !wasAsked ? proofPrompt(proof) : undefined;
+    return workRules(task).evidence.asksForTest && !wasAsked ? proofPrompt(proof) : undefined;
   }
 
   /** For a commit that was not checked, it has only what the files show. */

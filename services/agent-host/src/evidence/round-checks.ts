@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type acceptance, type project } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import {
   type CheckRun,
@@ -88,9 +89,10 @@ export class RoundChecks implements AsyncDisposable {
     const open = unmet(head?.acceptance);
     const failures = [checksPrompt(results), step && criteriaPrompt(step, open, branch.leftOut('plan'))];
     if (failures.some((each) => each !== undefined)) return failures.filter(Boolean).join('\n\n');
-    const { failing, update } = this.#round.task.request?.upkeep ?? {};
+    const { task } = this.#round;
     // The problems of the base are the work of its repair, and of a project's first step.
-    if (failing !== undefined && update === undefined) return environmentPrompt(results, open, false);
+    if (workRules(task).evidence.repairsBase && task.request?.upkeep?.failing !== undefined)
+      return environmentPrompt(results, open, false);
     if (step === undefined) return undefined;
     if (read.isEmpty === true) return environmentPrompt(results, open, true);
     if (this.#hasAskedForEnvironment) return undefined;

@@ -1,5 +1,6 @@
 /** The prompts for a question, and for work on a person's pull request. What all tasks share comes first, for the provider's cache. */
 import { type work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type IssueFile } from './issue-files.ts';
 import { diffPrompt } from './diff.ts';
 import {
@@ -81,10 +82,10 @@ export function fixPrompt(
     files,
   }: Pick<Reasons, 'surroundings' | 'proposals' | 'feedback' | 'files'>,
 ): string {
-  const isFix = task.request?.goal === 'fix';
+  const mayPush = workRules(task).pushesTo === 'persons_branch';
   const last = task.rounds.findLast((round) => !isReview(round));
-  const isPushed = isFix && task.rounds.some(({ outcome }) => outcome === 'done');
-  const delivery = isFix
+  const isPushed = mayPush && task.rounds.some(({ outcome }) => outcome === 'done');
+  const delivery = mayPush
     ? `WHOOSH pushes your commits to its branch ${task.branch}, on top of those of its author. Never amend, rebase or remove commits that are there.`
     : 'WHOOSH pushes nothing: it shows your change to the author as a diff in a comment.';
   const place = `It is a clone with the pull request, which goes into ${task.base_branch}. ${delivery} Do not merge origin/${task.base_branch}, unless the task asks for it. \`git fetch\` works, and \`git push\` does not.`;

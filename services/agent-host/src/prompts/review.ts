@@ -1,4 +1,5 @@
 import { type proof, work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Check } from '@whoosh/repository-rules';
 import { outcomesPrompt } from './acceptance.ts';
 import { diffPrompt } from './diff.ts';
@@ -113,9 +114,11 @@ export function reviewPrompt({
 
 /** @param foreign the commit of a pull request that is not checked out */
 function introduction({ request, base_branch: base }: work.TaskWork, foreign: string | undefined): string {
-  if (request?.goal === 'review')
+  const { givesVerdict, pushesTo } = workRules(request);
+  if (givesVerdict)
     return `A person has opened a pull request. Judge whether it is correct, and does what its title and text say. ${foreign === undefined ? 'The current folder is its checkout.' : onlyReadingPrompt(base, foreign)}`;
-  const subject = request?.goal === 'fix' ? "a person's pull request. Review only its commits" : 'an issue';
+  const subject =
+    pushesTo === 'persons_branch' ? "a person's pull request. Review only its commits" : 'an issue';
   return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the task and is correct.`;
 }
 

@@ -1,5 +1,6 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { settleAll } from '@whoosh/lifecycle';
 import {
   bareRules,
@@ -13,7 +14,7 @@ import { BaseBranch } from '../branch/base-branch.ts';
 import { Publisher, BranchGone } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
 import { mcpNotices } from '../coding-agent/mcp-notices.ts';
-import { type Approach, chooseApproach, isTrial, mayPush, TRIAL_APPROACH } from './domain/goal.ts';
+import { type Approach, chooseApproach } from './domain/approach.ts';
 import { type IssueFile } from '../prompts/issue-files.ts';
 import { withProposals } from '../rules/proposals.ts';
 import { whyHeldBack } from '../rules/protected-files.ts';
@@ -64,7 +65,8 @@ export interface Prepared extends AsyncDisposable {
 export async function prepare(round: Round, { willPush }: { readonly willPush: boolean }): Promise<Prepared> {
   const { number, task, git, folder, report, profile, log } = round;
   const { repository, remote } = git;
-  const approach = isTrial(task) ? TRIAL_APPROACH : chooseApproach(task.request, isIsolated(round.env));
+  const kind = workRules(task);
+  const approach = chooseApproach(task.request, isIsolated(round.env));
   if (approach === undefined) throw new RoundFailure(work.NEEDS_CONTAINER);
   const isOwnBranch = task.request?.pull === undefined;
   report({ state: 'planning', notes: 'fetches the repository' });
@@ -99,15 +101,14 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     base: new BaseBranch(git, task, [...(left?.bases ?? []), base]),
     whyHeldBack: (path) => whyHeldBack(path, rules, task.project !== undefined),
     secrets: round.secrets,
-    pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: mayPush(task.request) },
+    pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: kind.pushesTo !== null },
   };
   const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
   resources.use(workspace);
   const pushWarning = await trial;
-  // The files on which the environment of a new project works come with its steps, but no step can repair the tools. For a trial, each failure
-  // is a finding.
+  // The files on which the environment of a new project works come with its steps, but no step can repair the tools.
   const binding = workspace.steps.filter(({ name }) => task.project === undefined || name === 'tools');
-  const failure = isTrial(task) ? undefined : stoppingFailure(binding);
+  const failure = kind.environment === 'optional' ? undefined : stoppingFailure(binding);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
   if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
     throw read.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure);

@@ -1,4 +1,5 @@
 /** What a round on a person's pull request does differently. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { isOwnCommit } from '../branch/replay.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { isReview } from '../prompts/task.ts';
@@ -54,13 +55,13 @@ export async function handOver(
       notices: ['The unfinished changes of the agent are not kept.', ...notices],
     };
   const made = await suggest(git.repository, branch.base, result.head);
-  const why =
-    task.request.goal === 'fix' ? [`Nothing was pushed. ${publisher.refusal ?? 'A check fails.'}`] : [];
+  const shouldPush = workRules(task).pushesTo !== null;
+  const why = shouldPush ? [`Nothing was pushed. ${publisher.refusal ?? 'A check fails.'}`] : [];
   if (typeof made === 'string') throw new RoundFailure([...why, made].join(' '));
   return {
     ...unpushed,
     // A reviewer follows `done`, and could not read this change.
-    outcome: task.request.goal === 'fix' || made === undefined ? 'no_change' : 'done',
+    outcome: shouldPush || made === undefined ? 'no_change' : 'done',
     notices: [...why, ...(made?.notices ?? []), ...notices],
     ...(made && { suggestion: { commit: branch.base, diff: made.diff } }),
   };

@@ -1,4 +1,5 @@
 /** Chooses a profile or a running agent for each seat. One may fill several seats, because one member works at a time. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type TaskAnalysis } from './analysis.ts';
 import { COORDINATOR, type Decision, requirementsFor, round4, type TeamRole, type Scored } from './match.ts';
 import { reasonForNoReviewer, type TeamPreferences } from './review-rule.ts';
@@ -24,13 +25,13 @@ export const NO_PROFILE_REASON =
 
 /** The seats for a task. Only `balanced_standard` has a coordinator, and only for a change. */
 export function wantedRoles(analysis: TaskAnalysis, wishes: TeamPreferences, size: SizeLimits): TeamRole[] {
-  const { goal } = wishes;
-  if (goal === 'review') return ['reviewer'];
-  if (goal === 'answer' || goal === 'suggestion') return ['executor'];
+  const { roles } = workRules(wishes);
+  if (roles.length === 1) return [...roles];
   const hasReviewer = reasonForNoReviewer(analysis, wishes, size) === null;
   const hasCoordinator = analysis.strategy === 'balanced_standard' && size.max >= SEAT_ORDER.length;
   return SEAT_ORDER.filter(
-    (role) => ({ executor: true, reviewer: hasReviewer, coordinator: hasCoordinator })[role],
+    (role) =>
+      roles.includes(role) && { executor: true, reviewer: hasReviewer, coordinator: hasCoordinator }[role],
   );
 }
 

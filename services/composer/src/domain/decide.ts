@@ -1,3 +1,4 @@
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { assert, sha256Hex } from '@whoosh/stdx';
 import { analyse, type AnalysisSettings, type Strategy } from './analysis.ts';
 import { byPreference } from './balance.ts';
@@ -84,13 +85,15 @@ export function decide(request: DecisionRequest, settings: DecisionSettings): De
   };
 }
 
-/** Beside a real profile, the built-in script works only as the operator's default, and only on changes. A trial has the goal `answer`. */
+/** Beside a real profile, the built-in script works only as the operator's default, and only on work that opens a pull request. */
 function withoutSpareScripts(
   agents: readonly CandidateAgent[],
-  { goal = 'change' }: TeamPreferences,
+  wishes: TeamPreferences,
 ): readonly CandidateAgent[] {
   if (!agents.some((agent) => isProfile(agent) && !agent.is_builtin)) return agents;
-  return agents.filter((agent) => !agent.is_builtin || (agent.is_default && goal === 'change'));
+  return agents.filter(
+    (agent) => !agent.is_builtin || (agent.is_default && workRules(wishes).opensPullRequest),
+  );
 }
 
 function modelOf({

@@ -1,4 +1,5 @@
 import { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { isEnded, type Team } from './team.ts';
 
 export interface TeamEnd {
@@ -34,7 +35,7 @@ export function reasonToEnd(
     };
   }
   if (task.attempt > team.attempt) return cancelled(`attempt ${task.attempt} of the task has begun`);
-  if (task.kind === 'brief') return cancelled('the issue became a Design Brief');
+  if (workRules(task).needsCouncil) return cancelled('the issue became a Design Brief');
   if (task.kind === 'work' || team.requestedBy !== null) return undefined;
   return cancelled(
     tasks.hasLabel(task.labels, tasks.WORK_LABEL)
@@ -44,15 +45,11 @@ export function reasonToEnd(
 }
 
 /** The monitor ends work that opens no pull request, while its issue stays open. */
-function endOfRequest({
-  goal = 'change',
-  status,
-  result,
-  pull_request: pull,
-}: tasks.TaskView): TeamEnd | undefined {
+function endOfRequest(task: tasks.TaskView): TeamEnd | undefined {
+  const { status, result, pull_request: pull } = task;
   const isAnswered = result?.is_answer === true && pull == null;
   if (status === 'completed' && isAnswered) return { status, reason: 'the question is answered' };
-  if (goal === 'change') return undefined;
+  if (workRules(task).opensPullRequest) return undefined;
   if (status === 'completed') return { status, reason: 'the request is fulfilled' };
   if (status !== 'cancelled') return undefined;
   return cancelled(result?.outcome === 'failed' ? 'the work failed' : 'the request has ended');

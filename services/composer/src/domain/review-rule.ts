@@ -1,4 +1,5 @@
 /** Whether a team has a reviewer, and who is preferred for this seat. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { byPreference } from './balance.ts';
 import { type Decision, isProfile, type Scored } from './match.ts';
 
@@ -10,11 +11,12 @@ const RISKY_COMPLEXITY_MIN = 0.4;
 /** Null when the team has a reviewer. */
 export function reasonForNoReviewer(
   { classification, strategy }: Decision['analysis'],
-  { goal = 'change', review = 'always' }: TeamPreferences,
+  { goal, review = 'always' }: TeamPreferences,
   size: { readonly min: number; readonly max: number },
 ): string | null {
-  if (goal === 'review') return null;
-  if (goal === 'answer' || goal === 'suggestion') return 'the task changes no branch';
+  const { roles } = workRules({ goal });
+  if (!roles.includes('executor')) return null;
+  if (!roles.includes('reviewer')) return 'the task changes no branch';
   if (size.max < 2) return 'the team size is limited to one';
   if (review === 'never') return '.whoosh.yaml says "review: never"';
   const { complexity, risk_level: risk } = classification;

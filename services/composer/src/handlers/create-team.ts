@@ -1,5 +1,6 @@
 import { type HandlerOf } from '@whoosh/bus';
 import { CallError, principalName, tasks, teams } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { assert } from '@whoosh/stdx';
@@ -13,7 +14,7 @@ export function createTeam({ bus, writer, composer }: Parts): HandlerOf<typeof t
   return async (request, ctx) => {
     const task = await bus.call(tasks.getTask, { id: request.task_id });
     if (task.issue_state === 'closed') throw new CallError('failed_precondition', 'The issue is closed.');
-    if (task.kind === 'brief') {
+    if (workRules(task).needsCouncil) {
       throw new CallError('failed_precondition', 'A Design Brief has a council, not a team.');
     }
     const options = await composer.optionsFor(task, await composer.available());

@@ -1,4 +1,5 @@
 import { type CloudEvent, tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { storeRepository } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
@@ -64,7 +65,7 @@ export async function lacksCouncil(db: Connection, task: tasks.TaskView): Promis
 }
 
 function needsCouncil(task: tasks.TaskView): boolean {
-  return task.kind === 'brief' && task.issue_state === 'open' && task.removed_at === null;
+  return workRules(task).needsCouncil && task.issue_state === 'open' && task.removed_at === null;
 }
 
 function formInput(

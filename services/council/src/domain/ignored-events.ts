@@ -1,10 +1,11 @@
 /** The events that can change no council. The inbox stores them as done. */
 import { agents, type CloudEvent, type deployments, tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 
 /** A new task has no council that could end. A brief that becomes work for a team begins another attempt. */
 export function ignoresTaskEvent({ type, data }: Pick<CloudEvent, 'type' | 'data'>): boolean {
   const { revision, kind, attempt, council_id: councilId } = data as tasks.TaskView;
-  if (attempt > 1 || councilId !== null || kind === 'brief') return false;
+  if (attempt > 1 || councilId !== null || workRules({ kind }).needsCouncil) return false;
   return kind === 'work' || (type === tasks.taskOpened.type && revision === 1);
 }
 

@@ -1,4 +1,5 @@
 import { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Council, isEnded } from './council.ts';
 
 /** The plan number of the council that a brief needs now. */
@@ -21,7 +22,7 @@ export function reasonToEnd(
   if (task.removed_at !== null) return 'the issue or its repository was deleted';
   if (task.issue_state === 'closed') return 'the issue was closed';
   if (task.attempt > council.attempt) return `attempt ${task.attempt} of the task has begun`;
-  if (task.kind === 'brief') {
+  if (workRules(task).needsCouncil) {
     return wantedPlanNumber(task) > council.planNumber ? 'a newer council revises the plan' : undefined;
   }
   if (!tasks.hasLabel(task.labels, tasks.BRIEF_LABEL)) {

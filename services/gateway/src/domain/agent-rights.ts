@@ -3,6 +3,7 @@
  * compares each request with the present seat and task.
  */
 import { type agents, type ErrorCode, type Principal, type tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 
 export interface Refusal {
   readonly code: Extract<ErrorCode, 'permission_denied' | 'unavailable'>;
@@ -32,7 +33,7 @@ export function refusalOf(
 
 /** The status and the council of a task follow only its first council, so the seat decides when a further one has ended. */
 function isOfFurtherCouncil(seat: agents.AgentSeat, task: tasks.TaskView): boolean {
-  const isOpen = task.kind === 'brief' && task.issue_state === 'open' && task.removed_at === null;
+  const isOpen = workRules(task).needsCouncil && task.issue_state === 'open' && task.removed_at === null;
   const isFurther = seat.owner_kind === 'council' && seat.owner_id !== task.council_id;
   return isFurther && isOpen && task.plan_request !== undefined && task.status !== 'cancelled';
 }

@@ -1,5 +1,6 @@
 /** One message for a chat. The text of users and agents stays text there: it has no markup, no link of its own form, and mentions nobody. */
 import { type needs, tasks } from '@whoosh/contracts';
+import { isNeedReason } from '@whoosh/contracts/task-needs';
 import * as z from 'zod';
 import { parseJson } from '@whoosh/stdx';
 import { type WebhookRequest } from './webhook-request.ts';
@@ -24,8 +25,7 @@ export function taskInNeed(event: string): string | undefined {
     state_reason: reason = '',
     brief,
   } = TaskEvent.safeParse(parseJson(event)).data?.data ?? {};
-  const isNeed =
-    state === 'needs_you' || state === 'failed' || ['pull_request', 'plan', 'no_agent'].includes(reason);
+  const isNeed = state === 'needs_you' || state === 'failed' || isNeedReason(reason);
   return isNeed || (brief?.needs.length ?? 0) > 0 ? id : undefined;
 }
 

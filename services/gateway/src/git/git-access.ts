@@ -2,6 +2,7 @@
 import { type Request, type RequestHandler, type Response } from 'express';
 import { type Bus } from '@whoosh/bus';
 import { CallError, git, type Principal } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { HttpError } from '../domain/failure.ts';
 import { passwordOf } from '../domain/identity.ts';
 import { type Authenticator } from '../http/authenticate.ts';
@@ -124,8 +125,9 @@ async function readGrant(bus: Bus, principal: Principal, requestId: string): Pro
       isPersonsBranch: false,
     };
   const { task } = await readAgentWork(bus, principal, requestId);
-  const { id: taskId, repository, repository_id: repositoryId, goal = 'change' } = task;
-  const branch = goal === 'change' || goal === 'fix' ? (task.branch ?? null) : null;
+  const { id: taskId, repository, repository_id: repositoryId } = task;
+  const { pushesTo } = workRules(task);
+  const branch = pushesTo === null ? null : (task.branch ?? null);
   return {
     repository,
     repositoryId,
@@ -133,7 +135,7 @@ async function readGrant(bus: Bus, principal: Principal, requestId: string): Pro
     submodulesOf: 'base',
     branch,
     hasIssue: task.branch != null,
-    isPersonsBranch: goal === 'fix',
+    isPersonsBranch: pushesTo === 'persons_branch',
   };
 }
 

@@ -16,6 +16,7 @@ import {
 } from './domain/user-comment.ts';
 import { type Recipient, type RouterDeps } from './route-comments.ts';
 import { type Bus } from '@whoosh/bus';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { visibleMarkdown } from '@whoosh/stdx';
 import { findChosenAgent } from './chosen-agent.ts';
 import { commandsIn } from './domain/commands.ts';
@@ -39,9 +40,8 @@ export function agentsRecipient(
   const isRequest = ({ kind, id }: UserComment) => kind === 'comment' && id === request?.id;
   /** The intake answers a command, unless it asks for what the agent does already. */
   const isForIntake = ({ number, body, createdAt, updatedAt }: UserComment): boolean => {
-    const { goal = 'change', asks_for: asked, pull } = task.work.request ?? {};
-    const own = goal === 'change' ? 'go' : asked === 'plan' ? 'plan' : undefined;
-    const isOnIssue = number === task.number && pull === undefined;
+    const own = workRules(task).joinedBy;
+    const isOnIssue = number === task.number && task.work.request?.pull === undefined;
     return (
       isOnIssue && updatedAt <= createdAt && commandsIn(body, first.names).some(({ name }) => name !== own)
     );

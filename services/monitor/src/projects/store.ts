@@ -1,4 +1,5 @@
 /** When each brief is due, and its plan. The monitor is the only writer of `briefs`. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { type Plan } from '@whoosh/repository-rules/plans';
 import { cleanText, type Instant } from '@whoosh/stdx';
@@ -34,15 +35,16 @@ export async function followTask(trx: Transaction<DB>, before: Task | undefined,
   const { id: taskId, attempt, step, updatedAt: at } = task;
   // The summary is the outcome of a reconciliation, and no cause for another one.
   if (before?.attempt === attempt && before.brief !== task.brief) return;
-  if (task.kind === 'brief' && task.number !== null) {
+  if (workRules(task).leadsProject && task.number !== null) {
     await trx
       .insertInto('briefs')
       .values({ task_id: taskId, attempt, created_at: new Date(at) })
       .onConflict((conflict) => conflict.doNothing())
       .execute();
   }
-  if (task.kind === 'brief' || before?.kind === 'brief') await makeDue(trx, { taskId, attempt }, at);
-  if (before?.kind === 'brief' && before.attempt !== attempt)
+  if (workRules(task).leadsProject || workRules(before).leadsProject)
+    await makeDue(trx, { taskId, attempt }, at);
+  if (before && workRules(before).leadsProject && before.attempt !== attempt)
     await makeDue(trx, { taskId, attempt: before.attempt }, at);
   if (step !== undefined) await makeDue(trx, { taskId: step.brief_id, attempt: step.brief_attempt }, at);
 }

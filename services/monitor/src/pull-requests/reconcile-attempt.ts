@@ -1,4 +1,5 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
+import { WORK_KINDS } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { canonicalJson, type Instant } from '@whoosh/stdx';
@@ -66,7 +67,7 @@ async function reconcile(
   // The task has its team. All results that the team knows of are then among those that are read below.
   const task = await taskStore.get(deps.db, due.taskId);
   // With a person's own token, their pull request would look like one of WHOOSH.
-  if (!due.isCurrent) return due.goal === 'change' ? closeEarlier(deps, due) : null;
+  if (!due.isCurrent) return WORK_KINDS[due.workKind].opensPullRequest ? closeEarlier(deps, due) : null;
   if (task.attempt !== due.attempt) throw new AttemptEnded('a new attempt has begun');
   if (!hasWork(task)) return null;
   if (opensNoPullRequest(task.work)) return reconcileRequest(deps, due, task);

@@ -1,6 +1,7 @@
 /** The table `task_attempts`: the issue's text when an attempt began, and the state of its work. The monitor is the only writer. */
 import { type tasks, type work } from '@whoosh/contracts';
 import { draftCausesOf } from '@whoosh/contracts/sentences';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type DB, type TaskAttempts } from '@whoosh/db';
 import { type Insertable, type Selectable, type Transaction } from 'kysely';
 import { type Requester, userOf } from './domain/requester.ts';
@@ -88,7 +89,7 @@ function pullRequestOf(row: WorkColumns): tasks.PullRequestView | null {
 export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
   const { work } = task;
   const pull = work?.pullRequest ?? task.plan;
-  if (work === null && task.kind !== 'brief') return undefined;
+  if (work === null && !workRules(task).needsCouncil) return undefined;
   return {
     task_id: task.id,
     attempt: task.attempt,
@@ -141,12 +142,12 @@ export async function endEarlierAttempts(
   trx: Transaction<DB>,
   { id, attempt, updatedAt, work }: Task,
 ): Promise<void> {
-  const isAnswer = work?.request?.goal === 'answer';
+  const { onlyAnswers } = workRules(work);
   await trx
     .updateTable('task_attempts')
     .where('task_id', '=', id)
-    .where('attempt', isAnswer ? '=' : '<=', attempt - 1)
+    .where('attempt', onlyAnswers ? '=' : '<=', attempt - 1)
     .where('branch', 'is not', null)
-    .set({ due_at: isAnswer ? null : new Date(updatedAt) })
+    .set({ due_at: onlyAnswers ? null : new Date(updatedAt) })
     .execute();
 }

@@ -1,5 +1,6 @@
 /** The plans and reproductions in `task_results` that later attempts build on. */
 import { type reproduction, type taskPlans, type tasks, work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
@@ -26,7 +27,7 @@ export async function withEarlierResults(
 ): Promise<Trigger> {
   const { kind, request, needsPlan = false } = trigger;
   if (kind !== 'work' || isStep || request === undefined) return trigger;
-  if (request.goal !== 'change' && request.asks_for !== 'plan') return trigger;
+  if (!workRules(request).followsEarlierResults) return trigger;
   const earlier = taskId === undefined ? [] : await listEarlier(db, taskId);
   return { ...trigger, request: followingRequest(request, earlier, { askedAt: at + SECOND_MS, needsPlan }) };
 }

@@ -1,6 +1,7 @@
 /** The tasks. The monitor is the only writer of `tasks`. */
 import { CallError, type Page, type RequestOf, tasks as contract, type tasks } from '@whoosh/contracts';
 import { saysBlocked } from '@whoosh/contracts/sentences';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection, type DB, isInRepositories, type Tasks } from '@whoosh/db';
 import { readPage } from '@whoosh/outbox/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
@@ -140,7 +141,7 @@ export async function update(trx: Transaction<DB>, before: Task, task: Task): Pr
   const { id, created_at: _created, ...rest } = toRow(task);
   await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
   if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
-  if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
+  if (task.work !== before.work || workRules(task).needsCouncil) await saveAttempt(trx, task);
 }
 
 export async function list(

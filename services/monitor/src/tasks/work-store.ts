@@ -7,6 +7,7 @@ import {
   type tasks,
   work as contract,
 } from '@whoosh/contracts';
+import { type WorkKind, workKind } from '@whoosh/contracts/work-kinds';
 import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type NotNull, type Transaction, sql } from 'kysely';
@@ -60,7 +61,7 @@ export interface DueAttempt extends AttemptKey {
   readonly dueAt: Instant;
   /** False after a newer attempt has begun. */
   readonly isCurrent: boolean;
-  readonly goal: tasks.TaskGoal;
+  readonly workKind: WorkKind;
   readonly pullRequest: number | null;
   readonly branch: string;
   readonly baseBranch: string;
@@ -252,7 +253,7 @@ export async function due(db: Connection, now: Instant, limit: number): Promise<
     failures: row.failures,
     dueAt: row.due_at.getTime(),
     isCurrent: row.attempt === row.current_attempt,
-    goal: (row.request as tasks.TaskRequest | null)?.goal ?? 'change',
+    workKind: workKind(row.request as tasks.TaskRequest | null),
     branch: row.branch,
     baseBranch: row.base_branch,
     pullRequest: row.pull_request,

@@ -1,5 +1,6 @@
 /** What every source can do in one reconciliation: keep its runs, write an issue once, and start a task within the limits. */
 import { type environments, type tasks, type upkeep } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type DB } from '@whoosh/db';
 import { type ForgeRepository, type Issue, type PullRequest } from '@whoosh/forge';
 import { type UpkeepRules } from '@whoosh/repository-rules';
@@ -14,7 +15,6 @@ import { type Run as Check } from '../tasks/environments/domain/run.ts';
 import { newHeadRun } from '../tasks/environments/new-head-run.ts';
 import * as checkStore from '../tasks/environments/run-store.ts';
 import { toReading } from '../tasks/issue-content.ts';
-import { isScheduled } from '../tasks/domain/request.ts';
 import { type Shared } from '../tasks/shared.ts';
 import * as taskStore from '../tasks/store.ts';
 import { type IssueText, upkeepMarker } from './domain/issue-text.ts';
@@ -247,7 +247,7 @@ export class SourceWork {
         : await unit.create(taskType, input, { by });
       if (task === undefined) throw new Error(`Issue ${issue.number} has just got a task.`);
       const key = { taskId: task.id, attempt: task.attempt };
-      if (!isScheduled(request)) await comments.ensureIn(unit, key, warningComment(task, checked));
+      if (!workRules(request).reusesIssue) await comments.ensureIn(unit, key, warningComment(task, checked));
       return await runStore.change(unit.trx, run, { step: 'working', facts: { ...facts, ...key } }, at);
     });
     this.#replace(started);

@@ -1,4 +1,5 @@
 import { work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { pause } from '@whoosh/lifecycle';
 import { type Hooks } from '../../branch/hooks.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
@@ -33,9 +34,10 @@ export class CandidateOffer {
     const { task, session, number: round } = this.#round;
     const { branch, publisher, start } = this.#prepared;
     const { head } = branch;
-    const isOwnBranch = (task.request?.pull ?? task.request?.upkeep?.update) === undefined;
+    const { pushesTo, evidence } = workRules(task);
+    const mayPushDraft = pushesTo === 'own_branch' && !evidence.keepsUpdate;
     const isFinished = answer.outcome === 'done' && answer.answers.every((one) => one.answer === 'fixed');
-    if (this.#isMade || task.takes_candidate === false || !isOwnBranch || !isFinished || head === start)
+    if (this.#isMade || task.takes_candidate === false || !mayPushDraft || !isFinished || head === start)
       return;
     await pause(SLOW_SUITE_MS, suiteEnded);
     if (suiteEnded.aborted || (await hooks.watchPushes()) || !(await this.#isWanted(feedback))) return;

@@ -1,4 +1,5 @@
 import { type reproduction, type work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { assert, pathList } from '@whoosh/stdx';
 import { unrunTests, VerifierError } from '@whoosh/verifier';
 import { conflictPrompt, type MergeConflicts } from '../../branch/domain/conflicts.ts';
@@ -246,7 +247,7 @@ class Executor {
 
   /** Returns whether the agent had a further turn. */
   async #keepUpdate(): Promise<boolean> {
-    if (this.#task.request?.upkeep?.update === undefined) return false;
+    if (!workRules(this.#task).evidence.keepsUpdate) return false;
     const proof = await this.#prover.proofOf(this.#prepared.branch.head, this.#task);
     const problems = await updateProblems(this.#round, this.#prepared, proof);
     if (problems.length === 0) return false;

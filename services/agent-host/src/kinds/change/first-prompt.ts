@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { mayPush } from '../../round/domain/goal.ts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { CANNOT_REPRODUCE, earlierWorkPrompt } from '../../prompts/plan.ts';
 import { executorPrompt } from '../../prompts/task.ts';
 import { TEMPLATE_PATHS } from '../../prompts/pull-request-template.ts';
@@ -25,7 +25,7 @@ export async function firstPrompt(
     plan: read.plan,
     problems: [...missing, ...failedStepsPrompt(workspace.steps)],
     pushWarning,
-    ...(mayPush(task.request) && { screenshots: folder.screenshots }),
+    ...(workRules(task).pushesTo !== null && { screenshots: folder.screenshots }),
   };
   const change = await readPullChange(round, prepared);
   if (change) return fixPrompt(task, change, { surroundings, proposals, feedback, files });

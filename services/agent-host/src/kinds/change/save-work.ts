@@ -1,4 +1,5 @@
 /** Keeps the work of an executor for a restarted host, and for people after a failure. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { UNFINISHED } from '../../branch/domain/messages.ts';
 import { sanitizeCommitText } from '../../branch/domain/sanitize-commit-text.ts';
 import { type Prepared } from '../../round/prepare.ts';
@@ -11,7 +12,7 @@ export async function pushUnfinished(
   save: () => Promise<void>,
 ): Promise<string | undefined> {
   // Only finished work is known to keep the update and the tests.
-  if (task.request?.upkeep?.update !== undefined) return undefined;
+  if (workRules(task).evidence.keepsUpdate) return undefined;
   try {
     // A commit would copy the files that have filled the folder.
     const draft = folderFull.aborted

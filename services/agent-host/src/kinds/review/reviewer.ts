@@ -1,5 +1,6 @@
 import { isBuiltin } from '@whoosh/agent-profiles';
 import { type work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   firstReviewerMistake,
   type ReviewerAnswer,
@@ -25,7 +26,7 @@ const NO_MODEL =
 export async function reviewRound(round: Round): Promise<ReviewResult> {
   const { task } = round;
   const { repository } = round.git;
-  if (isBuiltin(round.profile) && task.request?.goal === 'review') throw new RoundFailure(NO_MODEL);
+  if (isBuiltin(round.profile) && workRules(task).givesVerdict) throw new RoundFailure(NO_MODEL);
   await using prepared = await prepare(round, { willPush: false });
   const { branch, files, missing, steps, onlyReads } = prepared;
   const earlier = task.rounds.findLast(isReview);
@@ -99,7 +100,9 @@ async function findChange(
   if (request?.pull === undefined && !hasCommits)
     throw new RoundFailure(`The branch ${branch} does not exist, so there is nothing to review.`);
   const fix =
-    request?.goal === 'fix' ? rounds.findLast(({ outcome }) => outcome === 'done')?.head : undefined;
+    workRules(request).pushesTo === 'persons_branch'
+      ? rounds.findLast(({ outcome }) => outcome === 'done')?.head
+      : undefined;
   const to = fix ?? request?.pull?.head_commit ?? start;
   const seen = fix ? await findTheirCommit(round, fix) : reviewed;
   // What a former base had is no change of the branch.

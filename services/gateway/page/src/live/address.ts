@@ -1,4 +1,5 @@
 /** The addresses of the page: `#/<place>[/<id> …][?<filters>]`. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Task } from './views.ts';
 
 export const PLACES = ['inbox', 'projects', 'tasks', 'insights', 'system'] as const;
@@ -47,7 +48,7 @@ export function addressOf(place: Place, ...path: readonly string[]): string {
 
 /** The page of a task. A brief has the page of its project. */
 export function workAddress({ id, kind }: Pick<Task, 'id' | 'kind'>): string {
-  return addressOf(kind === 'brief' ? 'projects' : 'tasks', id);
+  return addressOf(workRules({ kind }).leadsProject ? 'projects' : 'tasks', id);
 }
 
 /** Leads to the page of an issue's task, as soon as the monitor has read the issue. */

@@ -1,4 +1,5 @@
 import { type RequestOf, type tasks, type usage } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 
 type Subject = Pick<
   RequestOf<typeof usage.reserveUsage>,
@@ -16,6 +17,6 @@ export function budgetSubject({
   upkeep_source: source,
 }: tasks.TaskView): Subject {
   const subject = { task_id: id, repository, ...(source !== undefined && { upkeep_attempt: attempt }) };
-  if (kind !== 'brief') return { ...subject, ...(step && { brief_id: step.brief_id }) };
+  if (!workRules({ kind }).leadsProject) return { ...subject, ...(step && { brief_id: step.brief_id }) };
   return { ...subject, brief_id: id, ...(request && { plan_number: request.plan_number }) };
 }

@@ -1,7 +1,9 @@
 /** The one query behind the REST API and the metrics. */
 import { insights, type RequestOf } from '@whoosh/contracts';
+import { GOALS } from '@whoosh/contracts/work-kinds';
 import { type Connection, isInRepositories, readSnapshot } from '@whoosh/db';
 import { type RawBuilder, sql } from 'kysely';
+import { opensNoPullRequest } from '../../tasks/domain/request.ts';
 import { arrangeInsights, type Period, rankGroups, type SumRow } from './domain/figures.ts';
 import { DAY_MS } from './period.ts';
 
@@ -27,10 +29,25 @@ const SUMS = sql`
   coalesce(sum(cost) filter (where state = 'unfinished'), 0) as unfinished,
   coalesce(sum(cost) filter (where state = 'other'), 0) as other`;
 
-/** What an attempt is whose pull request has no outcome. `other` repeats `opensNoPullRequest`. */
+/** What `opensNoPullRequest` reads of an attempt, as a text such as "change answered" or "fix pushed". */
+const DELIVERY = sql`concat_ws(' ', work.request ->> 'goal', case when work.result ->> 'is_answer' = 'true' then 'answered' end,
+  case when work.head is not null then 'pushed' end, case when work.pull_request is not null then 'opened' end)`;
+
+/** Asks `opensNoPullRequest` about every value of `DELIVERY`, so that the query needs no copy of the rule. */
+function deliveriesWithoutPullRequest(): string[] {
+  const found = [];
+  for (const goal of [undefined, ...GOALS])
+    for (const result of [null, { is_answer: true }])
+      for (const head of [null, 'pushed'])
+        for (const pullRequest of [null, {}])
+          if (opensNoPullRequest({ goal, result, head, pullRequest }))
+            found.push([goal, result && 'answered', head, pullRequest && 'opened'].filter(Boolean).join(' '));
+  return found;
+}
+
+/** What an attempt is whose pull request has no outcome. */
 const STATE_WITHOUT_OUTCOME = sql`case
-  when work.branch is null or coalesce(work.request ->> 'goal', 'change') <> 'change'
-    or (work.head is null and work.result ->> 'is_answer' = 'true') then 'other'
+  when work.branch is null or ${DELIVERY} = any(${deliveriesWithoutPullRequest()}::text[]) then 'other'
   when work.pull_request is not null or (work.attempt = tasks.attempt and (
     tasks.state in ('waiting', 'working') or tasks.state_reason in ('question', 'stuck')
   )) then 'unfinished'

@@ -11,7 +11,8 @@ export function claimNeeds(db: Connection): HandlerOf<typeof needs.claimNeeds> {
   return async ({ id, receiver, event_id: eventId }) => {
     const task = await taskStore.get(db, id);
     const items = [];
-    for (const need of needsOf(task, task.step && (await taskStore.get(db, task.step.brief_id)))) {
+    const brief = task.step && (await taskStore.get(db, task.step.brief_id));
+    for (const need of needsOf(taskStore.taskView(task), brief && taskStore.taskView(brief))) {
       if (await isToldBySteps(db, task, need)) continue;
       const { key, issues: _issues, ...shown } = need;
       const owner = await db
@@ -34,7 +35,8 @@ async function isToldBySteps(db: Connection, brief: Task, { issues }: KeyedNeed)
   for (const number of issues) {
     const externalId = brief.externalId.replace(/\d+$/, String(number));
     const step = await taskStore.findBySource(db, { sourceType: brief.sourceType, externalId });
-    if (step === undefined || needsOf(step, brief).length === 0) return false;
+    if (step === undefined || needsOf(taskStore.taskView(step), taskStore.taskView(brief)).length === 0)
+      return false;
   }
   return issues.length > 0;
 }

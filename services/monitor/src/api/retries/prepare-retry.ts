@@ -1,5 +1,6 @@
 /** Reads the issue again, and makes the checks that a trigger event in Gitea gets. */
 import { CallError, type tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, type Issue } from '@whoosh/forge';
 import { pullNotes } from '../../intake/trigger-events/domain/trigger-event-text.ts';
 import {
@@ -80,9 +81,10 @@ export async function readAccepted(
     throw refused(task ? 'Its issue was deleted. Open a new one.' : `There is no issue ${number}.`);
   if (issue.state === 'closed') throw refused(ISSUE_CLOSED);
   const reading = toReading(issue, repository);
-  const kind = task?.kind === 'brief' ? 'brief' : 'work';
-  if ((reading.content.kind === 'brief') !== (kind === 'brief'))
-    throw refused(kind === 'brief' ? BRIEF_WITHOUT_LABEL : 'Its issue is a Design Brief now.');
+  const { needsCouncil } = workRules(task);
+  const kind = needsCouncil ? 'brief' : 'work';
+  if (workRules(reading.content).needsCouncil !== needsCouncil)
+    throw refused(needsCouncil ? BRIEF_WITHOUT_LABEL : 'Its issue is a Design Brief now.');
   const isAuthorTrusted = await isTrusted(deps, repository, issue);
   if (!isAuthorTrusted && !(await hasSameText(deps, repository, task, reading))) throw refused(TEXT_CHANGED);
   return { ...reading, repository, read, issue, kind, isAuthorTrusted };
@@ -103,7 +105,7 @@ export async function prepareTrigger(
   const trigger: Trigger = { kind, refused: null, given, text, request, requester };
   if (request.pull !== undefined) return onPull(remote, { content, trigger }, request, isAuthorTrusted);
   const asked = { taskId: task?.id, isStep: task?.step !== undefined, at: given.at };
-  if (request.goal !== 'change')
+  if (!workRules(request).opensPullRequest)
     return { content, trigger: await withEarlierResults(deps.db, trigger, asked) };
   const blockers = timeline.hasDependencies ? await remote.issues.listBlockers(issue.number) : [];
   if (blockers.length > 0)
@@ -160,8 +162,8 @@ async function onPull(
   const pull = await remote.pulls.find(content.number ?? 0);
   if (pull === undefined || request.pull === undefined) throw refused('Its pull request was deleted.');
   const isTrustedCode = request.pull.is_trusted && isAuthorTrusted;
-  const isFix = request.goal === 'fix';
-  if (isFix && (!isTrustedCode || pull.headBranch === null))
+  const willPush = workRules(request).pushesTo === 'persons_branch';
+  if (willPush && (!isTrustedCode || pull.headBranch === null))
     throw refused(
       'WHOOSH may no longer push to this pull request. Mention WHOOSH there to get a suggestion.',
     );
@@ -173,7 +175,7 @@ async function onPull(
       ...trigger,
       request: { ...request, pull: { head_commit: head, is_trusted: isTrustedCode } },
       ...(warning !== undefined && { warning }),
-      ...(isFix && pull.headBranch !== null && { branch: pull.headBranch }),
+      ...(willPush && pull.headBranch !== null && { branch: pull.headBranch }),
     },
   };
 }

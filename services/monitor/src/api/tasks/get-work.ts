@@ -1,6 +1,7 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
 import { saysCut } from '@whoosh/contracts/sentences';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
 import { findStepBase } from '../../projects/branch/step-base.ts';
@@ -44,7 +45,7 @@ export function getWork(deps: Shared) {
       workStore.feedback(db, key),
       workStore.results(db, key),
       task.step && readProjectWork(db, task.step),
-      beginRound(deps, { ...key, repositoryId, request: current.request, step: task.step }, seat),
+      beginRound(deps, { ...key, repositoryId, request: current.request }, seat),
       readFollowed(db, current.request),
     ]);
     assert(instructions, 'stored together with the work');
@@ -55,7 +56,7 @@ export function getWork(deps: Shared) {
     let { context } = stored;
     if (context === null) {
       // A review takes no feedback, so its context has all comments until now.
-      const entry = current.request?.goal === 'review' ? Number.MAX_SAFE_INTEGER : task.triggerEntry;
+      const entry = workRules(current).takesFeedback ? task.triggerEntry : Number.MAX_SAFE_INTEGER;
       const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
       const issue = { giteaId: home.giteaId, number, files: current.files, border };
       const reading = readIssueContext({ remote, access }, issue);

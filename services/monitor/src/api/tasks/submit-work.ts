@@ -7,6 +7,7 @@ import {
   type tasks as contract,
   type work as workContract,
 } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
@@ -121,7 +122,7 @@ async function submit(
     if (problem !== undefined) throw problem;
     const { plan, reproduction } = submitted;
     if (
-      (plan && task.work?.request?.asks_for !== 'plan') ||
+      (plan && !workRules(task).writesTaskPlan) ||
       ((plan ?? reproduction) && submitted.outcome !== 'no_change')
     )
       throw new CallError(

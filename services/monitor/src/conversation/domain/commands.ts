@@ -1,5 +1,6 @@
 /** The commands `@whoosh plan`, `go`, `reproduce` and `brief`. */
 import { type tasks } from '@whoosh/contracts';
+import { WORK_KINDS, type WorkKind } from '@whoosh/contracts/work-kinds';
 import { mentions, ownWords } from './own-words.ts';
 
 export interface IssueCommand {
@@ -26,13 +27,17 @@ export function commandsIn(body: string, names: readonly string[]): IssueCommand
     });
 }
 
+export const KIND_OF_COMMAND: Readonly<Record<tasks.CommandName, WorkKind>> = {
+  plan: 'plan',
+  go: 'change',
+  reproduce: 'reproduction',
+  brief: 'brief',
+};
+
 /** The part of a request that a command decides. */
 export function requestOf({
   name,
   since,
 }: IssueCommand): Pick<tasks.TaskRequest, 'goal' | 'asks_for' | 'since'> {
-  if (name === 'plan') return { goal: 'answer', asks_for: 'plan' };
-  return name === 'reproduce'
-    ? { goal: 'answer', asks_for: 'reproduction', ...(since && { since }) }
-    : { goal: 'change' };
+  return { ...WORK_KINDS[KIND_OF_COMMAND[name]].request, ...(name === 'reproduce' && since && { since }) };
 }

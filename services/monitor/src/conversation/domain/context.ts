@@ -1,8 +1,8 @@
 /** Whether the work of an attempt is under way, so that a comment needs no mention. */
 import { type work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../tasks/domain/feedback.ts';
-import { goalOf } from '../../tasks/domain/request.ts';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { type Context } from './user-comment.ts';
@@ -53,7 +53,7 @@ function idleSince({ work, team, results, ready }: WorkFacts): Instant {
   if (newest === undefined) return 0;
   if (ready?.round === newest.round) return ready.at;
   const own = results.findLast(({ outcome }) => outcome !== 'approved' && outcome !== 'changes_requested');
-  const opensPull = goalOf(work) === 'change';
+  const opensPull = workRules(work).opensPullRequest;
   const isDraft = work.pullRequest === null ? own?.outcome === 'done' : work.pullRequest.state === 'draft';
   // A person, or an earlier release, can have removed the draft mark.
   return opensPull && isDraft && own?.outcome !== 'failed' ? Infinity : newest.at;

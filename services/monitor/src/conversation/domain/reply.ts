@@ -1,4 +1,5 @@
 /** Messages to the agent that come through the REST API instead of Gitea. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type StatusComment } from '../../tasks/domain/status-comment.ts';
@@ -14,7 +15,7 @@ export function whyNoAgent(
   team: Pick<TeamState, 'feedback'> | undefined,
 ): string | undefined {
   const pull = work?.pullRequest;
-  if (kind === 'brief')
+  if (workRules({ kind }).needsCouncil)
     return 'This task is a Design Brief. Comment on its issue, and its council gets the comment.';
   if (pull?.state === 'merged') return `Its pull request #${pull.number} is merged.`;
   if (!isOpenForWork({ issueState, status, work }))
@@ -24,7 +25,7 @@ export function whyNoAgent(
   if (work === null || kind !== 'work')
     return 'Its work has not started. Comment on the issue, and the agent gets it at the start.';
   if (pull?.state === 'closed') return `Its pull request #${pull.number} is closed. Reopen it first.`;
-  if (work.request?.goal === 'review')
+  if (!workRules(work).takesFeedback)
     return 'A review takes no messages. Mention WHOOSH on the pull request.';
   return team?.feedback === null ? `Its team has ended. ${RESTART}` : undefined;
 }

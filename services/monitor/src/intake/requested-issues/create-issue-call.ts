@@ -1,5 +1,6 @@
 import { type HandlerOf } from '@whoosh/bus';
 import { CallError, repositories as contract } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { cleanText } from '@whoosh/stdx';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Service } from '../../base/service.ts';
@@ -18,7 +19,7 @@ const INTERRUPTED_AFTER_MS = 30_000;
 export function createRequestedIssue(deps: Dependencies): HandlerOf<typeof contract.createIssue> {
   const { db, forge, writer, clock, newId } = deps;
   return async (request, ctx) => {
-    if (request.command !== undefined && request.kind === 'brief')
+    if (request.command !== undefined && workRules(request).needsCouncil)
       throw new CallError('invalid_argument', 'A brief takes no `command`: its council always plans first.');
     const repository = await repositoryStore.get(db, request.id);
     if (!isMonitored(repository)) {

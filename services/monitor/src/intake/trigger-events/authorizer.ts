@@ -1,4 +1,5 @@
-/** Checks who has made a trigger event and where, and finds its goal. */
+/** Checks who has made a trigger event and where, and finds its kind of work. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type PullRequest } from '@whoosh/forge';
 import { findChosenAgent } from '../../conversation/chosen-agent.ts';
 import { type UserComment } from '../../conversation/domain/user-comment.ts';
@@ -14,7 +15,7 @@ import { headAt } from './domain/head.ts';
 import { type Attempt, takesFeedback } from './domain/placement.ts';
 import {
   findMention,
-  goalFor,
+  kindOfIntent,
   intentOfTriggerEvent,
   isOnlyThanks,
   type PullFacts,
@@ -22,7 +23,7 @@ import {
 } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import * as triggerEventStore from './store.ts';
-import { commandsIn, requestOf } from '../../conversation/domain/commands.ts';
+import { commandsIn, KIND_OF_COMMAND } from '../../conversation/domain/commands.ts';
 
 export type AuthorizerDeps = Pick<Shared, 'bus' | 'db' | 'access'>;
 
@@ -60,7 +61,8 @@ export class Authorizer {
     const { issue, names, ownPull, repository, key } = this.#discussion;
     const isMention = triggerEvent.kind === 'mention';
     const isPlanned =
-      task?.kind === 'brief' && (await triggerEventStore.findPartOfBrief(this.#deps.db, key)) === 'issue';
+      workRules(task).leadsProject &&
+      (await triggerEventStore.findPartOfBrief(this.#deps.db, key)) === 'issue';
     if (isMention && known !== undefined && (await this.#isRead(triggerEvent, 'brief'))) return 'ignored';
     // While WHOOSH follows its pull request, the mentions there are not stored as trigger events.
     if (isMention && ownPull === 'left' && (await this.#isRead(triggerEvent, 'attempt'))) return 'ignored';
@@ -78,7 +80,7 @@ export class Authorizer {
     if (ownPull !== undefined) return 'own_pull_request';
     if (isPlanned) return 'planned_brief';
     if (task?.brief?.stage === 'done') return 'done_brief';
-    if (task?.kind === 'brief' || toContent(issue, repository).kind === 'brief') return 'brief';
+    if (workRules(task).leadsProject || workRules(toContent(issue, repository)).leadsProject) return 'brief';
     const [issueCommand, second] = triggerEvent.userComments.flatMap(({ body }) => commandsIn(body, names));
     if (second !== undefined) return 'several_commands';
     if (issueCommand !== undefined && issueCommand.name !== 'go') {
@@ -91,9 +93,11 @@ export class Authorizer {
     if (issue.state === 'closed' && intent !== 'question')
       return known === undefined || !isMention ? 'closed' : 'ignored';
     const pull = issue.pullRequest === null ? undefined : await (this.#pull ??= this.#readPull());
-    const command = { ...triggerEvent, intent, goal: goalFor(intent, pull), mention, pull, agent };
+    const command = { ...triggerEvent, intent, workKind: kindOfIntent(intent, pull), mention, pull, agent };
     if (pull !== undefined) return this.#withHead(command, pull, known?.head);
-    return issueCommand ? { ...command, issueCommand, goal: requestOf(issueCommand).goal } : command;
+    return issueCommand
+      ? { ...command, issueCommand, workKind: KIND_OF_COMMAND[issueCommand.name] }
+      : command;
   }
 
   /** Undefined when this user may start work. */

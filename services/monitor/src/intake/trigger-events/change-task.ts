@@ -1,5 +1,6 @@
 /** Changes the task of an issue or pull request because of a trigger event. */
 import { type tasks } from '@whoosh/contracts';
+import { WORK_KINDS } from '@whoosh/contracts/work-kinds';
 import { waitingComment } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type TriggerEventAction, type Task } from '../../tasks/domain/task.ts';
@@ -72,15 +73,15 @@ export async function prepareStart(
   command: AuthorizedCommand,
   { withoutText, task }: { readonly withoutText: boolean; readonly task: Task | undefined },
 ): Promise<{ readonly content: Content; readonly trigger: Trigger }> {
-  const { goal, kind: triggerEvent, user: by, pull, head, entry, at, issueCommand } = command;
+  const rules = WORK_KINDS[command.workKind];
+  const { kind: triggerEvent, user: by, pull, head, entry, at, issueCommand } = command;
   const thread = [];
   for (const userComment of command.thread ?? [])
     if (await authorizer.isTrusted(userComment.author)) thread.push(userComment);
   // After a command, the issue is the task. The agent reads the comment among the others.
   const comment = issueCommand ? undefined : requestComment(command, command.mention, thread);
   const request: tasks.TaskRequest = {
-    goal,
-    ...(issueCommand && requestOf(issueCommand)),
+    ...(issueCommand ? requestOf(issueCommand) : rules.request),
     gesture: triggerEvent,
     by,
     ...(comment && { comment }),
@@ -89,7 +90,7 @@ export async function prepareStart(
   const unread = { title: `Pull request ${issue.number}`, body: WITHOUT_TEXT, attachments: [] };
   const { content, text } = toReading(withoutText ? { ...issue, ...unread } : issue, repository);
   // A fix always goes on top of the newest commit.
-  const olderHead = goal !== 'fix' && head !== pull?.headCommit ? head : undefined;
+  const olderHead = rules.checkout === 'commit' && head !== pull?.headCommit ? head : undefined;
   const warning = pullNotes({ withoutText, olderHead });
   const trigger: Trigger = {
     kind: 'work',
@@ -100,7 +101,7 @@ export async function prepareStart(
     ...(comment &&
       [...command.userComments, ...thread].some(({ body }) => hidesText(body)) && { hidesText: true }),
     ...(warning !== undefined && { warning }),
-    ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
+    ...(rules.pushesTo === 'persons_branch' && pull?.headBranch && { branch: pull.headBranch }),
   };
   const read = readOnce(deps, repository.giteaId);
   if (pull)
@@ -108,10 +109,9 @@ export async function prepareStart(
       content: { ...content, baseBranch: pull.baseBranch },
       trigger: await read.chooseAgent(trigger, content),
     };
-  const checked =
-    goal === 'change'
-      ? await checkRepository(read, trigger, content, timeline.closedBy)
-      : await read.chooseAgent(trigger, content);
+  const checked = rules.opensPullRequest
+    ? await checkRepository(read, trigger, content, timeline.closedBy)
+    : await read.chooseAgent(trigger, content);
   const asked = {
     taskId: task?.id,
     isStep: task?.step !== undefined,

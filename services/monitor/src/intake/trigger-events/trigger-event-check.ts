@@ -1,6 +1,7 @@
 /** One check of an issue or pull request: judges its new and waiting trigger events, changes its task, and answers. */
 import { type Bus } from '@whoosh/bus';
 import { tasks as contract, teams } from '@whoosh/contracts';
+import { WORK_KINDS, workKind, workRules } from '@whoosh/contracts/work-kinds';
 import { type Blocker } from '@whoosh/forge';
 import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
@@ -100,7 +101,7 @@ export class TriggerEventCheck {
 
   #follows({ entry }: TriggerEvent): boolean {
     const { kind = 'other', triggerEntry } = this.#task ?? {};
-    return kind === 'brief' || (kind === 'work' && (triggerEntry ?? entry) >= entry);
+    return workRules({ kind }).leadsProject || (kind === 'work' && (triggerEntry ?? entry) >= entry);
   }
 
   /** Brings the task up to date with the issue, its labels and its blockers. */
@@ -193,17 +194,16 @@ export class TriggerEventCheck {
     // A task also waits while its team is queued.
     const team =
       status === 'waiting' && id !== null ? await this.#deps.bus.call(teams.getTeam, { id }) : undefined;
-    const { goal = 'change', gesture: kind = 'label' } = work.request ?? {};
+    const { opensPullRequest, givesVerdict } = workRules(work);
     return {
-      goal,
-      isPlan: work.request?.asks_for === 'plan',
+      workKind: workKind(work),
       agent: work.request?.agent,
-      gesture: kind,
+      gesture: work.request?.gesture ?? 'label',
       entry: triggerEntry ?? 0,
       at: this.#all.find(({ entry }) => entry === triggerEntry)?.at,
       phase: phaseOf(task, team?.status === 'failed'),
-      hasPullRequest: goal === 'change' && work.pullRequest !== null,
-      hasReviewed: goal === 'review' && work.result !== null,
+      hasPullRequest: opensPullRequest && work.pullRequest !== null,
+      hasReviewed: givesVerdict && work.result !== null,
     };
   }
 
@@ -234,7 +234,7 @@ export class TriggerEventCheck {
     const withoutText = text === 'unknown' && command.pull !== undefined;
     if (text !== 'safe' && !withoutText) return this.#refuse('text_changed', command);
     if (command.issueCommand?.name === 'brief') return await this.#turnIntoBrief(command);
-    if (command.goal === 'change' && this.#blockers.length > 0) {
+    if (WORK_KINDS[command.workKind].opensPullRequest && this.#blockers.length > 0) {
       this.#waitsFor.add('blockers');
       return triggerEventStore.save(this.#deps.db, this.#discussion.key, this.#judged(command, 'waiting'));
     }
@@ -286,7 +286,7 @@ export class TriggerEventCheck {
   /** While a question is answered, the task shows that work. */
   async #showWait(): Promise<void> {
     const { status, work } = this.#task ?? {};
-    if (work?.request?.goal === 'answer' && !isFinal(status) && work.result?.has_plan !== true) {
+    if (workRules(work).onlyAnswers && !isFinal(status) && work?.result?.has_plan !== true) {
       if (this.#waitsFor.has('blockers')) this.#waitsFor.add('attempt');
       return;
     }

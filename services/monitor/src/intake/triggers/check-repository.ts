@@ -1,5 +1,6 @@
 /** Finds what would keep the result of a team, or the plan of a council, from becoming a pull request, before the work has its cost. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, isForgeError, type Issue, type User } from '@whoosh/forge';
 import { sanitizeLine } from '@whoosh/pull-request-text';
 import { readRulesFile } from '@whoosh/repository-rules';
@@ -107,9 +108,10 @@ export async function checkRepository(
   const repository = await remote.get();
   const obstacle = findObstacle(repository);
   if (obstacle !== undefined) return { ...refused, obstacle };
-  const [issue, isBrief] = [number ?? 0, trigger.kind === 'brief'];
+  const issue = number ?? 0;
+  const { leadsProject } = workRules(trigger);
   // A pull request that closes a brief does not replace its plan.
-  const other = isBrief
+  const other = leadsProject
     ? undefined
     : closingPullRequest(
         await readClosing(remote, await read.openPulls(), issue, closedBy),
@@ -120,7 +122,9 @@ export async function checkRepository(
   if (other !== undefined) return { ...refused, otherPullRequest: other.number };
   const base = (trigger.text?.namesBranch === true ? baseBranch : null) ?? repository.defaultBranch;
   const { branchPrefix, problem, warning, needsPlan } = await read.base(base);
-  const branch = isBrief ? kickoffBranch(issue, 1, branchPrefix) : branchName(issue, title, 1, branchPrefix);
+  const branch = leadsProject
+    ? kickoffBranch(issue, 1, branchPrefix)
+    : branchName(issue, title, 1, branchPrefix);
   const rule = await remote.branches.findBlockingRule(branch);
   if (rule !== undefined && problem !== undefined) {
     const blocked = `WHOOSH may not push to ${code(branch)}, and ${code(RULES_FILE)} cannot set another ${code('branch_prefix')}`;
@@ -137,7 +141,7 @@ export async function checkRepository(
       branchPrefix,
       ...(needsPlan && { needsPlan }),
       ...(base !== baseBranch && { baseBranch: base }),
-      ...(!isBrief && warning !== undefined && { warning }),
+      ...(!leadsProject && warning !== undefined && { warning }),
     };
   } catch (error) {
     if (!(error instanceof Blocked)) throw error;

@@ -1,4 +1,5 @@
 import { classifyFailure } from '@whoosh/contracts/failures';
+import { STEP_RULES, WORK_KINDS } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
@@ -215,7 +216,7 @@ export class TriggerChecker {
     const stepKind = mayBeStep ? await findStepKind(db, id, content.number ?? 0) : undefined;
     const { requester, command } = (isOwn && (await ofIssue(db, id, content.number ?? 0))) || {};
     const request = {
-      goal: stepKind === 'trial' ? 'answer' : 'change',
+      ...(stepKind === undefined ? WORK_KINDS.change : STEP_RULES[stepKind]).request,
       gesture: 'label',
       by: isOwn ? loginOf(requester) : user,
     } as const;

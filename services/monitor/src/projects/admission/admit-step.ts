@@ -1,5 +1,6 @@
 /** The rule of a project branch: WHOOSH has judged a step ready, and a user with write access has asked for these merges by a label. */
 import { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Service } from '../../base/service.ts';
 import { type ApprovalDeps, readVotes } from '../../pull-requests/merge-queue/admission/admit-approved.ts';
 import { type Candidate, type StepRule } from '../../pull-requests/merge-queue/admission/rule.ts';
@@ -34,7 +35,7 @@ export function admitStep(deps: StepDeps): StepRule {
       giteaId: due.giteaId,
       issue: brief.number ?? 0,
     });
-    const isPresent = brief.attempt === task.step.brief_attempt && brief.kind === 'brief';
+    const isPresent = brief.attempt === task.step.brief_attempt && workRules(brief).leadsProject;
     return judgeStep({
       pull,
       branch,

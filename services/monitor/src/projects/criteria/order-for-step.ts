@@ -1,4 +1,5 @@
 import { type acceptance, type project } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { type Demands } from '../../pull-requests/domain/step-criteria.ts';
 import { readSteps } from '../progress/read-steps.ts';
@@ -28,7 +29,9 @@ async function findDemands(
   { brief_id: taskId, brief_attempt: attempt, step, kind }: project.StepLink,
   steps: readonly StepState[],
 ): Promise<Demands | undefined> {
-  const found = kind === 'trial' ? undefined : await findTestedPlan(db, { taskId, attempt });
+  const found = !STEP_RULES[kind].opensPullRequest
+    ? undefined
+    : await findTestedPlan(db, { taskId, attempt });
   if (found === undefined) return undefined;
   const { plan, folder, tested } = found;
   const own = steps.find((each) => each.step === step);

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CallContext, type HandlerOf } from '@whoosh/bus';
 import { agents, type briefs, CallError, councils, type Principal, seatIdOf } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { transaction } from '@whoosh/db';
 import { assert, isoTime, maskSecrets } from '@whoosh/stdx';
 import { readComments } from '../../conversation/read-comments.ts';
@@ -135,8 +136,8 @@ async function readBrief(deps: CallDeps, id: string, principal: Principal | unde
   if (principal?.kind === 'agent' && !(await isMember(deps, principal, id)))
     throw new CallError('permission_denied', 'This agent is no member of a council of this task.');
   const task = await taskStore.get(db, id);
-  const { kind, repositoryId, number, baseBranch, attempt } = task;
-  if (kind !== 'brief' || repositoryId === null || number === null || baseBranch === null)
+  const { repositoryId, number, baseBranch, attempt } = task;
+  if (!workRules(task).leadsProject || repositoryId === null || number === null || baseBranch === null)
     throw new CallError('failed_precondition', `Task ${id} is no Design Brief in a repository.`);
   const key = { taskId: id, attempt };
   const stored =

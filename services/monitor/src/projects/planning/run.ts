@@ -1,3 +1,4 @@
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { marker } from '../../base/domain/marker.ts';
 import { type Service } from '../../base/service.ts';
 import { type CommentTopic } from '../../tasks/domain/status-comment.ts';
@@ -23,7 +24,7 @@ export interface Run extends PlanningDeps, BriefContext {
 
 /** False when the issue is closed, its label is gone, or a newer attempt has begun. */
 export function isLive(task: Task, { attempt }: Pick<BriefKey, 'attempt'>): boolean {
-  return task.attempt === attempt && task.kind === 'brief' && task.issueState === 'open';
+  return task.attempt === attempt && workRules(task).leadsProject && task.issueState === 'open';
 }
 
 /**

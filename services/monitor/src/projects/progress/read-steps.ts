@@ -1,5 +1,6 @@
 /** Reads the steps of a brief with their status, from the database alone. */
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
+import { STEP_RULES, workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { sql } from 'kysely';
 import { WORK_COLUMNS, workOf } from '../../tasks/attempt-store.ts';
@@ -54,7 +55,8 @@ function readRows(db: Connection, { taskId, attempt }: BriefKey) {
 /** Only the monitor writes the columns that are cast here. A row of an earlier release has no id, and follows the row before it. */
 function storedStep(row: Row, attempts: readonly Row[]): StoredStep {
   const kind = row.kind as project.StepKind;
-  const isQuestion = (each: Row): boolean => kind !== 'trial' && workOf(each)?.request?.goal === 'answer';
+  const isQuestion = (each: Row): boolean =>
+    !STEP_RULES[kind].onlyAnswers && workRules(workOf(each)).onlyAnswers;
   const works = attempts.filter((each) => !isQuestion(each)).flatMap((each) => stepWork(each) ?? []);
   const current = attempts.find((each) => each.work_attempt === row.attempt);
   return {

@@ -1,5 +1,6 @@
 import { type HandlerOf } from '@whoosh/bus';
 import { type briefs, CallError, PAYLOAD_BYTES_MAX } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import * as taskStore from '../../tasks/store.ts';
 import { shortenView } from './domain/shorten.ts';
@@ -26,7 +27,7 @@ export function getBrief(db: Connection): HandlerOf<typeof briefs.getBrief> {
       const message = `The brief ${id} has no stage, because its work ended before the update that added stages. Its task and its council show how it ended.`;
       throw missing('before_update', message);
     }
-    if (kind === 'brief')
+    if (workRules({ kind }).leadsProject)
       throw missing(
         'no_issue',
         `The brief ${id} has no stage, because it is no issue in Gitea. Its council shows its documents.`,

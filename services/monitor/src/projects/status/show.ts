@@ -1,5 +1,6 @@
 /** Stores the stage of a brief together with its events, the summary in its task and its comments. */
 import { type briefs } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { jsonText } from '@whoosh/outbox';
 import { sanitizeMarkdown } from '@whoosh/pull-request-text';
@@ -102,7 +103,7 @@ async function save(
   const at = clock.now();
   const isCurrent = attempt === task.attempt;
   // A brief can become another kind of task, and then has no newer attempt that would replace the view.
-  if (isCurrent || task.kind !== 'brief') {
+  if (isCurrent || !workRules(task).leadsProject) {
     const view = await unit.change(briefType, id, () => ({ content, at }), BY);
     if (view === undefined) await unit.create(briefType, { content, at }, BY);
   }

@@ -1,10 +1,11 @@
 /** Closes the issues of steps that have ended, and finds the steps that people have done themselves. */
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { closingComment } from './domain/issue-text.ts';
 import { type StepRun, type TrackedStep } from './step-run.ts';
 
 export async function closeEndedSteps(run: StepRun): Promise<void> {
   const isToClose = ({ kind, next, status, task, work, marks }: TrackedStep): boolean => {
-    if (kind === 'trial' || next !== 'nothing' || task.issueState === 'closed') return false;
+    if (STEP_RULES[kind].reportsToProject || next !== 'nothing' || task.issueState === 'closed') return false;
     if (status === 'dropped') return marks.isClosedAsDropped !== true;
     return work?.attempt === task.attempt && marks.closedAttempt !== task.attempt;
   };
@@ -34,7 +35,7 @@ export async function findPeoplesMerges(run: StepRun): Promise<void> {
   const { issues, pulls } = run.context.remote;
   const { target, merged } = run.project;
   const isNew = ({ kind, status, task, marks }: TrackedStep): boolean =>
-    kind !== 'trial' && status === 'skipped' && marks.searchedAttempt !== task.attempt;
+    STEP_RULES[kind].opensPullRequest && status === 'skipped' && marks.searchedAttempt !== task.attempt;
   await run.each(run.tracked.filter(isNew), async (step) => {
     const { closedBy } = await issues.getTimeline(step.issue);
     const closing = await Promise.all(closedBy.map((number) => pulls.find(number)));

@@ -1,5 +1,6 @@
 /** What the agents of a step learn about their project. It needs only the database. */
 import { type project } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { readBriefText } from '../brief-text.ts';
 import { orderForStep } from '../criteria/order-for-step.ts';
@@ -24,9 +25,9 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
     readBriefText(db, key),
     readAcceptedComments(db, key, 'merged'),
   ]);
-  const others = steps.filter(({ step, kind }) => step !== link.step && kind !== 'trial');
+  const others = steps.filter(({ step, kind }) => step !== link.step && !STEP_RULES[kind].reportsToProject);
   const [summaries, acceptance] = await Promise.all([
-    readSummaries(db, link.kind === 'trial' ? [] : others),
+    readSummaries(db, STEP_RULES[link.kind].reportsToProject ? [] : others),
     orderForStep(
       db,
       link,
@@ -48,7 +49,7 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
       const summary = summaries.get(each.task?.id ?? '');
       const { step, kind, status, criteria } = each;
       const isParallel = status === 'in_work' || status === 'in_review';
-      const isDescribed = link.kind === 'trial' ? kind === 'gap' : isParallel;
+      const isDescribed = STEP_RULES[link.kind].reportsToProject ? kind === 'gap' : isParallel;
       const description = isDescribed && truncate(each.description, DESCRIPTION_CHARACTERS_MAX);
       const texts = { ...(summary && { summary }), ...(description && { description }) };
       return { step, kind, title: each.title, status, criteria: [...criteria], ...texts };

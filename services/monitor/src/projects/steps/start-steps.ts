@@ -1,5 +1,6 @@
 /** Starts the steps whose dependencies have ended, as far as the budget allows. */
 import { type usage } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { isoTime } from '@whoosh/stdx';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { setChorusLabel } from '../../repositories/issues/set-chorus-label.ts';
@@ -24,7 +25,7 @@ export async function startSteps(
   await run.each(ready, (step) => startStep(run, step), { atOnce: true });
   if (budget === undefined) return stopped.length > 0 ? 'unknown' : undefined;
   await run.each(stopped, async (step) =>
-    step.kind === 'trial'
+    STEP_RULES[step.kind].reportsToProject
       ? startStep(run, step)
       : tellAgents(run, step, `budget-${step.work?.result?.round}`, GO_ON),
   );
@@ -59,7 +60,7 @@ async function beginAttempt({ deps, context }: StepRun, step: TrackedStep): Prom
     kind: 'work',
     refused: null,
     given: { label: WORK_LABEL, entry: timeline.newestEntry, at },
-    request: { goal: step.kind === 'trial' ? 'answer' : 'change', gesture: 'label', by: null },
+    request: { ...STEP_RULES[step.kind].request, gesture: 'label', by: null },
     text,
     ...(brief.branchPrefix !== undefined && { branchPrefix: brief.branchPrefix }),
   } as const;

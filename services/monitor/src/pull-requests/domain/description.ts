@@ -1,5 +1,6 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
 import { type proof, type taskPlans } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
   checkDetails,
@@ -13,7 +14,6 @@ import {
   warningList,
 } from '@whoosh/pull-request-text';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
-import { isScheduled } from '../../tasks/domain/request.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { criteriaDetails } from './criteria-text.ts';
@@ -68,7 +68,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
     ...details(evidence),
     recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
     issue.requester?.role === undefined ? '' : `Requested by ${mention(issue.requester)} in WHOOSH.`,
-    `Written by ${CELL.name(newest.agent)} for ${isScheduled(issue.work?.request) ? 'the schedule in' : 'this issue: closes'} #${issue.number}`,
+    `Written by ${CELL.name(newest.agent)} for ${workRules(issue.work).reusesIssue ? 'the schedule in' : 'this issue: closes'} #${issue.number}`,
   );
   return { title: title === '' ? `Issue ${issue.number}` : title, body };
 }

@@ -1,8 +1,9 @@
 /** Reconciles an attempt that opens no pull request. It never edits, closes or merges the pull request of a person. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type FeedbackReader } from '../../conversation/feedback-reader.ts';
 import { REVIEW_STATUS } from '../../repositories/domain/warnings.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
-import { endOfRequest, goalOf } from '../../tasks/domain/request.ts';
+import { endOfRequest } from '../../tasks/domain/request.ts';
 import { hasEnded, type Task } from '../../tasks/domain/task.ts';
 import { presentTeamState } from '../../tasks/domain/team-state.ts';
 import { type Shared } from '../../tasks/shared.ts';
@@ -36,7 +37,7 @@ export async function reconcileRequest(
   if (task.stuck !== null) await deps.setStuck(due, null);
   const pull = task.work.request?.pull && task.number;
   const team = presentTeamState(stored, task, results);
-  if (goalOf(task.work) !== 'review') await deps.feedbackReader.collect(context, { pull, team });
+  if (workRules(task.work).takesFeedback) await deps.feedbackReader.collect(context, { pull, team });
   else if (endOfRequest(task.work, team, results) === undefined) return null;
   else await removeReviewRequests(deps, context);
   const by = 'monitor';
@@ -55,7 +56,7 @@ export async function reconcileRequest(
 /** Only where a protection asks for it: elsewhere, a review neither approves nor blocks. The review of a fix covers only the agent's commits. */
 async function writeReviewStatus({ task, results, remote }: AttemptContext): Promise<void> {
   const review = results.findLast(({ outcome }) => outcome === 'approved' || outcome === 'changes_requested');
-  if (goalOf(task.work) !== 'review' || review?.head == null || review.isPublished) return;
+  if (!workRules(task.work).givesVerdict || review?.head == null || review.isPublished) return;
   const { ownChecks } = await remote.branches.getRequirements(task.work.baseBranch);
   if (!ownChecks.some(({ names }) => names.includes(REVIEW_STATUS))) return;
   const [state, description] =

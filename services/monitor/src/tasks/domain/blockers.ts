@@ -1,4 +1,5 @@
 /** The work on an issue waits while an open issue blocks it. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Blocker } from '@whoosh/forge';
 import { LIST_ITEMS_MAX, type StatusComment } from './status-comment.ts';
 import { type Task } from './task.ts';
@@ -28,6 +29,6 @@ export function isBlocked(task: Pick<Task, 'isBlocked'> | undefined): boolean {
 /** Keeps the comment about the wait true. A question can be answered while the wait goes on. */
 export function waitingComment(before: Task | undefined, task: Task): StatusComment | undefined {
   if (isBlocked(task)) return { topic: 'blocked', body: task.notStarted ?? '' };
-  if (!isBlocked(before) || task.work?.request?.goal === 'answer') return undefined;
+  if (!isBlocked(before) || workRules(task.work).onlyAnswers) return undefined;
   return { topic: 'blocked', body: 'This issue no longer waits for another one.' };
 }

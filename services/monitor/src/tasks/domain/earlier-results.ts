@@ -1,5 +1,6 @@
 /** Which plan and which reproduction a new attempt begins with. */
 import { type tasks } from '@whoosh/contracts';
+import { WORK_KINDS } from '@whoosh/contracts/work-kinds';
 import { type Instant } from '@whoosh/stdx';
 
 export interface EarlierResult {
@@ -29,7 +30,7 @@ export function followingRequest(
   const reproduction = earlier.find(({ kind }) => kind === 'reproduction')?.id;
   return {
     ...request,
-    ...(needsPlan && plan === undefined && { goal: 'answer', asks_for: 'plan' }),
+    ...(needsPlan && plan === undefined && WORK_KINDS.plan.request),
     ...(earlier.length > 0 && { follows: { ...(plan && { plan }), ...(reproduction && { reproduction }) } }),
   };
 }

@@ -1,5 +1,6 @@
 /** Work that opens no pull request: an answer, or a review, a fix or a suggestion on a person's pull request. */
-import { type tasks, upkeep, type work } from '@whoosh/contracts';
+import { type tasks, type work } from '@whoosh/contracts';
+import { type WorkFields, workRules } from '@whoosh/contracts/work-kinds';
 import { type TeamState } from './team-state.ts';
 import { type Work } from './work.ts';
 
@@ -10,15 +11,6 @@ export interface RequestEnd {
 
 type Outcome = Pick<work.RoundRecord, 'round' | 'outcome'>;
 
-export function goalOf(work: Pick<Work, 'request'> | null): tasks.TaskGoal {
-  return work?.request?.goal ?? 'change';
-}
-
-export function isScheduled(request: tasks.TaskRequest | undefined): boolean {
-  const { source = upkeep.RED_BRANCH, review, update } = request?.upkeep ?? {};
-  return source !== upkeep.RED_BRANCH && (review ?? update) === undefined;
-}
-
 /** A first review or a run of a schedule writes no comment until it has something to show, or a person takes part. */
 export function isQuiet({
   work,
@@ -28,24 +20,20 @@ export function isQuiet({
   readonly requester?: unknown;
 }): boolean {
   if (requester !== undefined || work === null) return false;
-  if (work.request?.upkeep?.review !== undefined) return true;
-  return isScheduled(work.request) && work.head === null && work.feedback === 0;
+  const { statusComments } = workRules(work);
+  if (statusComments === 'never') return true;
+  return statusComments === 'after_change' && work.head === null && work.feedback === 0;
 }
 
-/** On any other issue, the label asks for a change or its plan. */
-export function isTrial(request: tasks.TaskRequest | undefined): boolean {
-  return (
-    request?.goal === 'answer' &&
-    request.gesture === 'label' &&
-    (request.pull ?? request.asks_for) === undefined
-  );
+interface Delivery extends WorkFields {
+  readonly result: Pick<tasks.RoundResult, 'is_answer'> | null;
+  readonly pullRequest: object | null;
+  readonly head: string | null;
 }
 
 /** An order for a change counts too, once its agent has found that it is a question. */
-export function opensNoPullRequest(
-  work: Pick<Work, 'request' | 'result' | 'pullRequest' | 'head'> | null,
-): boolean {
-  if (goalOf(work) !== 'change') return true;
+export function opensNoPullRequest(work: Delivery | null): boolean {
+  if (!workRules(work).opensPullRequest) return true;
   return work?.result?.is_answer === true && work.pullRequest === null && work.head === null;
 }
 
@@ -64,11 +52,14 @@ export function isAnswer(
   title: string,
 ): boolean {
   if (outcome !== 'no_change') return false;
-  if (isClaimed === true || goalOf(work) === 'answer') return true;
+  if (isClaimed === true || workRules(work).onlyAnswers) return true;
   const order = work?.request?.comment?.body ?? title;
   // A notice can name a change that was held back.
   return (
-    goalOf(work) === 'change' && work?.pullRequest == null && notices.length === 0 && /[?？؟]\s*$/.test(order)
+    workRules(work).opensPullRequest &&
+    work?.pullRequest == null &&
+    notices.length === 0 &&
+    /[?？؟]\s*$/.test(order)
   );
 }
 
@@ -83,15 +74,13 @@ export function endOfRequest(
   if (last !== undefined && last.round > team.round) return undefined;
   const outcome = last?.round === team.round ? last.outcome : 'failed';
   if (outcome === 'question' || (outcome === 'no_change' && work.result?.has_plan === true)) return undefined;
-  const goal = goalOf(work);
-  if (outcome === 'failed' && goal === 'change') return undefined;
+  const { opensPullRequest, words } = workRules(work);
+  if (outcome === 'failed' && opensPullRequest) return undefined;
   if (results.some((result) => result.outcome === 'done'))
-    return { status: 'completed', reason: goal === 'fix' ? 'the fix is pushed' : 'the change is suggested' };
+    return { status: 'completed', reason: words.changed ?? 'the work is done' };
   if (outcome === 'failed') return { status: 'cancelled', reason: 'the work failed' };
-  if (isScheduled(work.request)) return { status: 'completed', reason: 'nothing had to change' };
-  if (isTrial(work.request)) return { status: 'completed', reason: 'the trial has ended' };
+  if (words.unchanged !== undefined) return { status: 'completed', reason: words.unchanged };
   if (work.result?.reproduction !== undefined) return { status: 'completed', reason: 'the report is tested' };
-  if (goal === 'review') return { status: 'completed', reason: 'the pull request is reviewed' };
   return {
     status: 'completed',
     reason: work.result?.is_answer ? 'the question is answered' : 'nothing was pushed',

@@ -1,6 +1,7 @@
 /** When a person can stop the work of a task, and how its reason names that person. */
 import { tasks } from '@whoosh/contracts';
 import { stoppedBy } from '@whoosh/contracts/sentences';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { isFinal, type Task } from './task.ts';
 
 const REASON_CHARACTERS_MAX = 500;
@@ -8,7 +9,7 @@ const REASON_CHARACTERS_MAX = 500;
 /** Undefined when there is a council or a team that has not ended. */
 export function whyNoStop({ status, kind, team, councilId, assignedTeamId, plan }: Task): string | undefined {
   if (plan?.state === 'merged') return 'Its plan is merged. To stop the project, close its issue in Gitea.';
-  const hasFailed = status === 'waiting' && (kind === 'brief' || team?.feedback === null);
+  const hasFailed = status === 'waiting' && (workRules({ kind }).needsCouncil || team?.feedback === null);
   if (isFinal(status) || hasFailed) return 'No agent works on it any more.';
   return councilId === null && assignedTeamId === null ? 'Its work has not started.' : undefined;
 }

@@ -1,7 +1,8 @@
 /** What councils, teams, agents and pull requests change: rules T3, T6 and T7 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { canonicalJson, unreachable } from '@whoosh/stdx';
-import { goalOf, opensNoPullRequest } from './request.ts';
+import { opensNoPullRequest } from './request.ts';
 import {
   changeTask,
   type CouncilHappened,
@@ -47,7 +48,7 @@ export function onPlan(
   { pullRequest: plan, attempt, at }: Extract<TaskInput, { type: 'plan' }>,
 ): TaskStep | undefined {
   const isKnown = canonicalJson(plan) === canonicalJson(task.plan);
-  if (attempt !== task.attempt || task.kind !== 'brief' || isKnown) return undefined;
+  if (attempt !== task.attempt || !workRules(task).leadsProject || isKnown) return undefined;
   const reason = `the pull request ${plan.number} with the plan is ${plan.state}`;
   return changeTask(task, { plan }, tasks.taskChanged, reason, { by: 'monitor', at });
 }
@@ -69,7 +70,7 @@ export function onStuck(
 ): TaskStep | undefined {
   if (attempt !== task.attempt || stuck === task.stuck || hasEnded(task) || task.kind === 'other')
     return undefined;
-  const status = task.kind !== 'brief' ? task.status : stuck === null ? 'completed' : 'waiting';
+  const status = !workRules(task).leadsProject ? task.status : stuck === null ? 'completed' : 'waiting';
   const reason = stuck ?? 'the work goes on';
   return changeTask(task, { stuck, status }, tasks.taskChanged, reason, { by: 'monitor', at });
 }
@@ -155,7 +156,7 @@ const TEAM_STATUS: Record<TeamHappened, TaskStatus> = {
 export function onTeam(task: Task, input: Extract<TaskInput, { type: 'team' }>): TaskStep | undefined {
   if (input.attempt !== task.attempt) return undefined;
   // Nobody can set a label again to repeat a request, so it does not wait after a failure.
-  const isLost = input.happened === 'failed' && goalOf(task.work) !== 'change';
+  const isLost = input.happened === 'failed' && !workRules(task.work).opensPullRequest;
   const status = settled(task, isLost ? 'cancelled' : TEAM_STATUS[input.happened]);
   const queued = hasEnded(task) ? undefined : input.queued;
   const isSameQueue = canonicalJson(queued ?? null) === canonicalJson(task.queued ?? null);

@@ -1,5 +1,6 @@
 /** What a reading of the issue changes: rules T1, T2, T4, T5 and T8 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
 import { isBlocked } from './blockers.ts';
 import { type Content, type TaskKind } from './content.ts';
@@ -138,11 +139,12 @@ export function nextAttempt(task: Task, trigger: Trigger | undefined): Task {
 function kindAfter(task: Task, content: Content, trigger: Trigger | undefined): TaskKind {
   const isOpen = task.issueState === 'open' && task.removedAt === null;
   const isCouncilActive =
-    task.kind === 'brief' && (['in_progress', 'completed'].includes(task.status) || task.stuck !== null);
+    workRules(task).needsCouncil &&
+    (['in_progress', 'completed'].includes(task.status) || task.stuck !== null);
   // A new title does not stop an active council. Only a removed label or a closed issue does.
   if (isOpen && isCouncilActive && tasks.hasLabel(content.labels, BRIEF_LABEL)) return 'brief';
   const goesOn = task.removedAt === null && (isOpenForWork(task) || content.issueState === 'closed');
-  if (needsNoLabel(task) && goesOn && trigger?.kind !== 'brief') return 'work';
+  if (needsNoLabel(task) && goesOn && !workRules(trigger).needsCouncil) return 'work';
   if (trigger !== undefined) return trigger.kind;
   if (content.kind === 'other') return 'other';
   if (content.issueState === 'closed') return task.kind;

@@ -1,5 +1,6 @@
 /** The one rule for the state of a task. Each change stores its result, and all readers only choose words for it. */
 import { type project, tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { isBlocked } from './blockers.ts';
 import { opensNoPullRequest } from './request.ts';
 import { type Task } from './task.ts';
@@ -20,7 +21,8 @@ export function taskState(task: Task): tasks.TaskState {
 
 export function stateReason(task: Task): tasks.StateReason {
   const { status, kind, brief, work } = task;
-  if (kind === 'brief' && status === 'waiting' && task.stuck === null) return 'council_failed';
+  const { needsCouncil } = workRules(task);
+  if (needsCouncil && status === 'waiting' && task.stuck === null) return 'council_failed';
   if (brief !== undefined) return STAGE_REASONS[brief.stage];
   if (status === 'completed') return reasonOfEnd(task);
   if (status === 'cancelled') return work?.result?.outcome === 'failed' ? 'round_failed' : 'cancelled';
@@ -30,7 +32,7 @@ export function stateReason(task: Task): tasks.StateReason {
   if (status === 'in_review') return reasonWhileIdle(task);
   if (task.providerWait !== null) return 'provider';
   if (task.queued !== undefined) return 'queued';
-  if (kind === 'brief') return 'council';
+  if (needsCouncil) return 'council';
   if (status !== 'in_progress') return 'starting';
   return task.team?.isReviewRound === true ? 'reviewer' : 'agent';
 }

@@ -1,3 +1,4 @@
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { canonicalJson } from '@whoosh/stdx';
 import { type Service } from '../../base/service.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
@@ -30,7 +31,7 @@ export async function changeWaits(
     const input = { type: 'provider_wait', attempt: task.attempt, wait: summarize(after), at } as const;
     await unit.change(taskType, { id: taskId }, () => input, { by: 'monitor' });
     // The status comment of a brief shows the wait.
-    if (task.number === null || task.kind === 'brief' || task.brief !== undefined) return;
+    if (task.number === null || workRules(task).leadsProject || task.brief !== undefined) return;
     for (const { attempt, round } of [...before, ...after]) {
       const isShared = (wait: Wait): boolean => wait.attempt === attempt && wait.round === round;
       const [former, present] = [summarize(before.filter(isShared)), summarize(after.filter(isShared))];

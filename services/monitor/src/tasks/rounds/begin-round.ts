@@ -1,7 +1,8 @@
 import { type agents, type claimedWork, type tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { type Clock } from '@whoosh/stdx';
-import { estimateSeconds, roundKind } from './domain/estimate.ts';
+import { estimateSeconds } from './domain/estimate.ts';
 import { sharesFiles } from './domain/overlaps.ts';
 import * as roundStore from './store.ts';
 
@@ -10,7 +11,6 @@ interface BegunTask {
   readonly attempt: number;
   readonly repositoryId: string;
   readonly request: tasks.TaskRequest | undefined;
-  readonly step: { readonly kind: string } | null | undefined;
 }
 
 /**
@@ -19,11 +19,11 @@ interface BegunTask {
  */
 export async function beginRound(
   { db, clock }: { readonly db: Connection; readonly clock: Clock },
-  { request, step, ...task }: BegunTask,
+  { request, ...task }: BegunTask,
   seat: agents.AgentSeat | undefined,
 ): Promise<claimedWork.ClaimBasis | undefined> {
   if (seat?.owner_kind !== 'team' || seat.has_ended) return undefined;
-  const kind = roundKind(seat.role, request?.goal, step?.kind);
+  const kind = seat.role === 'reviewer' ? 'review' : workRules(request).timedAs;
   const round = { ...task, kind, round: seat.round, agentId: seat.agent_id };
   const [known, repository] = await Promise.all([
     roundStore.find(db, round),

@@ -1,4 +1,5 @@
 import type { taskDetails } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { messageOf } from '../../live/api.ts';
 import { withoutEscapes } from '../../live/format.ts';
@@ -76,7 +77,7 @@ export function ItemDetail({ live, item }: { live: LiveData; item: InboxItem }) 
 
 function pageName(task: Task | undefined): string {
   if (task === undefined) return 'Show in System';
-  return task.kind === 'brief' ? 'Open the project' : 'Open the task';
+  return workRules(task).leadsProject ? 'Open the project' : 'Open the task';
 }
 
 function useEvidence(live: LiveData, task: Task | undefined) {

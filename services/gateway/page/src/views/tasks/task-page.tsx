@@ -1,4 +1,5 @@
 import type { taskDetails } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { addressOf } from '../../live/address.ts';
 import { compact, withoutEscapes } from '../../live/format.ts';
 import type { LiveData } from '../../live/live-data.ts';
@@ -51,7 +52,9 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
   }
   const { task, refusals, agents } = details;
   const tab = Object.hasOwn(TABS, wanted) ? wanted : 'activity';
-  const working = task.kind === 'brief' ? undefined : agents?.findLast(({ state }) => state === 'working');
+  const working = workRules(task).needsCouncil
+    ? undefined
+    : agents?.findLast(({ state }) => state === 'working');
   return (
     <div class="task-page">
       <PageHeader title={task.title} parent={PARENT} facts={<Facts live={live} details={details} />}>
@@ -98,10 +101,10 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
           )}
           {tab === 'transcript' && <Transcripts live={live} agents={agents} />}
           {tab === 'changes' && <Changes live={live} details={details} />}
-          {task.kind !== 'brief' && <ReplyBox live={live} task={task} refusal={refusals.reply} />}
+          {!workRules(task).needsCouncil && <ReplyBox live={live} task={task} refusal={refusals.reply} />}
         </div>
         <aside aria-label="Evidence and facts">
-          {task.kind !== 'brief' && <Evidence details={details} />}
+          {!workRules(task).needsCouncil && <Evidence details={details} />}
           {details.times && <Times times={details.times} />}
           <About live={live} task={task} />
         </aside>
@@ -149,7 +152,7 @@ function Elapsed({ start, end }: { start: string; end: string | null }) {
 }
 
 function About({ live, task }: { live: LiveData; task: Task & Pick<Details['task'], 'body' | 'order'> }) {
-  const project = task.kind === 'brief' ? task.id : task.step?.brief_id;
+  const project = workRules(task).leadsProject ? task.id : task.step?.brief_id;
   const order = task.order?.body ?? task.body;
   const facts = [
     ['Attempt', task.attempt > 1 && task.attempt],

@@ -1,3 +1,4 @@
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { addressOf, workAddress } from '../../live/address.ts';
 import { dollars, plural } from '../../live/format.ts';
@@ -157,7 +158,7 @@ function Row({ task, cost }: { task: Task; cost: Usage | undefined }) {
   const about = [
     referenceOf(task),
     task.requested_by,
-    task.kind === 'brief' && 'project',
+    workRules(task).leadsProject && 'project',
     task.step && `step ${task.step.step}`,
     task.attempt > 1 && `attempt ${task.attempt}`,
   ];

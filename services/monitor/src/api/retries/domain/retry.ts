@@ -1,5 +1,6 @@
 /** When a person may start a new attempt through the API, and what it asks for. */
 import { type tasks } from '@whoosh/contracts';
+import { STEP_RULES, workRules } from '@whoosh/contracts/work-kinds';
 import { BRIEF_LABEL } from '../../../repositories/domain/labels.ts';
 import { type Content } from '../../../tasks/domain/content.ts';
 import { loginOf, mention, type Requester } from '../../../tasks/domain/requester.ts';
@@ -24,8 +25,9 @@ export function whyNoRetry(task: Task): string | undefined {
   if (task.issueState === 'closed') return ISSUE_CLOSED;
   if (plan?.state === 'merged')
     return 'Its plan is merged. Retry the step that has failed. For a new plan, remove the label of the issue and set it again.';
-  if (step?.kind === 'trial') return 'Its project starts the trials of the product itself.';
-  if (work === null && task.kind !== 'brief') {
+  if (step && STEP_RULES[step.kind].reportsToProject)
+    return 'Its project starts the trials of the product itself.';
+  if (work === null && !workRules(task).needsCouncil) {
     if (brief !== undefined) return BRIEF_WITHOUT_LABEL;
     if (task.notStarted !== null) return plainReason(task.notStarted);
     return step
@@ -39,7 +41,7 @@ function whyNotInState(task: Task): string | undefined {
   const state = taskState(task);
   if (state === 'failed' || state === 'stopped' || task.stuck !== null) return undefined;
   if (state === 'done') return 'Its work is done. To ask for more, mention WHOOSH on its issue.';
-  if (task.kind === 'brief')
+  if (workRules(task).needsCouncil)
     return state === 'working'
       ? 'Its council still works. Stop it first.'
       : 'Its council has not failed. To change the plan, write a comment in Gitea.';

@@ -1,8 +1,8 @@
 /** What happens to a task now, or why it waits and what a person can do. */
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant } from '@whoosh/stdx';
 import { escape } from '../../../base/domain/markdown.ts';
 import { WORK_LABEL } from '../../../repositories/domain/labels.ts';
-import { goalOf } from '../../../tasks/domain/request.ts';
 import { taskState, stateReason } from '../../../tasks/domain/task-state.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { describeWait } from '../../../tasks/domain/wait-text.ts';
@@ -93,7 +93,7 @@ function describeReason(task: Task, teamWaitsFor: string | undefined): string {
       return `${name} is merged.`;
     case 'completed':
       if (result?.is_answer === true) return 'The question is answered.';
-      return goalOf(work) === 'review' ? 'The pull request is reviewed.' : 'The work is done.';
+      return workRules(work).givesVerdict ? 'The pull request is reviewed.' : 'The work is done.';
     // These come with a text of their own.
     case 'blocked':
     case 'not_started':
@@ -117,7 +117,7 @@ export function endOfWork(
   lastResultAt: Instant | undefined,
 ): Instant | undefined {
   const state = taskState(task);
-  if (task.kind === 'brief' ? state === 'working' : ACTIVE.has(task.status) || state === 'waiting')
+  if (workRules(task).leadsProject ? state === 'working' : ACTIVE.has(task.status) || state === 'waiting')
     return undefined;
   const stage = task.brief?.stage;
   const last =

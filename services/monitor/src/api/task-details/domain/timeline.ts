@@ -1,5 +1,6 @@
 /** What has happened to a task, in a person's words. */
 import { taskDetails } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { changeEntries, type Entry } from './change-entries.ts';
@@ -76,8 +77,8 @@ function attemptEntry({ step }: Task, { attempt, at, request, requester }: Attem
   if (isRetry) return { ...base, by, text: `${by} started attempt ${attempt} in WHOOSH.` };
   const forWork =
     role === undefined ? TRIGGER_EVENTS[request?.gesture ?? 'label'] : 'asked for this work in WHOOSH';
-  const triggerEvent =
-    request?.asks_for && request.gesture === 'mention' ? `asked for a ${request.asks_for}` : forWork;
+  const { asked } = workRules(request).words;
+  const triggerEvent = asked && request?.gesture === 'mention' ? `asked for ${asked}` : forWork;
   const effect = attempt === 1 ? '' : `, which started attempt ${attempt}`;
   return { ...base, by, text: `${by} ${triggerEvent}${effect}.`, body: request?.comment?.body };
 }

@@ -18,7 +18,7 @@ export interface RequestedIssue {
 const BRIEF_PREFIX = 'Design Brief: ';
 
 export function labelOf(kind: RequestedKind): string {
-  return kind === 'brief' ? tasks.BRIEF_LABEL : tasks.WORK_LABEL;
+  return tasks.TRIGGER_LABELS[kind];
 }
 
 /** The title and text in Gitea. A council starts only for a title with "Design Brief". */

@@ -1,5 +1,6 @@
-/** Turns the trigger event of a user with write access into a goal, and into the text that the agent gets. */
+/** Turns the trigger event of a user with write access into a kind of work, and into the text that the agent gets. */
 import { type tasks } from '@whoosh/contracts';
+import { type WorkKind } from '@whoosh/contracts/work-kinds';
 import { type ReactionTarget } from '@whoosh/forge';
 import { truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { withoutChoice } from '../../../conversation/domain/agent-choice.ts';
@@ -16,7 +17,7 @@ const CUT_NOTICE = `\n\n[This text is longer than ${COMMENT_BYTES_MAX / 1_024} K
 
 export interface Command extends TriggerEvent {
   readonly intent: Intent;
-  readonly goal: tasks.TaskGoal;
+  readonly workKind: WorkKind;
   /** Set when a line of the mention is one. */
   readonly issueCommand?: IssueCommand | undefined;
   /** The profile that a line of the mention chooses. */
@@ -69,7 +70,7 @@ export function intentOfTriggerEvent(
 }
 
 /** A trigger event without words changes nothing on a person's branch. */
-export function goalFor(intent: Intent, pull: PullFacts | undefined): tasks.TaskGoal {
+export function kindOfIntent(intent: Intent, pull: PullFacts | undefined): WorkKind {
   if (intent === 'question') return 'answer';
   if (pull === undefined) return 'change';
   if (intent === 'review' || intent === 'bare') return 'review';

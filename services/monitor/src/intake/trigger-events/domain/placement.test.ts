@@ -9,13 +9,13 @@ const command = (patch: Partial<Command>): Command => ({
   user: 'dev',
   userComments: [],
   intent: 'request',
-  goal: 'change',
+  workKind: 'change',
   ...patch,
 });
 const LABEL = { kind: 'label', intent: 'bare' } as const;
 const ASSIGNMENT = { kind: 'assignment', intent: 'bare' } as const;
-const REQUEST = { kind: 'review_request', intent: 'bare', goal: 'review' } as const;
-const QUESTION = { intent: 'question', goal: 'answer' } as const;
+const REQUEST = { kind: 'review_request', intent: 'bare', workKind: 'review' } as const;
+const QUESTION = { intent: 'question', workKind: 'answer' } as const;
 
 test.each<[string, Partial<Command>, Partial<Attempt>, Partial<Relation>, Placement]>([
   ['a first label on running work', LABEL, { hasPullRequest: true }, {}, 'join'],
@@ -28,10 +28,10 @@ test.each<[string, Partial<Command>, Partial<Attempt>, Partial<Relation>, Placem
     { isRepeated: true },
     'join',
   ],
-  ['an assignment just after a question', ASSIGNMENT, { goal: 'answer' }, {}, 'join'],
-  ['an assignment long after a question', { ...ASSIGNMENT, at: 100_000 }, { goal: 'answer' }, {}, 'wait'],
-  ['a label during an answer', LABEL, { goal: 'answer' }, {}, 'wait'],
-  ['an assignment after the answer', ASSIGNMENT, { goal: 'answer', phase: 'completed' }, {}, 'start'],
+  ['an assignment just after a question', ASSIGNMENT, { workKind: 'answer' }, {}, 'join'],
+  ['an assignment long after a question', { ...ASSIGNMENT, at: 100_000 }, { workKind: 'answer' }, {}, 'wait'],
+  ['a label during an answer', LABEL, { workKind: 'answer' }, {}, 'wait'],
+  ['an assignment after the answer', ASSIGNMENT, { workKind: 'answer', phase: 'completed' }, {}, 'start'],
   ['a mention from before the label', { entry: 5 }, { gesture: 'label', phase: 'completed' }, {}, 'join'],
   ['a mention on work with a pull request', {}, { hasPullRequest: true }, {}, 'join'],
   ['a mention that the agent has not got yet', {}, {}, {}, 'wait'],
@@ -40,29 +40,35 @@ test.each<[string, Partial<Command>, Partial<Attempt>, Partial<Relation>, Placem
   [
     'a request that came during an answer',
     {},
-    { goal: 'answer', phase: 'completed' },
+    { workKind: 'answer', phase: 'completed' },
     { isFeedback: true },
     'start',
   ],
   ['a mention before the stop', {}, { phase: 'stopped' }, { isFromItsTime: true }, 'join'],
   ['a mention after the stop', {}, { phase: 'stopped' }, {}, 'start'],
   ['a mention after the team has failed', {}, { phase: 'failed' }, { isFeedback: true }, 'start'],
-  ['a question during a review', QUESTION, { goal: 'review' }, {}, 'wait'],
+  ['a question during a review', QUESTION, { workKind: 'review' }, {}, 'wait'],
   [
     'a question from a review that failed',
     QUESTION,
-    { goal: 'review', phase: 'stopped' },
+    { workKind: 'review', phase: 'stopped' },
     { isFromItsTime: true },
     'start',
   ],
-  ['a review request during a review', REQUEST, { goal: 'review' }, {}, 'join'],
-  ['a review request after a push', REQUEST, { goal: 'review' }, { hasPushBetween: true }, 'wait'],
-  ['a review request just after the review', REQUEST, { goal: 'review', hasReviewed: true }, {}, 'wait'],
-  ['a review request during a fix', REQUEST, { goal: 'fix' }, {}, 'wait'],
-  ['the label just after the request for a fix', { ...LABEL, goal: 'review' }, { goal: 'fix' }, {}, 'join'],
+  ['a review request during a review', REQUEST, { workKind: 'review' }, {}, 'join'],
+  ['a review request after a push', REQUEST, { workKind: 'review' }, { hasPushBetween: true }, 'wait'],
+  ['a review request just after the review', REQUEST, { workKind: 'review', hasReviewed: true }, {}, 'wait'],
+  ['a review request during a fix', REQUEST, { workKind: 'fix' }, {}, 'wait'],
+  [
+    'the label just after the request for a fix',
+    { ...LABEL, workKind: 'review' },
+    { workKind: 'fix' },
+    {},
+    'join',
+  ],
 ])('%s', (_, patch, attempt, relation, placement) => {
   const running = {
-    goal: 'change',
+    workKind: 'change',
     gesture: 'mention',
     entry: 10,
     at: 0,
@@ -79,6 +85,6 @@ test('of trigger events for one command, the assignment of an issue and the ment
     inOrder(all.map((each, entry) => command({ ...each, entry }))).map(({ kind }) => kind);
   expect(kinds({}, ASSIGNMENT)).toEqual(['assignment', 'mention']);
   expect(kinds(QUESTION, ASSIGNMENT)).toEqual(['mention', 'assignment']);
-  expect(kinds({ ...LABEL, goal: 'review' }, { goal: 'fix' })).toEqual(['mention', 'label']);
-  expect(kinds(REQUEST, { goal: 'fix' })).toEqual(['review_request', 'mention']);
+  expect(kinds({ ...LABEL, workKind: 'review' }, { workKind: 'fix' })).toEqual(['mention', 'label']);
+  expect(kinds(REQUEST, { workKind: 'fix' })).toEqual(['review_request', 'mention']);
 });

@@ -1,7 +1,6 @@
 /** Decides whether a command starts an attempt, belongs to the present one, or waits for its end. */
-import { type tasks } from '@whoosh/contracts';
+import { WORK_KINDS, type WorkKind, type WorkRules, workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant } from '@whoosh/stdx';
-import { goalOf } from '../../../tasks/domain/request.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type TriggerEventKind } from './trigger-event.ts';
 import { type Command } from './command.ts';
@@ -15,8 +14,7 @@ const SAME_COMMAND_MS = 60_000;
 export type Phase = 'running' | 'resting' | 'completed' | 'stopped' | 'failed';
 
 export interface Attempt {
-  readonly goal: tasks.TaskGoal;
-  readonly isPlan?: boolean;
+  readonly workKind: WorkKind;
   /** The profile that a person has chosen. */
   readonly agent?: string | undefined;
   readonly gesture: TriggerEventKind;
@@ -42,6 +40,13 @@ export interface Relation {
 
 export type Placement = 'start' | 'join' | 'wait' | 'refuse';
 
+type WithKind = Pick<Attempt, 'workKind'>;
+
+const rules = ({ workKind }: WithKind): WorkRules => WORK_KINDS[workKind];
+
+/** A request for a review also means a first review that upkeep has started, for example. */
+const haveSameGoal = (a: WithKind, b: WithKind): boolean => rules(a).request.goal === rules(b).request.goal;
+
 export function phaseOf({ status, work }: Pick<Task, 'status' | 'work'>, hasTeamFailed: boolean): Phase {
   if (status === 'completed') return 'completed';
   if (status === 'cancelled') return 'stopped';
@@ -50,22 +55,22 @@ export function phaseOf({ status, work }: Pick<Task, 'status' | 'work'>, hasTeam
   const outcome = status === 'in_review' ? work?.result?.outcome : undefined;
   // Also while its agent revises it, people can accept the plan that they see.
   if (outcome === 'failed' || work?.result?.has_plan === true) return 'resting';
-  // The monitor ends the work for other goals itself, once Gitea shows their result.
-  if (goalOf(work) !== 'change') return outcome === 'question' ? 'resting' : 'running';
+  // The monitor ends work without a pull request itself, once Gitea shows its result.
+  if (!workRules(work).opensPullRequest) return outcome === 'question' ? 'resting' : 'running';
   const isOpen = outcome === 'no_change' && work?.pullRequest === null && work.result?.is_answer !== true;
   return isOpen ? 'resting' : 'running';
 }
 
 /** Whether the reconciliation of the attempt reads mentions, and answers those that it refuses. */
 export function takesFeedback(attempt: Attempt | undefined): boolean {
-  return (attempt?.phase === 'running' || attempt?.phase === 'resting') && attempt.goal !== 'review';
+  return (attempt?.phase === 'running' || attempt?.phase === 'resting') && rules(attempt).takesFeedback;
 }
 
 /** Oldest first, but of trigger events that make one attempt, the one that should start it comes first. */
 export function inOrder<Each extends Command>(commands: readonly Each[]): Each[] {
   const leaderOf = (command: Command): Command | undefined => {
     // Only the assignment can be taken back. On a pull request, only the mention says what to do.
-    if (command.goal === 'change') return commands.find(({ kind }) => kind === 'assignment');
+    if (rules(command).opensPullRequest) return commands.find(({ kind }) => kind === 'assignment');
     if (hasWords(command)) return undefined;
     return commands.find(
       (other) => hasWords(other) && isSameCommand(command, { ...other, gesture: other.kind }),
@@ -81,30 +86,30 @@ export function inOrder<Each extends Command>(commands: readonly Each[]): Each[]
 export function placeCommand(command: Command, attempt: Attempt | undefined, relation: Relation): Placement {
   if (attempt === undefined) return 'start';
   const { name } = command.issueCommand ?? {};
-  const isOwn = name === undefined || name === (attempt.goal === 'change' ? 'go' : attempt.isPlan && 'plan');
+  const isOwn = name === undefined || name === rules(attempt).joinedBy;
   const isOtherAgent = (command.agent ?? attempt.agent) !== attempt.agent && command.entry > attempt.entry;
   if (!isOwn || isOtherAgent) return placeOtherWork(attempt);
   // Earlier comments belong to the instructions of an attempt.
-  if (command.entry < attempt.entry && attempt.goal === 'change') return 'join';
+  if (command.entry < attempt.entry && rules(attempt).opensPullRequest) return 'join';
   return hasWords(command)
     ? placeMention(command, attempt, relation)
     : placeSignal(command, attempt, relation);
 }
 
 /** A command for other work than that of the attempt. It never replaces work on a change. */
-function placeOtherWork({ goal, phase, hasPullRequest }: Attempt): Placement {
-  if (phase === 'running') return goal === 'change' ? 'refuse' : 'wait';
+function placeOtherWork({ workKind, phase, hasPullRequest }: Attempt): Placement {
+  if (phase === 'running') return WORK_KINDS[workKind].opensPullRequest ? 'refuse' : 'wait';
   return phase === 'resting' && hasPullRequest ? 'refuse' : 'start';
 }
 
-function hasWords({ kind, intent, goal }: Command): boolean {
-  return kind === 'mention' && !(intent === 'bare' && goal === 'review');
+function hasWords({ kind, intent, workKind }: Command): boolean {
+  return kind === 'mention' && !(intent === 'bare' && WORK_KINDS[workKind].givesVerdict);
 }
 
-function isSameCommand(command: Command, other: Pick<Attempt, 'goal' | 'gesture' | 'at'>): boolean {
-  if (command.goal === other.goal) return true;
+function isSameCommand(command: Command, other: Pick<Attempt, 'workKind' | 'gesture' | 'at'>): boolean {
+  if (haveSameGoal(command, other)) return true;
   // The label of an issue always asks for a pull request.
-  const isVague = command.kind === 'assignment' || (command.kind === 'label' && command.goal === 'review');
+  const isVague = command.kind === 'assignment' || (command.kind === 'label' && rules(command).givesVerdict);
   return isVague && other.gesture === 'mention' && Math.abs(command.at - (other.at ?? 0)) <= SAME_COMMAND_MS;
 }
 
@@ -118,7 +123,7 @@ function placeSignal(
   if (isSame && command.entry < attempt.entry) return 'join';
   if (attempt.phase !== 'running') return 'start';
   const isRestart =
-    command.kind === attempt.gesture || (command.kind === 'label' && attempt.goal === 'change');
+    command.kind === attempt.gesture || (command.kind === 'label' && rules(attempt).opensPullRequest);
   if (isRepeated && isRestart) return 'start';
   return isSame && !attempt.hasReviewed ? 'join' : 'wait';
 }
@@ -128,14 +133,14 @@ function placeMention(
   attempt: Attempt,
   { isFeedback, isFromItsTime }: Relation,
 ): Placement {
-  const { goal, phase } = attempt;
+  const { phase } = attempt;
   const isAbout =
-    attempt.isPlan === true ||
-    command.goal === goal ||
-    command.goal === 'answer' ||
+    rules(attempt).writesTaskPlan ||
+    haveSameGoal(command, attempt) ||
+    rules(command).onlyAnswers ||
     command.intent === 'unsure' ||
     command.intent === 'bare';
-  const fits = goal !== 'review' && isAbout && command.entry > attempt.entry;
+  const fits = rules(attempt).takesFeedback && isAbout && command.entry > attempt.entry;
   if (fits && isFeedback && phase !== 'failed') return 'join';
   switch (phase) {
     case 'completed':

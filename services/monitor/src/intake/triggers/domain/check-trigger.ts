@@ -5,7 +5,7 @@
 import { tasks } from '@whoosh/contracts';
 import { type TimelineEvent } from '@whoosh/forge';
 import { type RefusalReason } from '../../../repositories/access/domain/refusal.ts';
-import { BRIEF_LABEL, isChorusLabel, WORK_LABEL } from '../../../repositories/domain/labels.ts';
+import { isChorusLabel } from '../../../repositories/domain/labels.ts';
 import { labelEvents } from '../../../repositories/issues/domain/label-events.ts';
 import { type Content, type TaskKind, kindOf } from '../../../tasks/domain/content.ts';
 import { isFromBefore, type IssueText, type KnownText } from '../../../tasks/domain/issue-text.ts';
@@ -82,9 +82,8 @@ function newestTrigger(
   labels: readonly string[],
   timeline: readonly TimelineEvent[],
 ): Trigger['given'] {
-  const name = kind === 'brief' ? BRIEF_LABEL : WORK_LABEL;
   const triggers = labels
-    .filter((label) => kind !== 'other' && tasks.hasLabel([name], label))
+    .filter((label) => kind !== 'other' && tasks.hasLabel([tasks.TRIGGER_LABELS[kind]], label))
     .flatMap((label) => labelEvents(label, timeline).map(({ entry, at }) => ({ label, entry, at })));
   return triggers.toSorted((a, b) => a.entry - b.entry).at(-1);
 }

@@ -1,5 +1,6 @@
 /** Finds the newest trial of a brief with its outcome, and closes its issue when it has ended. */
 import { type briefs } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { isForgeError } from '@whoosh/forge';
 import { type BriefContext } from '../../parts.ts';
@@ -15,7 +16,7 @@ export async function followTrial(
 ): Promise<EndFacts['trial']> {
   const stored = await findTrial(db, due);
   if (stored === null) return null;
-  const steps = allSteps.filter(({ kind }) => kind === 'trial');
+  const steps = allSteps.filter(({ kind }) => STEP_RULES[kind].reportsToProject);
   const attempts = await listAttempts(
     db,
     steps.flatMap(({ task_id: id }) => id ?? []),

@@ -1,5 +1,6 @@
 /** The column `briefs.trial`, and what the tasks of trials have reported. */
 import { type acceptance } from '@whoosh/contracts';
+import { type project } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { sql } from 'kysely';
 import { isFinal } from '../../../tasks/domain/task.ts';
@@ -23,7 +24,7 @@ export async function findStepKind(
   db: Connection,
   repositoryId: string,
   issue: number,
-): Promise<string | undefined> {
+): Promise<project.StepKind | undefined> {
   const row = await db
     .selectFrom('kickoff_steps as step')
     .innerJoin('kickoffs as kickoff', 'kickoff.council_id', 'step.council_id')
@@ -32,7 +33,7 @@ export async function findStepKind(
     .where('step.issue', '=', issue)
     .where('brief.repository_id', '=', repositoryId)
     .executeTakeFirst();
-  return row?.kind;
+  return row?.kind as project.StepKind | undefined;
 }
 
 /** The newest trial of each task. An attempt that a mention has started answers a question, and is none. */

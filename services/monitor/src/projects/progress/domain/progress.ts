@@ -1,5 +1,6 @@
 /** How far each step is, and what must happen next. */
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { plainReason } from '../../../tasks/domain/task-reading.ts';
 import { presentTeamState } from '../../../tasks/domain/team-state.ts';
 import { causeOfFailure, isUnrepaired } from './failures.ts';
@@ -63,7 +64,7 @@ function judgeStep(step: StoredStep): Progress {
   if (work === undefined) return beforeWork(task, marks.startedAttempt ?? 0);
   const progress = duringWork(task, work);
   if (progress.status !== 'failed') return progress;
-  if (step.kind === 'trial') return { ...progress, next: 'nothing' };
+  if (STEP_RULES[step.kind].reportsToProject) return { ...progress, next: 'nothing' };
   if (marks.outdatedAttempt === work.attempt) return STARTS;
   // The plan does not have the step, so no amendment can change it.
   return step.kind === 'gap' || isDropped ? { ...progress, next: 'person' } : progress;
@@ -92,7 +93,7 @@ function duringWork(task: StepTask, work: StepWork): Progress {
   const team = presentTeamState(work.team, task, result === null ? [] : [result]);
   const cause = causeOfFailure(result);
   if (task.status === 'completed' && hasChangedNothing(work)) return unchanged(work);
-  if (task.status === 'cancelled' && task.step?.kind === 'trial')
+  if (task.status === 'cancelled' && task.step && STEP_RULES[task.step.kind].reportsToProject)
     return failed(result?.reason ?? team.reason, cause);
   if (task.status === 'cancelled')
     return needsPerson('waiting', 'Its work was stopped. To start again, set its label anew.');

@@ -1,5 +1,6 @@
 /** The stage of a brief follows from the facts of one reconciliation and from its task. */
 import { type briefs, type project } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { codeBlock } from '@whoosh/pull-request-text';
 import { sha256Hex } from '@whoosh/stdx';
 import { type Task } from '../../../tasks/domain/task.ts';
@@ -75,7 +76,7 @@ function findWithdrawal(task: BriefTask, attempt: number): string | undefined {
   if (task.attempt !== attempt) return 'a new attempt has begun';
   if (task.removedAt !== null) return 'its issue cannot be read any more';
   if (task.issueState === 'closed') return 'its issue was closed';
-  return task.kind === 'brief' ? undefined : 'its label or its title was changed';
+  return workRules(task).leadsProject ? undefined : 'its label or its title was changed';
 }
 
 /** The steps of a numbered list do not depend on their brief, and a merged result still gets its verdict. */

@@ -1,4 +1,5 @@
 import { type briefs } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 
 /** Such as "3 of 6 steps merged, 1 skipped, 4 of 9 criteria pass". Trials and dropped steps do not count. */
 export function progressText(
@@ -6,7 +7,9 @@ export function progressText(
   criteria: readonly briefs.CriterionView[],
   isAccepted: boolean,
 ): string {
-  const counted = steps.filter(({ kind, status }) => kind !== 'trial' && status !== 'dropped');
+  const counted = steps.filter(
+    ({ kind, status }) => STEP_RULES[kind].opensPullRequest && status !== 'dropped',
+  );
   const { length: all } = counted;
   const forPerson = count(criteria, 'for_person');
   const parts = [

@@ -1,5 +1,6 @@
 /** What the issue of a step says, and the comments that WHOOSH writes on it. */
 import { acceptance } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { type Plan } from '@whoosh/repository-rules/plans';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
@@ -42,7 +43,7 @@ export function issueText(step: StoredStep, { brief, folder, plan }: Origin): Is
   const parts = [
     sanitizeMarkdown(step.description),
     ...(criteria.length === 0 ? [] : [`**The criteria that this step serves**\n\n${criteria.join('\n')}`]),
-    `---\n${origin} The whole plan is in ${codeSpan(folder, PATH_CHARACTERS_MAX)}.${step.kind === 'trial' ? '' : HOW_TO_SKIP}`,
+    `---\n${origin} The whole plan is in ${codeSpan(folder, PATH_CHARACTERS_MAX)}.${STEP_RULES[step.kind].reportsToProject ? '' : HOW_TO_SKIP}`,
     stepMarker(step),
   ];
   return {

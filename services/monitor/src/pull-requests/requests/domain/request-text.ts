@@ -1,5 +1,6 @@
 /** The comments about work that opens no pull request. They appear where the person has asked. */
 import { type acceptance, type proof, type reproduction, work } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
   checkDetails,
@@ -10,7 +11,6 @@ import {
 } from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
 import { endReason } from '../../../conversation/domain/team-comment.ts';
-import { goalOf, isTrial } from '../../../tasks/domain/request.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { isFinal, type Task, type TeamHappened } from '../../../tasks/domain/task.ts';
 import { type Work } from '../../../tasks/domain/work.ts';
@@ -31,13 +31,13 @@ export interface RequestResult extends DescribedResult {
   readonly reproduction?: reproduction.Reproduction | undefined;
 }
 
-/** Undefined for a review, which is no comment, and for the results of the goal `change` other than an answer. */
+/** Undefined for a review, which is no comment, and for results that a pull request shows. */
 export function requestComment(
   attempt: Pick<Work, 'request' | 'branch' | 'pullRequest'>,
   result: RequestResult,
   feedback: readonly work.Feedback[],
 ): StatusComment | undefined {
-  if (goalOf(attempt) === 'change' && result.is_answer !== true && result.reproduction === undefined)
+  if (workRules(attempt).opensPullRequest && result.is_answer !== true && result.reproduction === undefined)
     return undefined;
   const parts = partsOf(attempt, result, [
     warningList(result.notices),
@@ -68,7 +68,7 @@ function partsOf(
     return [
       reproductionText(found, result),
       warningList(result.notices),
-      nextStep(found, request?.asks_for === undefined),
+      nextStep(found, !workRules(request).onlyAnswers),
     ];
   if (result.trial !== undefined)
     return [
@@ -76,7 +76,7 @@ function partsOf(
       ...text,
       ...findingsText(result.trial),
     ];
-  if (result.is_answer === true && !isTrial(request)) {
+  if (result.is_answer === true && !workRules(request).reportsToProject) {
     const isAlone = request?.pull === undefined && pullRequest === null;
     const next =
       'No pull request follows. To ask more, or for a change, write a comment that begins with `@whoosh`.';
@@ -105,9 +105,9 @@ function partsOf(
 }
 
 function tryAgain(request: Work['request']): string {
-  const command = request?.asks_for && { plan: 'plan', reproduction: 'reproduce' }[request.asks_for];
+  const { command } = workRules(request).words;
   if (command !== undefined) return `To try again, comment \`@whoosh ${command}\`.`;
-  return isTrial(request) ? TRIAL_AGAIN : AGAIN;
+  return workRules(request).reportsToProject ? TRIAL_AGAIN : AGAIN;
 }
 
 /** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
@@ -145,10 +145,10 @@ export function forRequest(
   },
   comment: StatusComment | undefined,
 ): StatusComment | undefined {
-  if (comment === undefined || goalOf(attempt) === 'change') return comment;
+  if (comment === undefined || workRules(attempt).opensPullRequest) return comment;
   if (isFinal(status)) return undefined;
   // Only the agent's host knows whether it has a container for untrusted code. Without one, no agent starts.
-  const mayBeRefused = goalOf(attempt) === 'suggestion' && attempt?.request?.pull?.is_trusted === false;
+  const mayBeRefused = workRules(attempt).mustRunCode && attempt?.request?.pull?.is_trusted === false;
   const isSeated = happened !== 'waiting' && comment.notice?.code !== 'queued';
   if (comment.topic === 'team') return mayBeRefused && isSeated ? undefined : comment;
   const why = endReason(reason, person).replace(/\.$/, '');

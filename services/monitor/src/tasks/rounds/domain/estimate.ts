@@ -1,7 +1,7 @@
-import { type tasks } from '@whoosh/contracts';
+import { type WorkRules } from '@whoosh/contracts/work-kinds';
 
 /** Rounds of different kinds need different times. */
-export type RoundKind = 'change' | 'answer' | 'review' | 'trial';
+export type RoundKind = WorkRules['timedAs'];
 
 /** The estimate uses this many of the newest rounds. */
 export const ROUNDS_MAX = 20;
@@ -15,16 +15,6 @@ const SECONDS_MAX = 7 * 24 * 3_600;
 export interface EndedRound {
   readonly taskId: string;
   readonly ms: number;
-}
-
-export function roundKind(
-  role: string,
-  goal: tasks.TaskGoal | undefined,
-  stepKind: string | undefined,
-): RoundKind {
-  if (role === 'reviewer') return 'review';
-  if (stepKind === 'trial') return 'trial';
-  return goal === 'answer' ? 'answer' : 'change';
 }
 
 /** The time that a round promises, in seconds. Null when too few tasks are known. */

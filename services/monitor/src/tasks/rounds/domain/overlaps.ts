@@ -1,4 +1,5 @@
 import { claimedWork, type tasks } from '@whoosh/contracts';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant, visibleCharacters } from '@whoosh/stdx';
 
 /** A round of an executor that has no result yet. */
@@ -14,8 +15,7 @@ export interface OpenRound {
 
 /** An agent that runs untrusted code learns nothing of other tasks, and their agents read nothing of its task. */
 export function sharesFiles(request: tasks.TaskRequest | undefined): boolean {
-  const { goal = 'change', pull } = request ?? {};
-  return (goal === 'change' || goal === 'fix') && pull?.is_trusted !== false;
+  return workRules(request).pushesTo !== null && request?.pull?.is_trusted !== false;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What follows when the steps of a brief are over: a trial, steps for its gaps, or the verdict. */
 import { type acceptance, briefs, type project } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Plan, type Step } from '@whoosh/repository-rules/plans';
 import { type CriteriaFacts } from '../../../domain/facts.ts';
 import { type CriteriaEvidence, hasTest, judgeCriteria } from './criteria.ts';
@@ -46,7 +47,8 @@ export type Decision =
 
 export function decide(facts: EndFacts): Decision {
   const { plan, steps, tests, trial, isActive } = facts;
-  const isOver = (step: briefs.StepView): boolean => step.kind === 'trial' || OVER.has(step.status);
+  const isOver = (step: briefs.StepView): boolean =>
+    STEP_RULES[step.kind].reportsToProject || OVER.has(step.status);
   const hasAllSteps = plan.steps.every(({ id }) => steps.some((step) => step.id === id));
   if (facts.isAmending || !hasAllSteps || !steps.every(isOver)) return { next: 'wait', state: 'early' };
   if (trial?.outcome.state === 'running' || !facts.isTested)

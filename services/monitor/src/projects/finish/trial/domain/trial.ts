@@ -1,5 +1,6 @@
 /** A trial: an agent with a fresh context uses the product on one commit. */
 import { type acceptance, type briefs } from '@whoosh/contracts';
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Plan } from '@whoosh/repository-rules/plans';
 import { canonicalJson, type Instant, sha256Hex } from '@whoosh/stdx';
 import { type ProjectBranch } from '../../../branch/domain/project-branch.ts';
@@ -51,7 +52,10 @@ export function basisOf(
   briefChanges = 0,
 ): string {
   const built = steps
-    .filter(({ kind, status }) => kind !== 'trial' && (status === 'merged' || status === 'unchanged'))
+    .filter(
+      ({ kind, status }) =>
+        STEP_RULES[kind].opensPullRequest && (status === 'merged' || status === 'unchanged'),
+    )
     .map(({ id, pull_request: pull }) => `${id} ${pull?.number ?? ''}`);
   const place = branch && [branch.start, branch.state === 'abandoned'];
   return sha256Hex(canonicalJson([plan.criteria, plan.decisions, built.toSorted(), place, briefChanges]));
