@@ -1,6 +1,13 @@
 /** What a command line says about the runners that it starts. */
 import { RUNNERS } from './list.ts';
-import { OTHER_COMMANDS, PRINTED_SCRIPT, RUNNER_WRAPPER, TEST_SCRIPT } from './other-tools.ts';
+import {
+  BUILD_COMMAND,
+  MAY_BUILD,
+  OTHER_COMMANDS,
+  PRINTED_SCRIPT,
+  RUNNER_WRAPPER,
+  TEST_SCRIPT,
+} from './other-tools.ts';
 import { findAll } from './report.ts';
 
 const COMMANDS = [...RUNNERS.flatMap(({ command }) => command?.source ?? []), RUNNER_WRAPPER.source].join(
@@ -21,6 +28,15 @@ export function startsRunner(command: string): boolean {
 /** Whether the command names any runner, or a script for tests. */
 export function mayRunTests(command: string): boolean {
   return NAMES_RUNNER.test(command) || TEST_SCRIPT.test(command);
+}
+
+export function isBuildCommand(command: string): boolean {
+  return BUILD_COMMAND.test(command);
+}
+
+/** Whether the command can leave files that later tests need. */
+export function mayBuild(command: string): boolean {
+  return MAY_BUILD.test(command);
 }
 
 export function stopsAtFirstFailure(command: string): boolean {

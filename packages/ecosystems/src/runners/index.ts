@@ -1,4 +1,11 @@
-export { mayRunTests, printedScripts, startsRunner, stopsAtFirstFailure } from './commands.ts';
+export {
+  isBuildCommand,
+  mayBuild,
+  mayRunTests,
+  printedScripts,
+  startsRunner,
+  stopsAtFirstFailure,
+} from './commands.ts';
 export { RUNNERS } from './list.ts';
 export {
   isLinterAsTest,
@@ -26,7 +33,7 @@ export {
   runnerMessages,
   shortenOutput,
 } from './results.ts';
-export { type Runner } from './runner.ts';
+export { type Runner, type RunnerRequest } from './runner.ts';
 export {
   ignoresTestFailures,
   isRunnerSettingsFile,

@@ -1,5 +1,5 @@
-/** Tools of which WHOOSH knows only a name or a file. Their tests count singly when they write one of the shared formats. */
-import { type RunnerSettings } from './runner.ts';
+/** Tools without a folder: those that start runners, and runners of which WHOOSH knows only a name, a file or a message. */
+import { type Runner, type RunnerSettings } from './runner.ts';
 
 /** tox prints the output of the runner that it starts. */
 export const RUNNER_WRAPPER = /tox/;
@@ -12,6 +12,25 @@ export const OTHER_SETTINGS: RunnerSettings = {
     /^(?:(?:karma|playwright|cypress)(?:[.-][\w.-]+)?\.(?:config|conf|workspace)\.\w+|\.taprc|phpunit\.xml(?:\.dist)?|nextest\.toml|tsconfig\.(?:test|spec)\.json)$/,
   manifestKey: 'tap',
 };
+
+export const OTHER_MESSAGES: Runner['messages'] = {
+  // Examples: `make: *** [test] Error 127`, and Playwright without its browser.
+  notInstalled: /\] Error 12[67]$|Executable doesn't exist/m,
+  // ts-node prints this under any runner.
+  compilesTests: /TSError/,
+  // Example: `make[1]: *** [test] Error 2`.
+  errorLine: /^[#\s]*g?make(?:\[\d+\])?: \*\*\*/,
+  // Examples: `g++ -c a_test.cc`, `[ 50%] Building a_test.c.o` and `PASS a.test.js`.
+  progressLine: /^\s*(?:\S*(?:cc|\+\+|clang) |\[ *\d+%\]|ok\b|PASS|✔|✓)/,
+  // Examples: Testcontainers' `Could not find a valid Docker environment`, and `Redis is not running`.
+  unreachable:
+    /valid Docker environment|working container runtime|ServerSelection\w*Error|\b(?:database|postgres\w*|mysql|redis|mongo\w*) is (?:not (?:running|available|reachable)|unavailable|unreachable|down)/i,
+};
+
+/** Examples: `cmake -S . -B out` and `npm run build`. */
+export const BUILD_COMMAND = /^cmake | build(?: |$)/i;
+/** Examples: `make lint` and `tsc`, but not `tsc --noEmit`. */
+export const MAY_BUILD = /build|make|compile|\btsc\b(?!.*noEmit)/;
 
 /** A script or target with `test` in its name, such as `./test.sh` and `npm run test:unit`, but not `npm run test:types`. */
 export const TEST_SCRIPT =

@@ -76,6 +76,3 @@ export function numbering(): (name: string) => string {
     return count === 1 ? name : `${name} (${count})`;
   };
 }
-
-/** The runners of JavaScript report a whole file under its path, such as `test/a.mjs`. */
-export const SCRIPT_FILE = /\.[cm]?[jt]sx?$/;

@@ -1,5 +1,5 @@
 /** Asks the runners of a check to name every test, and to run only chosen ones. */
-import { type Command, parse, type Statement } from 'unbash';
+import { type Command, parse, type SyntaxNode } from 'unbash';
 import { RUNNERS } from './list.ts';
 import { ownName } from './names.ts';
 import { LAUNCHERS } from './other-tools.ts';
@@ -42,28 +42,35 @@ export function withRunnerOptions(line: string, request: RunnerRequest): string 
     .reduceRight((text, command) => withOptions(text, command, options), line);
 }
 
-function simpleCommands(node: Statement | Statement['command']): Command[] {
-  switch (node.type) {
+function simpleCommands(node: SyntaxNode | undefined): Command[] {
+  switch (node?.type) {
     case 'Command':
       return [node];
     case 'Statement':
+    case 'Redirected':
       return simpleCommands(node.command);
     case 'AndOr':
     case 'Pipeline':
+    case 'CompoundList':
       return node.commands.flatMap(simpleCommands);
     case 'Subshell':
     case 'BraceGroup':
-      return node.body.commands.flatMap(simpleCommands);
+    case 'For':
+      return simpleCommands(node.body);
+    case 'If':
+      return [node.clause, node.then, ...node.elif, node.else].flatMap(simpleCommands);
+    case 'Elif':
+      return [node.clause, node.then].flatMap(simpleCommands);
     default:
       return [];
   }
 }
 
-function withOptions(line: string, { name, suffix }: Command, options: readonly RunnerOption[]): string {
+function withOptions(line: string, { name, args }: Command, options: readonly RunnerOption[]): string {
   if (name === undefined) return line;
-  const { end } = suffix.at(-1) ?? name;
+  const { end } = args.at(-1) ?? name;
   const start = name.pos + (LAUNCHERS.exec(line.slice(name.pos, end))?.[0].length ?? 0);
-  const word = [name, ...suffix].find(({ pos }) => pos === start);
+  const word = [name, ...args].find(({ pos }) => pos === start);
   if (word === undefined) return line;
   const program = programName(line.slice(word.pos, word.end));
   const original = program + line.slice(word.end, end);

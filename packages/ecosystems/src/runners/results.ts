@@ -4,10 +4,12 @@ import { readJunit } from './formats/junit.ts';
 import { readTap } from './formats/tap.ts';
 import { RUNNERS } from './list.ts';
 import { ownName } from './names.ts';
+import { OTHER_MESSAGES } from './other-tools.ts';
 import { combine, splitLines, type TestReport } from './report.ts';
 import { type NamedTests, type PrintedRun, type RunnerMessage } from './runner.ts';
 
 const READERS = [...new Set(RUNNERS.flatMap(({ readers }) => readers))];
+const MESSAGES = [...RUNNERS.map(({ messages }) => messages), OTHER_MESSAGES];
 const UNREADABLE: TestReport = { passed: 0, failures: [], isComplete: false, isStopped: false };
 
 /** The globs by which report files are found. */
@@ -72,9 +74,9 @@ export function countNonTests(report: NamedTests): number {
 }
 
 export function runnerMessages(kind: RunnerMessage): RegExp[] {
-  return RUNNERS.flatMap(({ messages }) => messages?.[kind] ?? []);
+  return MESSAGES.flatMap((messages) => messages?.[kind] ?? []);
 }
 
 export function hasRunnerMessage(kind: RunnerMessage, text: string): boolean {
-  return RUNNERS.some(({ messages }) => messages?.[kind]?.test(text));
+  return MESSAGES.some((messages) => messages?.[kind]?.test(text));
 }

@@ -92,8 +92,8 @@ export type RunnerMessage =
   /** A test of types has failed. */
   | 'failedTypeTest'
   | 'timeout'
-  /** The check uses an option of a plugin that is not installed. */
-  | 'missingPlugin'
+  /** A plugin or program is not installed. Two runs are compared by the match. */
+  | 'notInstalled'
   /** The first group names something that a dependency would provide. */
   | 'missingDependency'
   /** The line has the title of a test, which can have the words of an error. */
@@ -104,6 +104,10 @@ export type RunnerMessage =
   | 'failureHeading'
   /** The line has the error of a test, where no report file has it. */
   | 'testError'
+  /** The line names a file only because it is built or has passed. */
+  | 'progressLine'
+  /** A server for the tests cannot be started or reached. */
+  | 'unreachable'
   | 'skippedTest';
 
 export interface RunnerSettings {

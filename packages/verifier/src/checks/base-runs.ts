@@ -7,7 +7,7 @@ import { type BaseRun, type BackgroundProcesses, type ChecksOptions, type Commit
 
 const LABEL = 'without the change and its tests';
 
-/** Gets the outcomes on a base commit: those of this round, those of another task, or new ones. */
+/** Gets the outcomes on a base commit: those that this verifier has seen, stored ones, or new ones. */
 export class BaseRuns {
   readonly #options: ChecksOptions;
   readonly #stored: StoredResults;
@@ -16,7 +16,7 @@ export class BaseRuns {
   #attempt:
     | { readonly commit: string; readonly stop: AbortController; readonly ended: Promise<void> }
     | undefined;
-  /** It also has what is not stored, so that each turn of a round need not repeat it. */
+  /** The newest run also has what is not stored, so that a second verification need not repeat it. */
   #last: { readonly commit: string; readonly checks: readonly Check[]; readonly run: BaseRun } | undefined;
 
   constructor(options: ChecksOptions, stored: StoredResults, early: EarlyRuns) {
@@ -35,18 +35,16 @@ export class BaseRuns {
 
   /**
    * With no failing check, only the preparation is of interest.
-   *
-   * @param beAlone ends all other runs
    */
   async get(
     commit: string,
     failing: readonly Check[],
     background: BackgroundProcesses,
-    beAlone: () => Promise<void>,
+    endOtherRuns: () => Promise<void>,
   ): Promise<BaseRun> {
     await (this.#attempt?.commit === commit ? this.settled() : this.stop());
     const known = await this.#find(commit, failing);
-    return known ? { ...known, isReused: true } : await this.run(commit, failing, background, beAlone);
+    return known ? { ...known, isReused: true } : await this.run(commit, failing, background, endOtherRuns);
   }
 
   /** As `get`, but no earlier outcome counts. */
@@ -54,10 +52,10 @@ export class BaseRuns {
     commit: string,
     failing: readonly Check[],
     background: BackgroundProcesses,
-    beAlone: () => Promise<void>,
+    endOtherRuns: () => Promise<void>,
   ): Promise<BaseRun> {
     const { plan, signal, log } = this.#options;
-    await beAlone();
+    await endOtherRuns();
     const checks = neededFor(plan.checks, failing);
     const processes = await background.countBackground();
     try {
@@ -88,12 +86,12 @@ export class BaseRuns {
     await attempt?.ended;
   }
 
-  /** It counts only if it passes. Other work can cause a failure, and that would excuse the same failure with the change. */
+  /** An early run counts only if it passes. Other work can cause a failure, and that would excuse the same failure with the change. */
   async #runEarly(commit: string, wanted: readonly Check[], stop: AbortSignal): Promise<void> {
     if ((await this.#find(commit, wanted)) !== undefined) return;
     const checks = neededFor(this.#options.plan.checks, wanted);
     const run = await this.#early.run({ commit, checks, label: LABEL }, stop, `base ${commit}`);
-    // A place can be free later.
+    // A slot can be free later.
     if (run === undefined && this.#attempt?.stop.signal === stop) this.#attempt = undefined;
     if (run && hasPassed(run) && !this.#early.hasPortConflict(run)) await this.#keep(commit, checks, run);
   }
@@ -106,7 +104,7 @@ export class BaseRuns {
     const checks = failing.length > 0 ? failing : plan.checks.slice(0, 1);
     const outcomes = await this.#stored.find(commit, checks);
     if (outcomes === undefined) return undefined;
-    // What this round has seen is newer than what is stored.
+    // What this verifier has seen is newer than what is stored.
     for (const [check, outcome] of last?.commit === commit ? last.run.outcomes : [])
       outcomes.set(check, outcome);
     const run = { outcomes, missing: [], hasStoppedBackground: false };

@@ -40,7 +40,7 @@ class RepositoryChecks implements Checks {
   readonly #stored: StoredResults;
   readonly #early: EarlyRuns;
   readonly #base: BaseRuns;
-  /** Whether a server in the workspace of the agent has been in the way. Then it ends at once, and the checks run only once. */
+  /** Whether a server in the author's workspace has been in the way. Then it ends at once, and the checks run only once. */
   #hasFixedPort = false;
 
   constructor(options: ChecksOptions) {
@@ -57,7 +57,7 @@ class RepositoryChecks implements Checks {
       return { results: [], notices: [], hasStoppedBackground: false };
     const reused = order === undefined ? await this.#stored.findPassed(commits.head, checks) : undefined;
     const first = reused
-      ? { run: reusedRun(reused), hadCompany: false }
+      ? { run: reusedRun(reused), hasOverlapped: false }
       : await this.#runOnHead(change, background);
     const { head, base } = await this.#compare(commits, first.run, background);
     this.#hasFixedPort ||= head.hasStoppedBackground || base.hasStoppedBackground;
@@ -65,7 +65,7 @@ class RepositoryChecks implements Checks {
     const withFlakiness = (result: work.CheckResult): work.CheckResult => {
       const flaky = head.flaky?.entries().find(([{ name }]) => name === result.name);
       return flaky
-        ? { ...result, note: `${flakyNote(...flaky, first.hadCompany)} ${result.note ?? ''}`.trim() }
+        ? { ...result, note: `${flakyNote(...flaky, first.hasOverlapped)} ${result.note ?? ''}`.trim() }
         : result;
     };
     const { repository, plan } = this.#options;
@@ -93,7 +93,7 @@ class RepositoryChecks implements Checks {
       return { head: first, base: first };
     let base = await this.onBase(commits.base, failing, background);
     if (base.isReused && judgeRuns(checks, first, base).results.some(({ status }) => status === 'failed'))
-      base = await this.#base.run(commits.base, failing, background, () => this.#beAlone());
+      base = await this.#base.run(commits.base, failing, background, () => this.#endOtherRuns());
     const hasBrokenStep = brokenSteps(first.failedSteps, base.steps).length > 0;
     const isBlamed = (check: Check, outcome: Outcome): boolean => {
       const result = checkResult(check, outcome, first.missing, {
@@ -108,7 +108,7 @@ class RepositoryChecks implements Checks {
     };
   }
 
-  /** `hadCompany`: another run was under way, and could use the same ports and files. */
+  /** With `hasOverlapped`, another run was under way, and could use the same ports and files. */
   async #runOnHead({ head: commit, order, meanwhile }: Change, background: BackgroundProcesses) {
     const { plan, log } = this.#options;
     if (this.#hasFixedPort) await background.stopBackground();
@@ -121,14 +121,14 @@ class RepositoryChecks implements Checks {
     );
     await Promise.allSettled([running, others]);
     let run = await running;
-    let hadCompany = !this.#early.isSeparate && this.#early.counts.begun > endedBefore;
-    if (hadCompany && this.#early.hasPortConflict(run)) {
-      await this.#beAlone();
-      [run, hadCompany] = [await runChecks(this.#options, request, background), false];
+    let hasOverlapped = !this.#early.isSeparate && this.#early.counts.begun > endedBefore;
+    if (hasOverlapped && this.#early.hasPortConflict(run)) {
+      await this.#endOtherRuns();
+      [run, hasOverlapped] = [await runChecks(this.#options, request, background), false];
     }
     const isPlain = run.changed.size === 0 && !run.outcomes.entries().some((entry) => needsBase(...entry));
     if (hasPassed(run) && isPlain) await this.#stored.store(commit, run.outcomes, true);
-    return { run, hadCompany };
+    return { run, hasOverlapped };
   }
 
   #meanwhile(signal: AbortSignal): Meanwhile {
@@ -181,14 +181,14 @@ class RepositoryChecks implements Checks {
     const early = await this.#early.take(request);
     const mayFail = this.#early.isSeparate || request.repeatsFailure === true;
     if (early && (mayFail || hasPassed(early)) && !this.#early.hasPortConflict(early)) return early;
-    await this.#beAlone();
+    await this.#endOtherRuns();
     // The failure that is put aside can also have been chance. More repeats make up for the second try.
     const again = early && request.times !== undefined && { times: 2 * request.times };
     return await runChecks(this.#options, { ...request, ...again }, background);
   }
 
   onBase(commit: string, failing: readonly Check[], background: BackgroundProcesses): Promise<BaseRun> {
-    return this.#base.get(commit, failing, background, () => this.#beAlone());
+    return this.#base.get(commit, failing, background, () => this.#endOtherRuns());
   }
 
   prepareBase(commit: string, checks: readonly Check[]): void {
@@ -204,7 +204,7 @@ class RepositoryChecks implements Checks {
   }
 
   /** Only a run on the base is worth the wait. */
-  async #beAlone(): Promise<void> {
+  async #endOtherRuns(): Promise<void> {
     await Promise.all([this.#early.stop(), this.#base.settled()]);
   }
 }
@@ -237,8 +237,8 @@ function failedNames({ inFiles, inOutput }: Outcome): string[] {
   return (inFiles ?? inOutput)?.failures.map(({ name }) => name) ?? [];
 }
 
-function flakyNote({ name }: Check, tests: readonly string[], hadCompany: boolean): string {
-  const finding = hadCompany
+function flakyNote({ name }: Check, tests: readonly string[], hasOverlapped: boolean): string {
+  const finding = hasOverlapped
     ? 'has failed beside another run, and not alone. It is flaky, or its runs share something'
     : 'is flaky: it has failed once, and not when it was repeated';
   return `\`${name}\` ${finding}${tests.length > 0 ? ` (${pathList(tests)})` : ''}.`;

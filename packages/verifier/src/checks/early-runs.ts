@@ -5,11 +5,11 @@ import { hasNoTests, isPass } from './domain/judge-run.ts';
 import { runChecksAlone } from './run-checks.ts';
 import { type ChecksOptions, type CommitRun, type RunRequest } from './types.ts';
 
-/** As operating systems and runtimes say it. */
+/** Example: `listen EADDRINUSE: address already in use :::3000`. */
 const PORT_CONFLICT = /EADDRINUSE|address already in use/i;
 
 export class EarlyRuns {
-  /** How many have got a slot, and how many of them have ended. */
+  /** How many runs have got a slot, and how many of them have ended. */
   readonly counts = { begun: 0, ended: 0 };
   readonly #options: ChecksOptions;
   /** The runs for `take`, by their requests. */
@@ -44,7 +44,7 @@ export class EarlyRuns {
     return run;
   }
 
-  /** Ends those of `start`. The results of finished ones stay. */
+  /** Ends the runs of `start`. The results of finished ones stay. */
   async stop(): Promise<void> {
     this.#stop.abort();
     this.#stop = new AbortController();
@@ -52,7 +52,7 @@ export class EarlyRuns {
   }
 
   /**
-   * Returns undefined when there is no room, and when the run is stopped. Never rejects.
+   * Returns undefined when no slot is free, and when the run is stopped. Never rejects.
    *
    * @param purpose see `RunSlots.take`
    */

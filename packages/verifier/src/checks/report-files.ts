@@ -1,17 +1,12 @@
 import { join, sep } from 'node:path';
+import { REPORT_FILES } from '@whoosh/ecosystems/runners';
 import { decodeFile } from '@whoosh/stdx';
 import { staysInside, type Files } from '../isolation/files.ts';
 
-const USUAL_PLACES = [
-  '**/{surefire,failsafe}-reports/TEST-*.xml',
-  '**/{test-results,test-reports}/**/*.{xml,tap}',
-  '**/{junit*,*[.-]junit,report,results,test-results,test-report,test_detail}.xml',
-];
-const OTHERS_FILES = ['**/node_modules', '**/site-packages', '**/{test-classes,resources,testdata,fixtures}'];
 const REPORT_FILES_MAX = 5_000;
 const REPORT_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Call it before a check. The returned function reads the reports that were written since then, so never a committed or stale one. */
+/** Call this function before a check. The returned function reads the reports that were written since then, so never a committed or stale one. */
 export async function watchReports(
   files: Files,
   checkout: string,
@@ -34,7 +29,7 @@ export async function watchReports(
 async function listReports(files: Files, checkout: string, patterns: readonly string[]) {
   const root = (await files.realPath(checkout)) ?? checkout;
   const paths = [
-    ...(await files.glob(root, USUAL_PLACES, OTHERS_FILES)),
+    ...(await files.glob(root, REPORT_FILES.inCheckout, REPORT_FILES.excluded)),
     ...(patterns.length === 0 ? [] : await files.glob(root, patterns)),
   ];
   const reports = new Map<string, { readonly version: string; readonly size: number }>();

@@ -1,29 +1,36 @@
 /** Runs one check in a prepared workspace, and asks its runners to name each test. */
 import { join } from 'node:path';
+import {
+  REPORT_FILES,
+  runnerFiles,
+  runnerRequest,
+  runnerVariables,
+  type WantedTests,
+} from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
 import { type Workspace } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
-import { PRELOAD, runnerOptions, type RunnerRequest, runnerVariables } from './domain/runners.ts';
 import { watchReports } from './report-files.ts';
 
 export async function runCheck(
   workspace: Workspace,
   home: string,
   check: Check,
-  asked: Omit<RunnerRequest, 'folder'>,
+  asked: WantedTests,
 ): Promise<Run> {
   const { checkout } = workspace;
   const { files, temporary } = workspace.isolation;
   const folder = join(home, '.whoosh-reports');
   await files.remove(folder);
-  await files.write(join(folder, PRELOAD.name), PRELOAD.text);
-  const line = prepareLine(check.run, runnerOptions(asked));
+  for (const [name, text] of Object.entries(runnerFiles())) await files.write(join(folder, name), text);
+  const request = runnerRequest(folder, asked);
+  const line = prepareLine(check.run, request);
   const [readOwn, readAsked] = [
     await watchReports(files, checkout, check.reports),
-    await watchReports(files, folder, ['*.{xml,json}']),
+    await watchReports(files, folder, REPORT_FILES.inRequestFolder),
   ];
-  const variables = runnerVariables(workspace.variables, { ...asked, folder });
+  const variables = runnerVariables(workspace.variables, request);
   const result = await workspace.run(check.name, line.line, { variables });
   // The same tests can be in both.
   const own = await readOwn();

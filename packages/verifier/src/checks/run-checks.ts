@@ -14,7 +14,7 @@ import { type BackgroundProcesses, type ChecksOptions, type RunRequest, type Com
 /** A server whose port is taken needs a moment to notice it and to end. */
 const SERVER_START_MS = 1_000;
 
-/** When a server of the agent's workspace holds a fixed port, the checks would test that server. Then it ends, and they run again. */
+/** When a server of the author's workspace holds a fixed port, the checks would test that server. Then it ends, and they run again. */
 export async function runChecks(
   options: ChecksOptions,
   request: RunRequest,
@@ -26,7 +26,7 @@ export async function runChecks(
   return { ...(await runOnce(options, request, 0)).run, hasStoppedBackground: true };
 }
 
-/** Runs the checks where no agent has a workspace. */
+/** Runs the checks without regard to an author's workspace. */
 export async function runChecksAlone(options: RunOptions, request: RunRequest): Promise<CommitRun> {
   return (await runOnce(options, request, 0)).run;
 }
@@ -36,21 +36,25 @@ type RunOptions = Pick<
   'environment' | 'isolation' | 'source' | 'folder' | 'report' | 'signal'
 >;
 
-async function runOnce(options: RunOptions, request: RunRequest, processesBeside: number) {
+/**
+ * Prepares a checkout in a sandbox of its own, and runs the checks in their order. After each run, the tracked files are restored. A port
+ * conflict shows as a failed `setup`, or as fewer background processes than the author's workspace has.
+ */
+async function runOnce(options: RunOptions, request: RunRequest, backgroundCount: number) {
   const { commit, checks, order, only, label, skipsInstallCache } = request;
   const { environment, source, folder, report, signal } = options;
   await mkdir(folder, { recursive: true });
   // Programs print real paths.
   const root = join(await realpath(folder), 'run');
-  const place = { checkout: join(root, 'checkout'), home: join(root, 'home') };
+  const folders = { checkout: join(root, 'checkout'), home: join(root, 'home') };
   await deleteFolder(root);
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(root));
   await mkdir(root);
   resources.use(await options.isolation.openSandbox({ writable: [root] }));
-  const absent = await source.checkOut(place.checkout, commit);
+  const absent = await source.checkOut(folders.checkout, commit);
   const workspace = resources.use(
-    await environment.open({ ...place, signal, skipsInstallCache, ...(label && { label }) }),
+    await environment.open({ ...folders, signal, skipsInstallCache, ...(label && { label }) }),
   );
   const preparedMs = performance.now();
   const { steps } = workspace;
@@ -60,17 +64,17 @@ async function runOnce(options: RunOptions, request: RunRequest, processesBeside
   const repeats: Run[] = [];
   const changed = new Map<Check, readonly string[]>();
   const tracked = await rememberTrackedFiles(source, workspace);
-  const runTests = order && (await prepareTests(order, { workspace, home: place.home, tracked, report }));
-  let hasConflict = processesBeside > 0 && failedSteps.some(({ name }) => name === 'setup');
+  const runTests = order && (await prepareTests(order, { workspace, home: folders.home, tracked, report }));
+  let hasConflict = backgroundCount > 0 && failedSteps.some(({ name }) => name === 'setup');
   for (const check of hasConflict || findBlockingStep(failedSteps) ? [] : checks) {
     report({ state: 'executing', notes: `check: ${check.name}` });
     const times = check === checks.at(-1) ? request.times : undefined;
     const asked = { only, isRepeat: times !== undefined };
     for (let count = 1; count < (times ?? 1); count += 1) {
-      repeats.push(await runCheck(workspace, place.home, check, asked));
+      repeats.push(await runCheck(workspace, folders.home, check, asked));
       await tracked.restore();
     }
-    const run = await runCheck(workspace, place.home, check, asked);
+    const run = await runCheck(workspace, folders.home, check, asked);
     if (asked.isRepeat) repeats.push(run);
     const { text, ...outcome } = run;
     outcomes.set(check, { ...outcome, rewritten: await tracked.readRewritten() });
@@ -79,9 +83,9 @@ async function runOnce(options: RunOptions, request: RunRequest, processesBeside
     if (paths.length > 0) changed.set(check, paths);
   }
   const tested = hasConflict ? undefined : await runTests?.();
-  if (processesBeside > 0 && !hasConflict && steps.some(({ name }) => name === 'setup')) {
+  if (backgroundCount > 0 && !hasConflict && steps.some(({ name }) => name === 'setup')) {
     await sleep(Math.max(0, preparedMs + SERVER_START_MS - performance.now()), undefined, { signal });
-    hasConflict = (await workspace.countBackground()) < processesBeside;
+    hasConflict = (await workspace.countBackground()) < backgroundCount;
   }
   const missing = [...absent, ...failedSteps.map(describeStepWithOutput)];
   const run: CommitRun = {

@@ -1,4 +1,4 @@
-/** Decides whether this machine has room for a run beside the one that a round needs now. All hosts with the same cache share its slots. */
+/** Decides whether this machine can afford a run beside the one that is needed now. All verifiers with the same cache share its slots. */
 import { type Cache } from '../cache/cache.ts';
 
 const FREE_BYTES_PER_RUN = 1024 ** 3;
@@ -23,9 +23,9 @@ export class RunSlots {
   }
 
   /**
-   * Undefined when there is no room now.
+   * Returns undefined when no slot is free.
    *
-   * @param purpose names work that needs only one of all hosts
+   * @param purpose names work that only one of all verifiers has to do
    */
   async take(purpose?: string): Promise<RunSlot | undefined> {
     await using locks = new AsyncDisposableStack();

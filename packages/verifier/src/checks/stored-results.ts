@@ -15,7 +15,7 @@ const PASS_AGE_MAX_MS = 24 * 3_600_000;
 const Stored = Outcome.extend({ passedAt: z.number().optional() });
 type Stored = z.infer<typeof Stored>;
 
-/** `commit` is the id of a tree. `digest` stands for the check, the plan and the machine. */
+/** `commit` is the id of a tree. `digest` stands for the check, the environment plan and the machine. */
 type ResultKey = Readonly<Record<'commit' | 'digest', string>>;
 
 /** Keeps the outcomes of checks for later verifications of the same repository. */
@@ -65,7 +65,7 @@ export class StoredResults {
       : undefined;
   }
 
-  /** A check that has met an obstacle or has no verdict is not stored, because the next task may have what it lacks. */
+  /** A check that has met an obstacle or has no verdict is not stored, because the next run may have what it lacks. */
   async store(commit: string, outcomes: ReadonlyMap<Check, Outcome>, hasPassed: boolean): Promise<void> {
     const { store, log } = this.#options;
     if (store === undefined) return;

@@ -25,11 +25,11 @@ export interface ChecksOptions extends Pick<
   readonly slots?: RunSlots | undefined;
 }
 
-/** What proofs, reproductions and bisections need to run the checks of one plan on any commit. */
+/** What proofs, reproductions and bisections need to run the checks of one environment plan on any commit. */
 export interface Verifier {
   readonly repository: Repository;
   readonly checks: Checks;
-  /** The checks of the plan, in their order. */
+  /** The checks of the environment plan, in their order. */
   readonly all: readonly Check[];
   readonly background: BackgroundProcesses;
   readonly skipsInstallCache?: boolean;
@@ -44,7 +44,7 @@ export interface CheckRun {
   readonly notices: readonly string[];
   /** The failed steps that the notices name. */
   readonly namedSteps?: readonly string[];
-  /** Whether the processes that `setup` has left in the workspace of the agent had to end. Then it needs a refresh before the next turn. */
+  /** Whether the processes that `setup` has left in the author's workspace had to end. Then it needs a refresh before further work. */
   readonly hasStoppedBackground: boolean;
   /** The run on the commit itself. Undefined when there are neither checks nor acceptance tests. */
   readonly head?: CommitRun;
@@ -60,7 +60,7 @@ export type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackgr
 export interface Change {
   readonly head: string;
   readonly base: string;
-  /** Its tests run on `head` only. */
+  /** The acceptance tests run on `head` only. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
   /** Works while the checks run on `head`. They wait for its end. */
   readonly meanwhile?: ((early: Meanwhile) => Promise<void>) | undefined;
@@ -73,7 +73,7 @@ export interface Meanwhile {
   /** Aborts when the checks have ended on the head. */
   readonly signal: AbortSignal;
   startBase(commit: string, checks: readonly Check[]): void;
-  /** Returns undefined at once when `signal` aborts, and when there is no room. */
+  /** Returns undefined at once when `signal` aborts, and when no slot is free. */
   run(request: RunRequest): Promise<CommitRun | undefined>;
 }
 
@@ -82,16 +82,16 @@ export interface Checks extends AsyncDisposable {
   /**
    * Runs all checks in a fresh checkout of `head`, and compares failures with those of `base`.
    *
-   * @param beside the workspace of the agent. Its `setup` can have started a server with a fixed port
+   * @param background the processes of the author's workspace. Its `setup` can have started a server with a fixed port
    */
   run(commits: Change, background: BackgroundProcesses): Promise<CheckRun>;
-  /** The outcomes of these checks on a base commit. They run only when no earlier task or turn has stored them. */
+  /** The outcomes of these checks on a base commit. They run only when none are stored. */
   onBase(commit: string, checks: readonly Check[], background: BackgroundProcesses): Promise<BaseRun>;
   /** Runs checks on any commit, and compares nothing. */
   runOn(request: RunRequest, background: BackgroundProcesses): Promise<CommitRun>;
-  /** Starts these checks on a base commit while the agent works, if they cannot get in its way. */
+  /** Starts these checks on a base commit while the author works, if they cannot get in its way. */
   prepareBase(commit: string, checks: readonly Check[]): void;
-  /** Ends the early runs on a change, because the agent goes on with it. */
+  /** Ends the early runs on a change, because the author goes on with it. */
   stopEarlyRuns(): Promise<void>;
 }
 
@@ -108,7 +108,7 @@ export interface RunRequest {
   readonly repeatsFailure?: boolean;
   /** Runs the install also when the cache has its result. It gets no secrets then. */
   readonly skipsInstallCache?: boolean;
-  /** For the titles in the transcript. */
+  /** The label is added to the titles in the transcript. */
   readonly label?: string;
 }
 
@@ -130,6 +130,6 @@ export interface CommitRun {
   /** The tracked files that a check has changed. */
   readonly changed: ReadonlyMap<Check, readonly string[]>;
   readonly hasStoppedBackground: boolean;
-  /** Undefined without a task. */
+  /** The results are undefined without an `order`. */
   readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
 }

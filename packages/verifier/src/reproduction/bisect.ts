@@ -1,8 +1,8 @@
-/** Finds the first commit on which a test fails, without a model. */
+/** Finds the first commit on which a test fails. */
 import { type reproduction } from '@whoosh/contracts';
 import { type Repository } from '../git/repository.ts';
 
-/** Enough for 100,000 commits, unless the test cannot run on some. */
+/** This limit is enough for 100,000 commits, unless the test cannot run on some. */
 export const BISECTION_COMMITS_MAX = 20;
 const BISECTION_MINUTES_MAX = 30;
 
@@ -15,6 +15,10 @@ export interface Search {
   readonly test: (commit: string) => Promise<'good' | 'bad' | 'unknown'>;
 }
 
+/**
+ * The test must pass on `since`. Each step then tests the commit that best halves those between the good ones and the bad one, also on merged
+ * branches. A commit without a result is skipped, so the search can end with several candidates.
+ */
 export async function bisect({
   repository,
   since,
@@ -36,7 +40,7 @@ export async function bisect({
     };
   const [good, skipped] = [[oldest], new Set<string>()];
   for (let [bad, tried] = [newest, 1]; ; tried += 1) {
-    // Those that halve the rest best come first.
+    // The commits that halve the rest best come first.
     const listed = await repository.line(['rev-list', '--bisect-all', bad, '--not', ...good]);
     const left = listed.split('\n').map((line) => line.split(' ')[0] ?? '');
     const next = left.find((commit) => commit !== bad && !skipped.has(commit));

@@ -1,5 +1,6 @@
-/** Finds out whether the tip of the default branch is broken, and by which commit. No model is involved. */
+/** Finds out whether the tip of the default branch is broken, and by which commit. */
 import { type upkeep } from '@whoosh/contracts';
+import { titleInSource } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { isCutShort, isPass } from '../checks/domain/judge-run.ts';
@@ -9,14 +10,7 @@ import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { type CommitRun, type Verifier } from '../checks/types.ts';
 import { errorsByTest } from '../proof/domain/runs/missing-names.ts';
 import { examineStep } from './broken-step.ts';
-import {
-  describeUndecided,
-  newFailures,
-  type Outcomes,
-  repairedOf,
-  testsWith,
-  titleInSource,
-} from './domain/failures.ts';
+import { describeUndecided, newFailures, type Outcomes, repairedOf, testsWith } from './domain/failures.ts';
 import { findFirstBad, olderCommits } from './find-first-bad.ts';
 import { repeat, RUNS, RUNS_PER_OLDER_COMMIT } from './reproduce.ts';
 
@@ -41,7 +35,12 @@ interface History {
   readonly older: readonly string[];
 }
 
-/** @param verifier with `needsSecrets`, only the tip can be installed, so no commit gets the blame for an install */
+/**
+ * Runs all checks on the tip. A failed step of the preparation is examined first, because it explains the failures after it. Otherwise the
+ * first new failure that a bisection can trace to a commit decides. The result also lists the known failures that have gone.
+ *
+ * @param verifier with `needsSecrets`, only the tip can be installed, so no commit gets the blame for an install
+ */
 export async function findBreakage(
   verifier: Verifier & { readonly needsSecrets?: boolean },
   head: string,
@@ -169,6 +168,7 @@ function describe(verdict: Finding['verdict'], { check, failing, run }: Suspect,
   return { verdict, failing: { ...failing, tests }, failure: error || run.outcomes.get(check)?.output || '' };
 }
 
+/** Repeats the failed tests on the tip. Those that fail in every run are bisected, and the others are flaky. */
 async function examine(verifier: Verifier, suspect: Suspect, { head, older }: History): Promise<Finding> {
   const { check, failing } = suspect;
   let chosen = { tests: failing.tests, source: failing.source };

@@ -16,7 +16,7 @@ export interface Failure {
 
 type Blame = Pick<upkeep.Breakage, 'bisection' | 'merged_by'> & { readonly names: string[] };
 
-/** The result has no bisection when nothing passes on any of the `older` commits. */
+/** Bisects from the first of the `older` commits on which some of the tests pass. Without such a commit, the result has no bisection. */
 export async function findFirstBad(
   repository: Repository,
   { head, names, on }: Failure,

@@ -9,7 +9,10 @@ import { commitEdits, readChange } from '../proof/read-change.ts';
 
 const PREFIX = 'Compared with the reproduction:';
 
-/** One line of plain text for each way in which `head` has a weaker test. */
+/**
+ * Puts the original files of the reproduction on `head`. Where they differ from those of `head`, they run, and both forms are compared. Returns
+ * one line of plain text for each way in which `head` has a weaker test.
+ */
 export async function findWeakenedReproduction(
   { repository, checks, all, background }: Verifier,
   { commit: base, diff = '', tests }: reproduction.Reproduction,

@@ -13,7 +13,8 @@ import { repeat, WEAKER } from './reproduce.ts';
 const WITH_UPDATE = '"Before" is the update without this repair.';
 
 /**
- * Undefined when they prove nothing. Then the tests of the change decide, as for any other fix.
+ * The tests must fail in each run before the change, and pass in each with it, in their old form. Otherwise the result is undefined, and
+ * the tests of the change decide, as for any other fix.
  *
  * @param update the commit on which they fail, when that is not the base
  */

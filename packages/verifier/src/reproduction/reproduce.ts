@@ -1,4 +1,4 @@
-/** Runs the new tests of an agent on the base, without its other changes. */
+/** Runs the new tests of a change on its base, without its other files. */
 import { type reproduction } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
@@ -35,7 +35,7 @@ type Finding = Pick<
   'verdict' | 'tests' | 'runs' | 'failure' | 'note' | 'bisection'
 >;
 
-/** The base with only the tests of the agent. */
+/** The base with only the tests of the change. */
 interface NewTests extends Verifier, Commits {
   readonly change: Change;
   readonly since: string | undefined;
@@ -55,11 +55,10 @@ export async function reproduce(
   const { base } = commits;
   const change = await readChange(repository, commits, { lines: all.map(({ run }) => run), areNew: false });
   if (!change.testFiles.some(({ hasNewContent }) => hasNewContent))
-    return { commit: base, ...unknown('The agent has written no test.') };
+    return { commit: base, ...unknown('No test was written.') };
   const head = await commitEdits(repository, commits, change.edits);
   const patch = await toPatch(head);
-  if (typeof patch !== 'object')
-    return { commit: base, ...unknown(patch ?? 'The agent has written no test.') };
+  if (typeof patch !== 'object') return { commit: base, ...unknown(patch ?? 'No test was written.') };
   const { note, ...finding } = await runNewTests({ ...verifier, base, head, change, since });
   const product = change.product.map(({ path }) => path);
   const leftOut =

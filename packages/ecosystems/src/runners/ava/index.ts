@@ -1,4 +1,4 @@
-import { SCRIPT_FILE } from '../report.ts';
+import { SCRIPT_FILE } from '../../languages/index.ts';
 import { type Runner } from '../runner.ts';
 import { readAva } from './output.ts';
 import { preloadAva } from './preload.ts';

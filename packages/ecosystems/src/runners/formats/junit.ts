@@ -1,5 +1,6 @@
 import { parseXml, XmlElement } from '@rgrove/parse-xml';
-import { type Failure, numbering, SCRIPT_FILE, type TestReport } from '../report.ts';
+import { SCRIPT_FILE } from '../../languages/index.ts';
+import { type Failure, numbering, type TestReport } from '../report.ts';
 
 /** Runners copy the output of tests into their reports, with characters that XML forbids. */
 // eslint-disable-next-line no-control-regex

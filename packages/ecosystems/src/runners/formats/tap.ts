@@ -1,4 +1,5 @@
-import { type Failure, hasLine, numbering, type Reader, SCRIPT_FILE } from '../report.ts';
+import { SCRIPT_FILE } from '../../languages/index.ts';
+import { type Failure, hasLine, numbering, type Reader } from '../report.ts';
 
 /** Example: `not ok 2 - reads rows`. */
 const RESULT = /^( *)(not )?ok(?: \d+\b|(?= - |$))(?: -)? ?(.*)$/;

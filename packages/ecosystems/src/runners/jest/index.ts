@@ -1,4 +1,5 @@
-import { SCRIPT_FILE, hasLine } from '../report.ts';
+import { SCRIPT_FILE } from '../../languages/index.ts';
+import { hasLine } from '../report.ts';
 import { type Runner } from '../runner.ts';
 import { readJest } from './output.ts';
 import { preloadJest } from './preload.ts';

@@ -1,5 +1,5 @@
+import { SCRIPT_FILE } from '../../languages/index.ts';
 import { readTap } from '../formats/tap.ts';
-import { SCRIPT_FILE } from '../report.ts';
 import { type Runner } from '../runner.ts';
 import { readNodeSpec } from './output.ts';
 import { EARLY_EXIT_MARK, preloadNodeTest } from './preload.ts';

@@ -1,4 +1,5 @@
-import { type Failure, hasLine, numbering, type Reader, SCRIPT_FILE, sumOf } from '../report.ts';
+import { SCRIPT_FILE } from '../../languages/index.ts';
+import { type Failure, hasLine, numbering, type Reader, sumOf } from '../report.ts';
 
 /** Example: `  ﹣ adds (0.1ms) # SKIP`. */
 const NODE_RESULT = /^( *)([▶✔✖﹣⚠]) (.*?)( \([\d.]+ms\))?( # .*)?$/;

@@ -29,7 +29,7 @@ export const pytest: Runner = {
     unloadedFile: /ERROR collecting/,
     timeout: /Failed: Timeout/i,
     // Example: `pytest: error: unrecognized arguments: --cov=shop`.
-    missingPlugin: /error: unrecognized arguments: --[\w-]+/,
+    notInstalled: /error: unrecognized arguments: --[\w-]+/,
     // Example: `fixture 'mocker' not found`.
     missingDependency: /fixture '(\w+)' not found/,
     // Example: `ERROR test_a.py::test_rows`.

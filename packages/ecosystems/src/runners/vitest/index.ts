@@ -1,4 +1,4 @@
-import { SCRIPT_FILE } from '../report.ts';
+import { SCRIPT_FILE } from '../../languages/index.ts';
 import { type Runner } from '../runner.ts';
 import { readVitest } from './output.ts';
 import { preloadVitest } from './preload.ts';

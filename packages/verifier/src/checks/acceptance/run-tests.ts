@@ -11,7 +11,7 @@ import { criterionResults, outcomeOfTest, type TestOutcome } from './domain/resu
 import { rememberUntrackedFiles } from './untracked-files.ts';
 
 const MINUTE_MS = 60_000;
-/** A lower limit for a turn also applies. */
+/** The limit of each command also applies, if it is lower. */
 const TEST_MINUTES_MAX = 5;
 /** After this time, no further test starts. */
 const ALL_TESTS_MINUTES_MAX = 30;
@@ -23,7 +23,7 @@ interface TestContext {
   readonly report: (progress: Progress) => void;
 }
 
-/** Call it directly after the preparation. The result runs the tests, on the files as they are now. */
+/** Call this function directly after the preparation. The result runs the tests, on the files as they are now. */
 export async function prepareTests(
   order: acceptance.AcceptanceOrder,
   { workspace, home, tracked, report }: TestContext,

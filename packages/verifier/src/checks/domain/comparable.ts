@@ -1,15 +1,18 @@
 /** Removes from an output what differs between two runs of the same code. */
+import { messagePattern } from '@whoosh/ecosystems/languages';
+import { numbering, runnerMessages } from '@whoosh/ecosystems/runners';
 import { sha256Hex, stableLine } from '@whoosh/stdx';
-import { numbering } from './reports/report.ts';
 
 const DIGEST_CHARACTERS = 16;
 
-/** Lines that report an error, whichever program has written them. */
+/** Any program can write `TypeError: x`, `error[E1]: x` or `ERROR x`. A runner may put `#` or `E` before it. */
 const ERROR_LINE =
-  /^(?:[#\s]*|E +)(?:[\w.$:]*(?:Error|Exception)(?: \[\w+\])?(?::|$)|(?:error|fatal|panic)(?:\[\w+\]| TS\d+)?:|ERROR\b|\[ERROR\] (?!Tests run)|g?make(?:\[\d+\])?: \*\*\*|> Task .* FAILED)|Segmentation fault|Sanitizer:|DATA RACE|coverage.*(?:threshold|not reached)|threshold.*not met/;
-/** Findings of compilers, linters and formatters. */
-const FINDING_LINE =
-  /^\S+\.\w+(?::\d+:\d+:? (?!warning|note)|:\d+: error|\(\d+,\d+\): error)|^\s+\d+:\d+ +error |^(?:\[warn\]|[Ww]ould reformat|Diff in) /;
+  /^(?:[#\s]*|E +)(?:[\w.$:]*(?:Error|Exception)(?: \[\w+\])?(?::|$)|(?:error|fatal|panic)(?:\[\w+\])?:|ERROR\b)/;
+/** Example: `coverage threshold for lines (90%) not met`. */
+export const LOW_COVERAGE = /coverage.*(?:threshold|not reached)|threshold.*not met/;
+/** Compilers and linters write a finding as `file.ext:3:1: text` or `file.ext:3: error`. */
+const FINDING_LINE = /^\S+\.\w+(?::\d+:\d+:? (?!warning|note)|:\d+: error)/;
+const ERRORS = [ERROR_LINE, LOW_COVERAGE, messagePattern('errorLine'), ...runnerMessages('errorLine')];
 
 function digest(text: string): string {
   return sha256Hex(text).slice(0, DIGEST_CHARACTERS);
@@ -29,8 +32,8 @@ export function findErrors(lines: readonly string[]): Map<string, string> {
   const numbered = numbering();
   const errors = new Map<string, string>();
   for (const line of lines) {
-    const isFinding = FINDING_LINE.test(line);
-    if (!isFinding && !ERROR_LINE.test(line)) continue;
+    const isFinding = FINDING_LINE.test(line) || messagePattern('findingLine').test(line);
+    if (!isFinding && !ERRORS.some((pattern) => pattern.test(line))) continue;
     const text = stableLine(line).replaceAll(/\d+/g, '0');
     errors.set(digest(isFinding ? numbered(text) : text), line.trim());
   }

@@ -2,6 +2,8 @@
  * Finds signs that the environment has made a check fail. A change can cause each of them too, so an obstacle excuses a failure only when the
  * base commit has the same one.
  */
+import { messagePattern } from '@whoosh/ecosystems/languages';
+import { hasRunnerMessage, runnerMessages } from '@whoosh/ecosystems/runners';
 import * as z from 'zod';
 
 const SIGNS_MAX = 20;
@@ -9,9 +11,9 @@ const LINE_CHARACTERS_MAX = 200;
 
 export const Obstacle = z.object({
   cause: z.enum(['time', 'killed', 'machine', 'service', 'program', 'setting']),
-  /** The words that show it, such as `No module named 'yaml'`. Two runs are compared by them. */
+  /** The words that show the obstacle, such as `No module named 'yaml'`. Two runs are compared by them. */
   signs: z.array(z.string()),
-  /** The number of lines that show it. */
+  /** The number of lines that show the obstacle. */
   count: z.number(),
   /** One or two sentences for people. */
   text: z.string(),
@@ -30,46 +32,46 @@ const SIGNALS: Readonly<Record<number, string>> = {
   152: 'SIGXCPU',
 };
 
-/** A shell, make or a runner reports that its child was killed, as in `signal: 'SIGKILL'` and `make: *** [test] Error 137`. */
+/** A program reports that its child was killed, as in `signal: 'SIGKILL'` and `*** [test] Error 137`. */
 const KILLED_CHILD =
   /(?:^|\] |\d )Killed(?:$|: 9| {2})|signal\W+(?:9, )?(?:SIGKILL|killed)|(?:Error|[Ee]xit (?:[Cc]ode|value|status):?) 137\b/;
 
+export const NOT_INSTALLED = [messagePattern('notInstalled'), ...runnerMessages('notInstalled')];
+
 /** The first cause that a line shows counts. */
 const PATTERNS: readonly (readonly [Obstacle['cause'], ...RegExp[]])[] = [
-  [
-    'killed',
-    /heap out of memory|OutOfMemoryError|Cannot allocate memory|\bMemoryError\b|runtime: out of memory/,
-  ],
+  ['killed', messagePattern('outOfMemory')],
   [
     'service',
-    /\b(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH)\b|UnknownHostException|ServerSelection\w*Error/,
+    // Examples: `connect ECONNREFUSED 127.0.0.1:5432`, `could not resolve host` and `role "shop" does not exist`.
+    /\b(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH)\b/,
     /connection refused|connect call failed|name or service not known|failure in name resolution|no such host|network is unreachable/i,
     /(?:could not|couldn't|cannot|can't|unable to|failed to) (?:connect|reach|resolve host|translate host)|connection to server .*failed/i,
-    /authentication failed for user|access denied for user|(?:database|role) "\S+" does not exist|valid Docker environment|working container runtime/i,
-    /\b(?:database|postgres\w*|mysql|redis|mongo\w*) is (?:not (?:running|available|reachable)|unavailable|unreachable|down)/i,
+    /authentication failed for user|access denied for user|(?:database|role) "\S+" does not exist/i,
+    messagePattern('unreachable'),
+    ...runnerMessages('unreachable'),
   ],
-  [
-    'program',
-    /[\w.-]+: (?:command )?not found$|\] Error 12[67]$|spawn(?:Sync)? \S+ ENOENT|\S+ executable file not found|Executable doesn't exist|error: unrecognized arguments: --[\w-]+/,
-    /Cannot find (?:module|package) '[^./][^']*'|No module named \S+|Missing script: \S+|cannot load such file -- \S+|\S+ cannot open shared object file/,
-  ],
+  ['program', ...NOT_INSTALLED],
   [
     'machine',
+    // Example: `ENOSPC: no space left on device`.
     /\b(?:ENOSPC|EROFS|EMFILE|EACCES|EADDRINUSE)\b|no space left on device|read-only file system|too many open files|permission denied|address already in use|path too long/i,
   ],
   [
     'setting',
-    // Examples: `DATABASE_URL is not set`, `KeyError: 'SECRET_KEY'` and `Missing environment variable API_KEY`.
-    /\b[A-Z]+_[A-Z\d_]+\W? (?:environment variable )?(?:is |must be )?(?:not set|unset|missing|required|set$)|KeyError: '[A-Z]+_[A-Z\d_]+'|ImproperlyConfigured/,
+    // Examples: `DATABASE_URL is not set` and `Missing environment variable API_KEY`.
+    /\b[A-Z]+_[A-Z\d_]+\W? (?:environment variable )?(?:is |must be )?(?:not set|unset|missing|required|set$)/,
+    messagePattern('missingSetting'),
     /(?:[Mm]issing|[Ee]nvironment variable not found)\b[a-z :'"]{1,40}[A-Z]+_[A-Z\d_]+/,
     /no such file or directory(?:, \w+|:) '[^']+'|unable to open database file/i,
   ],
 ];
 
-/** The title of a test can have the same words as an error. */
-const TEST_TITLE = /^\s*(?:[✔✓✖▶] |(?:not )?ok \d|# Subtest: )/;
-
-/** @param failed the number of failed tests, which is the exit code of some runners */
+/**
+ * A time limit or a signal decides first. Otherwise the obstacle is the first cause in `PATTERNS` that any line shows.
+ *
+ * @param failed the number of failed tests, which is the exit code of some runners
+ */
 export function findObstacle(
   exitCode: number | null,
   output: readonly string[],
@@ -77,7 +79,8 @@ export function findObstacle(
 ): Obstacle | undefined {
   if (exitCode === null)
     return { cause: 'time', signs: ['time'], count: 1, text: 'It was stopped at its time limit.' };
-  const lines = output.filter((line) => !TEST_TITLE.test(line));
+  // The title of a test can have the same words as an error.
+  const lines = output.filter((line) => !hasRunnerMessage('testTitle', line));
   const signal =
     (exitCode === failed ? undefined : SIGNALS[exitCode]) ??
     (lines.some((line) => KILLED_CHILD.test(line)) ? 'SIGKILL' : undefined);

@@ -1,17 +1,28 @@
 /** How one check has ended on one commit, in the form that can be compared and stored. */
 import { work } from '@whoosh/contracts';
+import {
+  countNonTests,
+  hasExitedEarly,
+  hasRunnerMessage,
+  mayRunTests,
+  numbering,
+  printedScripts,
+  readOutput,
+  readReportFiles,
+  shortenOutput,
+  splitLines,
+  startsRunner,
+  stopsAtFirstFailure,
+  type TestReport,
+} from '@whoosh/ecosystems/runners';
 import { withoutControls } from '@whoosh/stdx';
 import * as z from 'zod';
 import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
 import { comparableDigest, findErrors } from './comparable.ts';
-import { findObstacle, Obstacle } from './obstacle.ts';
-import { withoutPassedGoTests } from './reports/compiled.ts';
-import { readOutput, readReportFiles } from './reports/read-reports.ts';
-import { findAll, hasLine, numbering, SCRIPT_FILE, splitLines, type TestReport } from './reports/report.ts';
-import { EARLY_EXIT_MARK } from './runners.ts';
+import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 
-/** Raise it when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 4;
+/** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
+export const OUTCOME_VERSION = 5;
 const ERROR_CHARACTERS_MAX = 200;
 
 const Tests = z.object({
@@ -35,7 +46,7 @@ export const Outcome = z.object({
   errors: z.record(z.string(), z.string()),
   inFiles: Tests.optional(),
   inOutput: Tests.optional(),
-  /** The tracked files that had to change for it. A lock file has the digest of its changed lines. */
+  /** The tracked files that had to change for the check. A lock file has the digest of its changed lines. */
   rewritten: z.record(z.string(), z.string()).optional(),
   /** Which part of the check has not run. */
   gap: z.enum(['time', 'program', 'tests', 'rest', 'chain']).optional(),
@@ -52,7 +63,7 @@ export interface FinishedCheck extends CheckLine {
   readonly output: string;
   readonly wholeOutput: string;
   readonly isCut: boolean;
-  /** The texts of the reports that it has written. Undefined stands for one that could not be read. */
+  /** The texts of the reports that the check has written. Undefined stands for one that could not be read. */
   readonly reports: readonly (string | undefined)[];
   readonly checkout: string;
   readonly home: string;
@@ -60,20 +71,13 @@ export interface FinishedCheck extends CheckLine {
   readonly temporary?: string;
 }
 
-const RUNNER =
-  /\b(?:pytest|unittest|tox|jest|vitest|mocha|ava|rspec|ctest|(?:go|cargo) test|node .*--test|(?:mvnw?|gradlew?) .*\b(?:test|verify|check|build|package|install))(?![\w./-])/;
-const FAIL_FAST =
-  /(?:^|\s)(?:--?fail-?fast|--bail)\b(?![= ](?:0|false))|\b(?:mocha\b.* -b|unittest\b.* -f)\b/;
-const MISSING =
-  /(?:command not found|: not found|Error 12[67])$|Cannot find (?:module|package) '[^./]|No module named|Missing script:/m;
-/** pytest or unittest, without a redirection or an option that keeps the summary from WHOOSH. */
-const ALWAYS_REPORTS =
-  /^(?!.*(?:[>|]| -qq| --(?:co\b|collect-only|version|help)))(?:.*(?: -m| run|&&) |\S*\/)?(?:pytest|unittest)(?: |$)/;
-const SKIPPED =
-  /\b[1-9]\d* (?:tests? )?(?:skip|pending|ignored)|\bskipped[ :=]+[1-9]|--- SKIP: |# SKIP\b(?! +0)/i;
-/** node:test counts each file without tests as one passed test, also a helper in the folder `test`. */
-const HELPER_FILE = /(?:^|\/)tests?\/(?!\S*(?:test|spec)[^/]*$)\S+$/;
+/** Examples: `3 skipped`, `1 test pending` and `skipped=2`. */
+const SKIPPED = /\b[1-9]\d* (?:tests? )?(?:skip|pending|ignored)|\bskipped[ :=]+[1-9]/i;
 
+/**
+ * Removes the paths of this run, so that two runs can be compared, and reads the single tests from the output and from the report files.
+ * A failed run also keeps its lines of errors, and the signs of a problem in the environment.
+ */
 export function outcomeOf(check: FinishedCheck): Outcome {
   const { exitCode, isCut, checkout, home } = check;
   const local = (text: string): string =>
@@ -91,8 +95,8 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   // A second runner of the check may write no file, or replace that of the first.
   const inFiles =
     inOutput?.isCoarse || (written?.passed ?? 0) >= (inOutput?.passed ?? 0) ? written : undefined;
-  const isVerbose = text.includes('=== RUN ');
-  const shown = isVerbose ? withoutPassedGoTests(text) : text;
+  const shown = shortenOutput(text);
+  const isVerbose = shown !== text;
   const reports = [inFiles, inOutput].filter((report) => report !== undefined);
   const failures = reports[0]?.failures ?? [];
   const hasFailed = exitCode !== 0 || failures.length > 0;
@@ -111,13 +115,14 @@ export function outcomeOf(check: FinishedCheck): Outcome {
     inFiles: inFiles && testsOf(inFiles),
     inOutput: inOutput && testsOf(inOutput),
     gap,
-    ...(gap === 'tests' && !hasFailed && SKIPPED.test(text) && { isSkipped: true }),
+    ...(gap === 'tests' &&
+      !hasFailed &&
+      (SKIPPED.test(text) || hasRunnerMessage('skippedTest', text)) && { isSkipped: true }),
     ...(hasFailed && {
       obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length),
-      firstError: (messages.find(Boolean) ?? findAll(splitLines(shown), /^ +\w+_test\.go:\d+: .*/)[0])?.slice(
-        0,
-        ERROR_CHARACTERS_MAX,
-      ),
+      firstError: (
+        messages.find(Boolean) ?? splitLines(shown).find((line) => hasRunnerMessage('testError', line))
+      )?.slice(0, ERROR_CHARACTERS_MAX),
     }),
   };
 }
@@ -126,12 +131,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
 export function countTests({ inFiles, inOutput }: Outcome): work.CheckResult['tests'] {
   const tests = inFiles ?? inOutput;
   if (tests === undefined) return undefined;
-  const { passed, names = [], failures } = tests;
-  const hasSingleTests = failures.some(({ name }) => !HELPER_FILE.test(name));
-  const helpers = hasSingleTests
-    ? names.filter((name) => SCRIPT_FILE.test(name) && HELPER_FILE.test(name))
-    : [];
-  return { passed: Math.max(0, passed - helpers.length), failed: failures.length };
+  return { passed: Math.max(0, tests.passed - countNonTests(tests)), failed: tests.failures.length };
 }
 
 /** The output, and the failures in report files. A runner that writes such a file may print nothing else. */
@@ -141,7 +141,7 @@ export function textOf({ wholeOutput, reports }: FinishedCheck): string {
   return splitLines(withoutControls([wholeOutput, ...texts].join('\n'))).join('\n');
 }
 
-/** For a report that is too large to store. */
+/** Shortens an outcome that is too large to store. */
 export function withoutNames({ inFiles, inOutput, ...outcome }: Outcome): Outcome {
   const shorten = (tests: Tests | undefined) => tests && { ...tests, names: undefined };
   return { ...outcome, inFiles: shorten(inFiles), inOutput: shorten(inOutput) };
@@ -162,6 +162,10 @@ function testsOf({ passed, names, isCoarse, failures, isComplete, isStopped }: T
   };
 }
 
+/**
+ * Finds the part of a check that has not run. After the exit code 0, only a report or a runner's own sign shows such a part. After a failure,
+ * the earliest one counts: a missing program, the rest of a chain, all tests, or the tests after the first failure.
+ */
 function findGap(
   check: FinishedCheck,
   lines: readonly string[],
@@ -173,7 +177,7 @@ function findGap(
   );
   if (exitCode === null) return 'time';
   if (exitCode === 0) {
-    if (hasExitedEarly(check, lines, reports)) return 'rest';
+    if (hasExitedEarly({ command: line, lines, reports })) return 'rest';
     // What WHOOSH has not read completely counts as the output of an unknown script.
     if (reports.length === 0 || check.isCut || check.reports.includes(undefined)) return undefined;
     if (reports.every((report) => report.isStopped || !report.isComplete)) return 'rest';
@@ -181,32 +185,18 @@ function findGap(
   }
   if (exitCode === 126 || exitCode === 127) return 'program';
   if (isChain && !wholeOutput.includes(LAST_COMMAND_MARK)) return 'chain';
-  // npm, pnpm and yarn print the scripts that they run.
-  const scripts = findAll(lines, /^[>$] (?!Task |\d+ \|)(.+)$/);
+  const scripts = printedScripts(lines);
   const commands = [line, ...scripts];
-  if (!hasRunTests && MISSING.test(check.output)) return 'program';
-  if (!hasRunTests && (reports.length > 0 || commands.some((each) => RUNNER.test(each)))) return 'tests';
+  if (!hasRunTests && NOT_INSTALLED.some((pattern) => pattern.test(check.output))) return 'program';
+  if (!hasRunTests && (reports.length > 0 || commands.some(startsRunner))) return 'tests';
   // Only a report tells which command of a script has failed.
-  const isLastTest = (script: string) =>
-    hasRunTests && /test|tap|jest|mocha|ava/.test(script.split('&&').at(-1) ?? '');
+  const isLastTest = (script: string): boolean => {
+    const last = script.split('&&').at(-1) ?? '';
+    return hasRunTests && (last.includes('test') || mayRunTests(last));
+  };
   if (scripts.some((script) => script.includes(' && ') && !isLastTest(script))) return 'chain';
   const isStopped = reports.some((report) => report.isStopped || (!report.isComplete && !check.isCut));
-  return isStopped || (hasRunTests && commands.some((each) => FAIL_FAST.test(each))) ? 'rest' : undefined;
-}
-
-/** Code under test can end its process with the exit code 0, and some runners do not notice it. */
-function hasExitedEarly(
-  { line }: FinishedCheck,
-  lines: readonly string[],
-  reports: readonly TestReport[],
-): boolean {
-  if (reports.length === 0)
-    return ALWAYS_REPORTS.test(line) || hasLine(lines, /^ +● +process\.exit called with/);
-  // node:test names a file as passed when none of its tests has reported.
-  const exits = lines.filter((each) => each.includes(EARLY_EXIT_MARK));
-  return reports.some(({ names }) =>
-    names?.some((name) => SCRIPT_FILE.test(name) && exits.some((exit) => exit.endsWith(name))),
-  );
+  return isStopped || (hasRunTests && commands.some(stopsAtFirstFailure)) ? 'rest' : undefined;
 }
 
 export interface Run extends Outcome {

@@ -8,7 +8,7 @@ export function describeStep({ name, isGuessed }: Step): string {
   return `The ${isGuessed ? 'recognised ' : ''}step \`${name}\` has failed.`;
 }
 
-/** For a step without a result of its own. */
+/** Describes a step without a result of its own. */
 export function describeStepWithOutput(step: Step): string {
   const end = endOfOutput(step.output);
   return end === '' ? describeStep(step) : `${describeStep(step)} The end of its output: “${end}”`;
@@ -20,7 +20,7 @@ export function findBlockingStep(failedSteps: readonly Step[]): Step | undefined
 }
 
 /**
- * The steps that fail only with the change. They go back to the agent like failed checks.
+ * The steps that fail only with the change. They count as failed checks.
  *
  * @param onBase all steps on the base commit. Undefined when all have passed there
  */

@@ -17,7 +17,7 @@ export function countRun(tests: Tests | undefined): number {
   return (tests?.passed ?? 0) + namedFailures(tests).length;
 }
 
-/** Without the files and packages that fail as a whole. */
+/** Returns the failed tests, without the files and packages that fail as a whole. */
 export function namedFailures(tests: Tests | undefined): string[] {
   return (tests?.failures ?? []).filter(({ cause }) => cause === undefined).map(({ name }) => name);
 }

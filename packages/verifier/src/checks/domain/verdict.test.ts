@@ -1,10 +1,10 @@
 /**
- * `testdata/` has the recorded output of real runners. In `base`, the test "reads rows" fails. `same` adds a test that passes, `new` breaks
+ * The `testdata/checks/` of each runner has its real output. In `base`, the test "reads rows" fails. `same` adds a test that passes, `new` breaks
  * the test "adds", and `broken` adds a crash or an error outside of a test.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { runnerRequest } from '@whoosh/ecosystems/runners';
 import { describe, expect, test } from 'vitest';
+import { readRecordedOutput } from '../../../test/recorded-output.ts';
 import { LAST_COMMAND_MARK, prepareLine } from './command-line.ts';
 import { type FinishedCheck, outcomeOf } from './outcome.ts';
 import { checksPrompt } from '../../../../../services/agent-host/src/prompts/checks.ts';
@@ -13,14 +13,19 @@ import { checkResult, ignoredFailureNotices } from './verdict.ts';
 type Run = Partial<FinishedCheck> & { readonly output: string; readonly report?: string };
 
 function recorded(runner: string, variant = 'base'): Run {
-  const file = join(import.meta.dirname, 'testdata', `${runner}.json`);
-  return (JSON.parse(readFileSync(file, 'utf8')) as Record<string, Run>)[variant]!;
+  return (readRecordedOutput(`checks/${runner}`) as Record<string, Run>)[variant]!;
 }
 
 const CHECK = { name: 'test', run: 'sh test.sh', isGuessed: true, reports: [] };
-const PLACE = { line: 'sh test.sh', isChain: false, isCut: false, checkout: '/checkout', home: '/run/home' };
+const DEFAULTS = {
+  line: 'sh test.sh',
+  isChain: false,
+  isCut: false,
+  checkout: '/checkout',
+  home: '/run/home',
+};
 const outcome = (run: Run) =>
-  outcomeOf({ ...PLACE, exitCode: 1, reports: [], wholeOutput: run.output, ...run });
+  outcomeOf({ ...DEFAULTS, exitCode: 1, reports: [], wholeOutput: run.output, ...run });
 const compare = (head: Run, base: Run, missing: string[] = []) =>
   checkResult(CHECK, outcome(head), missing, { outcome: outcome(base), missing });
 const append = (run: Run, text: string): Run => ({ ...run, output: run.output + text });
@@ -255,7 +260,7 @@ test.each([
   ['./gradlew test', './gradlew --continue test'],
   ['a && "', 'a && "'],
 ])('the line %s runs as %s', (line, prepared) => {
-  expect(prepareLine(line).line).toBe(prepared);
+  expect(prepareLine(line, runnerRequest('/reports', {})).line).toBe(prepared);
 });
 
 test('the agent gets a turn only for a failed check, with the new tests and both outputs', () => {

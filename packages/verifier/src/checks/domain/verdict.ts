@@ -4,6 +4,7 @@
  */
 import { type work } from '@whoosh/contracts';
 import { type CheckCause } from '@whoosh/contracts/check-verdicts';
+import { hasRunnerMessage } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { isPass, hasNoTests } from './judge-run.ts';
@@ -29,9 +30,7 @@ const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, readonly [CheckCause, s
   chain: ['incomplete', 'It is a chain of commands, and its later commands may not have run.'],
 };
 
-/** pytest, unittest and Maven print such a line with the name of each failed test. */
-const NAMES_A_TEST = /^(?:ERROR\b|\[ERROR\] )/;
-/** These lines only announce an error or repeat its exit code, as `error: |-` of TAP and `make: *** [test] Error 4`. */
+/** These lines only announce an error or repeat its exit code, as `error: |-` and `*** [test] Error 4` do. */
 const NO_MESSAGE = /^\s*$|\|-$|\] Error \d+$/;
 
 /** Whether the result of this outcome depends on that of the base. */
@@ -108,6 +107,10 @@ export function ignoredFailureNotices({ name }: Check, outcome: Outcome): string
   return [`The check \`${name}\` has the exit code 0, but it reports a failed test: ${failure.name}`];
 }
 
+/**
+ * A failure is the change's unless the base excuses it. An obstacle that both sides share makes the check `could_not_run`. Otherwise each new
+ * failed test, each new line of error and each lost test blames the change, and only a failure without any difference is `failed_before`.
+ */
 function judgeFailure(
   check: Check,
   head: Outcome,
@@ -152,14 +155,16 @@ function isObstructed(check: Check, head: Outcome, base: Outcome): boolean {
   // Such a run ends at another test each time.
   if (obstacle?.cause === 'killed' || obstacle?.cause === 'time') return true;
   const [now, before] = [countTests(head), countTests(base)];
-  const hasNewError = findNewErrors(head, base).some((line) => !now?.failed || !NAMES_A_TEST.test(line));
+  const hasNewError = findNewErrors(head, base).some(
+    (line) => !now?.failed || !hasRunnerMessage('failureHeading', line),
+  );
   if (obstacle === undefined) {
     // An unknown cause can give each test another message. It is still there while all errors of the base are.
     const persists = Object.keys(base.errors).length > 0 && findNewErrors(base, head).length === 0;
     return before?.passed === 0 && now?.passed === 0 && head.gap === base.gap && (!hasNewError || persists);
   }
   if (!before?.passed) return !hasNewError || !isStaticCheck(check);
-  // BackgroundProcesses passing tests, each further failure must show the obstacle too.
+  // Beside passing tests, each further failure must show the obstacle too.
   const isExplained =
     obstacle.count > (base.obstacle?.count ?? 0) ||
     failures.every((each) => each.before?.failures.some(({ name }) => name === each.name));
@@ -181,7 +186,9 @@ function notChecked(
     .filter((line) => !NO_MESSAGE.test(line));
   const error =
     firstError ??
-    Object.values(errors).find((line) => !NO_MESSAGE.test(line) && !NAMES_A_TEST.test(line)) ??
+    Object.values(errors).find(
+      (line) => !NO_MESSAGE.test(line) && !hasRunnerMessage('failureHeading', line),
+    ) ??
     lines.findLast((line) => /error/i.test(line)) ??
     lines.at(-1);
   return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
@@ -235,7 +242,7 @@ function findDifference(head: Outcome, base: Outcome): string | undefined {
     if ((now?.passed ?? 0) < (before?.passed ?? 0))
       return `${before?.passed} tests pass there, and ${now?.passed ?? 0} with the change.`;
   }
-  // Such a check is not `failed_before` in any case, and the agent cannot repair it.
+  // Such a check is not `failed_before` in any case, and the author cannot repair it.
   if (head.gap === 'program' || head.gap === 'tests') return undefined;
   const count = (outcome: Outcome) =>
     SOURCES.reduce((sum, source) => sum + (outcome[source]?.failures.length ?? 0), 0);

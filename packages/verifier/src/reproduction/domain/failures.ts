@@ -72,16 +72,6 @@ export function repairedOf(outcomes: Outcomes, known: readonly string[]): string
   });
 }
 
-/** Returns the part of a reported name that the source of the test has: without its file, class, suites and parameters. */
-export function titleInSource(name: string): string {
-  const last =
-    name
-      .replace(/(?<=\w)[[(].*$/, '')
-      .split(/ [›>] |::|(?<=\w)#/)
-      .at(-1) ?? name;
-  return /^[\w.]+\.(\w{4,})$/.exec(last)?.[1] ?? last;
-}
-
 /** The tests with this result in all runs. One that an older commit does not have yet passes there. */
 export function testsWith(
   result: 'passed' | 'failed',

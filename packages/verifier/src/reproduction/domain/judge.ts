@@ -1,5 +1,6 @@
 /** Decides what the run of a new test on unchanged code shows. */
 import { reproduction } from '@whoosh/contracts';
+import { isLinterAsTest, withoutParentTests } from '@whoosh/ecosystems/runners';
 import { isCutShort, judgeTestInRun } from '../../checks/domain/judge-run.ts';
 import { findObstacle } from '../../checks/domain/obstacle.ts';
 import { countTests, type Outcome, type Run } from '../../checks/domain/outcome.ts';
@@ -11,7 +12,7 @@ import {
   isOnlyTimeout,
   lacksCode,
 } from '../../proof/domain/runs/failure-causes.ts';
-import { belongsToChange, LINTER_AS_TEST, showsTests } from '../../proof/domain/runs/judge-check.ts';
+import { belongsToChange, showsTests } from '../../proof/domain/runs/judge-check.ts';
 import { errorsByTest, lacksName, missingNames } from '../../proof/domain/runs/missing-names.ts';
 import { isNameOf } from '../../proof/domain/runs/reported-tests.ts';
 
@@ -30,7 +31,12 @@ export type Judgement =
 
 const CANNOT_LOAD = 'The test cannot load, or uses a name that does not exist. So its failure shows nothing.';
 
-/** @param absent the names that the output misses, and that no file of the base has */
+/**
+ * Compares a run with the new tests to one without them. A new test is `failing` when a report names it, and neither a missing name nor the
+ * environment explains its failure. The exit code decides only when neither run has a report.
+ *
+ * @param absent the names that the output misses, and that no file of the base has
+ */
 export function judgeTest(
   { base, tested }: { readonly base: Outcome | undefined; readonly tested: Run },
   change: Change,
@@ -52,7 +58,7 @@ export function judgeTest(
   const files = change.testFiles.filter(({ hasNewContent }) => hasNewContent).map(({ path }) => path);
   const newFailures = (source: Source) =>
     (tested[source]?.failures ?? []).filter(
-      ({ name }) => !hasFailure(base[source], name) && !LINTER_AS_TEST.test(name),
+      ({ name }) => !hasFailure(base[source], name) && !isLinterAsTest(name),
     );
   const source = SOURCES.find((each) => newFailures(each).length > 0);
   if (source !== undefined) {
@@ -64,16 +70,13 @@ export function judgeTest(
     const own = failures
       .filter(({ name, cause }) => cause === undefined && belongsToChange(name, base[source]?.names, change))
       .map(({ name }) => name);
-    // Go reports a test together with its failed subtests.
-    const tests = own
-      .filter((name) => !own.some((other) => other.startsWith(`${name}/`)))
-      .filter((name) => !lacksCode(errorOf(name)) && !lacksName(errorOf(name), change, absent));
+    const tests = withoutParentTests(own).filter(
+      (name) => !lacksCode(errorOf(name)) && !lacksName(errorOf(name), change, absent),
+    );
     const [first] = tests;
     if (first !== undefined) return failing({ tests, source }, errorOf(first) || tested.output);
     const isBroken = own.length > 0 || failures.some(({ cause }) => cause !== undefined);
-    return unknown(
-      isBroken ? CANNOT_LOAD : `Only a test that the agent has not written fails: ${failures[0]?.name}`,
-    );
+    return unknown(isBroken ? CANNOT_LOAD : `Only a test that is not new fails: ${failures[0]?.name}`);
   }
   const named = sourceOf(tested);
   if (tested.exitCode !== 0 && base.exitCode === 0) {
@@ -110,7 +113,7 @@ function findDoubt(base: Outcome, tested: Outcome, failure: string): string | un
   const isOnBase = obstacle?.signs.some((sign) => base.obstacle?.signs.includes(sign));
   if (obstacle && (isOnBase || obstacle.cause === 'service'))
     return `The test needs something that this environment does not have. ${obstacle.text}`;
-  // The first test of a repository has no other one beside it. pytest and Jest fail when they find no test.
+  // The first test of a repository has no other one beside it. Some runners fail when they find no test.
   const isFirstTest = !countTests(base)?.failed && !base.isSkipped && base.obstacle === undefined;
   if (isFirstTest && obstacle === undefined) return undefined;
   // A runner can stop at the first failure, or count whole packages. So a test that passes without the new one counts too.

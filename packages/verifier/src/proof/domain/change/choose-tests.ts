@@ -1,5 +1,5 @@
 /** Which single tests a change can have altered, so that a proof need not run the others. */
-import { SCRIPT_FILE } from '../../../checks/domain/reports/report.ts';
+import { SCRIPT_FILE } from '@whoosh/ecosystems/languages';
 import { type Change, hasNewExpectations, type TestFile } from './change.ts';
 import { stemOf, subtract } from './changed-file.ts';
 import { isNewOrChanged } from './match-tests.ts';

@@ -1,4 +1,5 @@
 /** What the reports of a check on the base and with the change say about the tests that the base has. */
+import { ownName, withoutParentTests } from '@whoosh/ecosystems/runners';
 import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
 import {
   SOURCES,
@@ -8,7 +9,6 @@ import {
   namedFailures,
   sourceOf,
 } from '../../../checks/domain/report-queries.ts';
-import { ownName } from '../../../checks/domain/reports/report.ts';
 import { type Change } from '../change/change.ts';
 import { subtract } from '../change/changed-file.ts';
 import { type TestCode } from '../change/test-cases.ts';
@@ -27,7 +27,7 @@ export interface Compared {
 
 export interface OldTests {
   readonly outcome: Outcome;
-  /** Those that pass on the base and now fail for another reason than a missing name. The name of the check, when it names none. */
+  /** The tests that pass on the base and now fail for another reason than a missing name. The name of the check, when it names none. */
   readonly broken: readonly string[];
 }
 
@@ -36,7 +36,12 @@ export function hasNames(checks: readonly Compared[]): boolean {
   return checks.length > 0 && checks.every(({ base }) => listsAllPassed(base[sourceOf(base) ?? 'inFiles']));
 }
 
-/** @param undo the change from the head to the base */
+/**
+ * Finds the tests of the base that the change breaks: they fail in their old form with the new code, and in no other run. A failure for lack
+ * of a name does not count, because a rename causes it too.
+ *
+ * @param undo the change from the head to the base
+ */
 export function findBroken(
   { name, base, head }: Compared,
   old: Run,
@@ -63,7 +68,7 @@ export function findBroken(
         : !lacksCode(old.text) && !isMissing(old.text),
     )
     .map((each) => each.name);
-  return names.filter((one) => !names.some((other) => other.startsWith(`${one}/`)));
+  return withoutParentTests(names);
 }
 
 /** The lines for `weakened`: what the runs show, and then what only the files show. */
@@ -124,6 +129,10 @@ export function findRepaired(
   );
 }
 
+/**
+ * Finds tests that no longer run, and that no finding in the files explains. Where both reports name all tests, it compares the names without
+ * files and suites. Otherwise it compares the counts.
+ */
 function findMissing(
   { name, base, head }: Compared,
   found: readonly Weakening[],

@@ -1,7 +1,6 @@
-/** `testdata/` has small changes, with the recorded output of real runners: on the base, with only the tests, and with the change. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The `testdata/proofs/` of each runner has small changes with its real output: on the base, with only the tests, and with the change. */
 import { expect, test } from 'vitest';
+import { readRecordedOutput } from '../../../../test/recorded-output.ts';
 import { type FinishedCheck, outcomeOf, textOf, type Run } from '../../../checks/domain/outcome.ts';
 import { isStaticCheck } from '../../../checks/domain/static-checks.ts';
 import { divideChange } from '../change/change.ts';
@@ -14,12 +13,12 @@ type Recorded = Pick<FinishedCheck, 'exitCode' | 'output'> & Partial<FinishedChe
 type Example = Record<'base' | 'tested' | 'head', Recorded> & { line: string; files: ChangedFile[] };
 
 function recorded(name: string): Example {
-  return JSON.parse(readFileSync(join(import.meta.dirname, 'testdata', `${name}.json`), 'utf8')) as Example;
+  return readRecordedOutput(`proofs/${name}`) as Example;
 }
 
 function runOf(line: string, run: Recorded): Run {
-  const place = { line, isChain: false, isCut: false, checkout: '/checkout', home: '/home' };
-  const finished = { ...place, reports: [], wholeOutput: run.output, ...run };
+  const defaults = { line, isChain: false, isCut: false, checkout: '/checkout', home: '/home' };
+  const finished = { ...defaults, reports: [], wholeOutput: run.output, ...run };
   return { ...outcomeOf(finished), text: textOf(finished) };
 }
 

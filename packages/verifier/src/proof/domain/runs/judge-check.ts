@@ -1,4 +1,5 @@
 /** Compares three runs of one check: on the base, on the base with the tests of the change, and with the whole change. */
+import { hasRunnerMessage, isLinterAsTest, withoutParentTests } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
 import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
 import {
@@ -51,8 +52,11 @@ export type Judgement =
   | { readonly is: 'unknown'; readonly note: string; readonly isUnrelated?: boolean };
 
 const COMPARED_FAILURES_MAX = 500;
-export const LINTER_AS_TEST = /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i;
 
+/**
+ * A proof is a failure that only the run without the change has. A time limit and a missing dependency are ruled out first, because they say
+ * nothing about the code. Then the report that names such a failure decides, or without one, the exit code.
+ */
 export function judgeCheck(runs: CheckRuns, change: Change): Judgement {
   const { check, tested, head } = runs;
   const unknown = (text: string, isUnrelated = false): Judgement => ({
@@ -86,7 +90,10 @@ export function judgeCheck(runs: CheckRuns, change: Change): Judgement {
 
 type Unknown = (text: string, isUnrelated?: boolean) => Judgement;
 
-/** No test fails only without the change. */
+/**
+ * No test fails only without the change. That counts against the tests of the change only when they load, do not fail on both sides, and the
+ * runner has come to its end.
+ */
 function judgePassing({ base, tested, head }: CheckRuns, change: Change, unknown: Unknown): Judgement {
   const { tests } = change;
   const failures = SOURCES.flatMap((source) =>
@@ -114,14 +121,17 @@ function judgePassing({ base, tested, head }: CheckRuns, change: Change, unknown
   return hasRun === false ? { is: 'not_run' } : { is: 'passing', hasRun: hasRun === true };
 }
 
+/**
+ * Narrows down the failures that only the run without the change has. A failure proves the change when it is no linter, is new on the base,
+ * belongs to the change, passes with it, and has another cause than a missing name. When none is left, the last step that still had one gives
+ * the reason.
+ */
 function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: Unknown): Judgement {
   const { base, tested, head } = runs;
   const [failing, passing] = [tested[source], head[source]];
   if (failing === undefined || passing === undefined) return unknown('has no report.');
-  const only = failing.failures.filter(
-    ({ name }) => !hasFailure(passing, name) && !LINTER_AS_TEST.test(name),
-  );
-  if (only.length === 0 || /TypeCheckError/.test(tested.text))
+  const only = failing.failures.filter(({ name }) => !hasFailure(passing, name) && !isLinterAsTest(name));
+  if (only.length === 0 || hasRunnerMessage('failedTypeTest', tested.text))
     return unknown('fails without the change in a linter or type check, which is no proof.');
   const failedBefore = (name: string): boolean =>
     hasFailure(base?.[source], name) ||
@@ -142,8 +152,7 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
   const named = own
     .filter(({ name, cause }) => cause === undefined && passesIn(passing, failing, name))
     .map(({ name }) => name);
-  // Go reports a test together with its failed subtests.
-  const leaves = named.filter((name) => !named.some((other) => other.startsWith(`${name}/`)));
+  const leaves = withoutParentTests(named);
   const errorOf = errorsByTest(
     tested.text,
     fresh.map(({ name }) => name),
@@ -174,7 +183,10 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
   return judgePassing(runs, change, unknown);
 }
 
-/** The check fails without the change, and no report says where. */
+/**
+ * The check fails without the change, and no report says where. The test files get the blame only when nothing else explains the exit code:
+ * a base that fails anyway, a linter, another command of the check, or an edit of the command.
+ */
 function judgeExitCode(runs: CheckRuns, change: Change, unknown: Unknown): Judgement {
   const { base, tested, head } = runs;
   const [source, isLoading] = [sourceOf(head), cannotLoad(tested.text)];
@@ -204,7 +216,12 @@ function judgeExitCode(runs: CheckRuns, change: Change, unknown: Unknown): Judge
   return judgeFiles(runs, change, unknown, []);
 }
 
-/** @param failed the files, packages or programs that a report names as failed */
+/**
+ * Judges a failure that has no single test. The suspects are the changed test files that a report names, or else those in the output, or else
+ * all. One of their tests must run and pass with the change. Then they are a proof, unless they have only lacked new code.
+ *
+ * @param failed the files, packages or programs that a report names as failed
+ */
 function judgeFiles(
   { base, tested, head, removed = [] }: CheckRuns,
   change: Change,
@@ -215,7 +232,7 @@ function judgeFiles(
   const all = change.testFiles.filter(({ hasNewContent }) => hasNewContent);
   const errors = tested.text
     .split('\n')
-    .filter((line) => !/^\s*(?:\S*(?:cc|\+\+|clang) |\[ *\d+%\]|ok\b|PASS|✔|✓)/.test(line))
+    .filter((line) => !hasRunnerMessage('progressLine', line))
     .join('\n');
   const files =
     [
@@ -259,7 +276,7 @@ function judgeFiles(
   };
 }
 
-/** Any other test can only fail at random. */
+/** Whether the change has added or altered this test, its file, or helpers and data. Any other test can only fail at random. */
 export function belongsToChange(
   name: string,
   passedOnBase: readonly string[] | undefined,
@@ -308,7 +325,7 @@ export function showsTests(run: Outcome, base: Outcome | undefined, change: Chan
   return onlyAddsTests(change) && !countsFiles && countRun(report) === countRun(before) ? false : undefined;
 }
 
-/** Then a runner that runs them counts more tests than on the base. */
+/** When a change only adds tests, a runner that runs them counts more tests than on the base. */
 function onlyAddsTests(change: Change): boolean {
   const { pairs, testFiles, changedCommands } = change;
   return (

@@ -1,14 +1,10 @@
 /** Tells a failure that only shows new code from one that shows other behaviour. */
-import { ownName } from '../../../checks/domain/reports/report.ts';
+import { findNames, messagePattern, withoutIndexFile } from '@whoosh/ecosystems/languages';
+import { ownName } from '@whoosh/ecosystems/runners';
 import { type Change } from '../change/change.ts';
 import { baseName, mentions } from '../change/changed-file.ts';
 
 const ERROR_LINES_MAX = 40;
-/** What scripting languages say at run time. A compiler finds a missing name before any test runs. */
-const MISSING_NAME =
-  /(\w+)\)? is not (?:a function|a constructor|defined)|(?:name|attribute|keyword argument|export named|Named export|undefined (?:local variable or )?method) [`'"](\w+)|uninitialized constant (?:\w+::)*(\w+)|Property `(\w+)` does not exist/g;
-const MISSING_FILE =
-  /Cannot find module|No module named|Failed to (?:load|resolve)|cannot (?:load|open)|No such file|not found/i;
 
 /**
  * Whether the text has an error about a name that the tests use and the change adds, or about one of its new files.
@@ -24,11 +20,7 @@ export function lacksName(text: string, { product, testFiles }: Change, removed:
   // A package is imported by the name of its folder.
   const files = product
     .filter(({ before }) => before === undefined)
-    .flatMap(({ path }) =>
-      [path, path.replace(/\/(?:__init__|index)\.\w+$/, '')].map((each) =>
-        baseName(each).replace(/\..*/, ''),
-      ),
-    );
+    .flatMap(({ path }) => [path, withoutIndexFile(path)].map((each) => baseName(each).replace(/\..*/, '')));
   const isNew = (name: string) =>
     removed.includes(name) ||
     files.includes(name) ||
@@ -36,12 +28,14 @@ export function lacksName(text: string, { product, testFiles }: Change, removed:
       count('after', name) > count('before', name));
   return (
     missingNames(text).some(isNew) ||
-    text.split('\n').some((line) => MISSING_FILE.test(line) && files.some((file) => mentions(line, file)))
+    text
+      .split('\n')
+      .some((line) => messagePattern('missingFile').test(line) && files.some((file) => mentions(line, file)))
   );
 }
 
 export function missingNames(text: string): string[] {
-  return [...new Set([...text.matchAll(MISSING_NAME)].map((groups) => groups.slice(1).join('')))];
+  return findNames('missingName', text);
 }
 
 /** What a run says about each of its failed tests: the lines from its title to that of the next one. */

@@ -25,7 +25,11 @@ export function flakyNote(tests: readonly string[]): string {
   return `These tests are flaky, and prove nothing: ${someOf(tests)}. They pass in one run and fail in another of the same code.`;
 }
 
-/** @param resultsFor the results of a test on the base, and with the change */
+/**
+ * Keeps the tests that fail in each repeat on the base, and pass in each with the change. One opposite result makes a test flaky.
+ *
+ * @param resultsFor the results of a test on the base, and with the change
+ */
 export function judgeRepeats(
   first: Candidate,
   resultsFor: (test: string) => { readonly base: readonly Result[]; readonly head: readonly Result[] },

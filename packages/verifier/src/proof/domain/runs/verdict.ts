@@ -1,11 +1,10 @@
 import { type proof as proofs } from '@whoosh/contracts';
+import { isTypeTest } from '@whoosh/ecosystems/languages';
 import { type Change } from '../change/change.ts';
 import { assertsSomething } from '../change/test-facts.ts';
 import { type Judgement } from './judge-check.ts';
 
 const NAMED_TESTS_MAX = 5;
-/** A type check judges it, and nothing runs it. */
-const TYPE_TEST = /(?:-d|\btypes?(?:\b.*)?)\.[cm]?tsx?$/;
 const ONLY_NEW = 'The tests fail on the base only because a name or module is missing there.';
 
 export interface Verdict {
@@ -21,7 +20,11 @@ export function unknown(...notes: string[]): Verdict {
 
 export const NO_TEST: Verdict = { verdict: 'no_test', tests: [], notes: [] };
 
-/** The verdict of all checks. Returns undefined when they pass, and nothing shows yet that they run the tests of the change. */
+/**
+ * Joins the judgements of all checks. One proof is enough. Without one, the first of these decides: a flaky test, tests that only lack new
+ * code, an unknown result, and tests that pass without the change. Returns undefined when the checks pass, and nothing shows yet that they
+ * run the tests of the change.
+ */
 export function verdictOf(judgements: readonly Judgement[], change: Change): Verdict | undefined {
   const proven = judgements.filter((each) => each.is === 'proven');
   const flaky = judgements.filter((each) => each.is === 'flaky');
@@ -50,7 +53,7 @@ export function verdictOf(judgements: readonly Judgement[], change: Change): Ver
   if (passing.length > 0) return undefined;
   const hasTests = change.testFiles.some(
     ({ path, role, hasNewContent }) =>
-      hasNewContent && !TYPE_TEST.test(path) && (role === 'test' || tests.some((test) => test.path === path)),
+      hasNewContent && !isTypeTest(path) && (role === 'test' || tests.some((test) => test.path === path)),
   );
   const notes =
     open.length > 0 ? open.map(({ note }) => note) : ['The checks do not run the new and changed tests.'];
