@@ -1,7 +1,7 @@
 import { type reproduction, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
-import { assert, pathList } from '@whoosh/stdx';
-import { unrunTests, VerifierError } from '@whoosh/verifier';
+import { assert } from '@whoosh/stdx';
+import { VerifierError } from '@whoosh/verifier';
 import { conflictPrompt, type MergeConflicts } from '../../branch/domain/conflicts.ts';
 import { sanitizeCommitText } from '../../branch/domain/sanitize-commit-text.ts';
 import { Hooks } from '../../branch/hooks.ts';
@@ -14,15 +14,11 @@ import {
   problemsPrompt,
   laterReviewItemsPrompt,
   resumedPrompt,
-  unansweredNotice,
 } from '../../prompts/follow-ups.ts';
 import { reproducedPrompt } from '../../prompts/plan.ts';
-import { missingFileNotices } from '../../prompts/review-items.ts';
-import { failedStepNotices, failedStepsPrompt } from '../../prompts/steps.ts';
+import { failedStepsPrompt } from '../../prompts/steps.ts';
 import { reviewItemsToAnswer } from '../../prompts/task.ts';
-import { agentNotice } from '../../results/agent-notice.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
-import { withoutEmptyFixes } from '../../results/claimed-fixes.ts';
 import { findingReviewItems } from '../../results/finding-review-items.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
 import { updateProblems } from '../../round/dependency-update.ts';
@@ -35,11 +31,11 @@ import { ReviewItems } from '../../turns/review-items.ts';
 import { startTurns } from '../../turns/start-turns.ts';
 import { mayGiveUp, runTestOfAgent } from '../reproduction.ts';
 import { CandidateOffer } from './candidate-offer.ts';
-import { comparePlan } from './compare-plan.ts';
+import { describeChange } from './describe-change.ts';
 import { firstPrompt } from './first-prompt.ts';
 import { FurtherTurns } from './further-turns.ts';
+import { Merges } from './merges.ts';
 import { recordChange } from './record-change.ts';
-import { roundBase } from './round-base.ts';
 import { pushUnfinished, saveProgress } from './save-work.ts';
 
 const SAVE_INTERVAL_MS = 10 * 60_000;
@@ -59,6 +55,7 @@ export async function executeRound(round: Round): Promise<ExecutorResult> {
   };
 }
 
+/** Gives the agent turn after turn, until its change is merged with the commits of others, checked, proven and pushed. */
 class Executor {
   readonly #round: Round;
   readonly #prepared: Prepared;
@@ -66,14 +63,13 @@ class Executor {
   readonly #candidate: CandidateOffer;
   readonly #prover: Prover;
   readonly #hooks: Hooks;
+  readonly #merges: Merges;
   readonly #points: ReviewItems;
   readonly #turns = new FurtherTurns();
   #conversation: Conversation | undefined;
   #task: work.TaskWork;
   /** Hooks that have refused the present work, although the agent has tried again. */
   #refusals: { commit?: work.CheckResult | undefined; push?: work.CheckResult | undefined } = {};
-  /** A commit of the base that the agent could not merge. */
-  #unmerged: { readonly commit: string; readonly notice: string } | undefined;
   /** A merge has changed the checkout, or the checks had to stop its servers. */
   #needsSetup = false;
   /** A merge of the base alone is no change of the agent. */
@@ -88,6 +84,12 @@ class Executor {
     this.#candidate = new CandidateOffer(round, prepared, () => this.#saveProgress());
     this.#prover = new Prover(round, prepared, this.#roundChecks);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
+    this.#merges = new Merges(round, prepared, {
+      onChange: () => {
+        this.#needsSetup = true;
+      },
+      saveProgress: () => this.#saveProgress(),
+    });
     this.#points = new ReviewItems(round);
     this.#task = round.task;
     this.#hasOwnChange = prepared.branch.head !== prepared.start;
@@ -123,7 +125,7 @@ class Executor {
   async #begin(): Promise<void> {
     const { branch, hasCommits, session } = this.#prepared;
     const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
-    const merge = merges ? await this.#takeInBase() : undefined;
+    const merge = merges ? await this.#merges.takeInBase(this.#task, this.#hasOwnChange) : undefined;
     await this.#setUpAgain();
     const feedback = [...findingReviewItems(this.#task), ...(await this.#points.forPrompt())];
     const first = this.#conversation?.isResumed
@@ -258,53 +260,23 @@ class Executor {
 
   /** Merges new commits of the branch and of its base. Returns whether the agent had to resolve conflicts. */
   async #mergeOthers(): Promise<boolean> {
-    const { publisher, baseBranch } = this.#prepared;
-    const { branch: own } = this.#task;
-    const heads = await this.#round.git.repository.fetch([own, baseBranch.name]);
-    const merge =
-      (await this.#merge(() => publisher.mergeTheirs(heads.get(own)))) ?? (await this.#takeInBase());
+    const merge = await this.#merges.takeInAll(this.#task, this.#hasOwnChange);
     if (merge === undefined) return false;
     await this.#take(followUp(conflictPrompt(merge)));
     await this.#endMerge(merge);
     return true;
   }
 
-  async #takeInBase(): Promise<MergeConflicts | undefined> {
-    const { branch, baseBranch } = this.#prepared;
-    const { request, is_approved: isApproved = false } = this.#task;
-    if (request?.pull !== undefined || branch.base === this.#unmerged?.commit) return undefined;
-    const update = await baseBranch.planUpdate(branch.head);
-    // A new commit would cost the approval, and the merge queue updates the branch itself.
-    if (update === undefined || (isApproved && !this.#hasOwnChange && update.isForeign !== true))
-      return undefined;
-    return await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
-  }
-
-  /** Whether a person has changed the base since the work was checked, or dropped commits from it that the work has. */
+  /** Reads the task again, and returns whether the work must move to another base. */
   async #hasOtherBase(): Promise<boolean> {
-    const { branch, baseBranch } = this.#prepared;
     this.#task = await this.#round.readTask();
-    if (this.#task.request?.pull !== undefined) return false;
-    const isChanged = baseBranch.follow(this.#task);
-    await this.#round.git.repository.fetch([baseBranch.name]);
-    const mayMove = branch.base !== this.#unmerged?.commit;
-    if (!isChanged && !(mayMove && (await baseBranch.findForeign(branch.head)) !== undefined)) return false;
+    if (!(await this.#merges.hasOtherBase(this.#task))) return false;
     if (this.#turns.take('moved')) return true;
     throw new RoundFailure('The base of the pull request changes all the time, so the agent cannot push.');
   }
 
-  async #merge(merge: () => Promise<MergeConflicts | undefined>): Promise<MergeConflicts | undefined> {
-    const { branch } = this.#prepared;
-    const before = branch.head;
-    await this.#round.folder.forgetProgress();
-    const conflicts = await merge();
-    this.#needsSetup ||= conflicts !== undefined || branch.head !== before;
-    await this.#saveProgress();
-    return conflicts;
-  }
-
   /** After the turn in which the agent should resolve the conflicts. */
-  async #endMerge({ name, theirs, conflicts }: MergeConflicts): Promise<void> {
+  async #endMerge(merge: MergeConflicts): Promise<void> {
     const { branch } = this.#prepared;
     this.#needsSetup = true;
     if (!branch.isMerging) return;
@@ -313,11 +285,7 @@ class Executor {
     await branch.commit(this.#commitMessage(this.#answer));
     this.#hasOwnChange ||= branch.head !== before;
     await this.#saveProgress();
-    const files = pathList(conflicts.map(({ path }) => path));
-    if (name === this.#task.branch) {
-      throw new RoundFailure(`The agent could not merge the new commits of ${name}. Conflicts: ${files}.`);
-    }
-    this.#unmerged = { commit: theirs, notice: `The branch conflicts with \`${name}\` in ${files}.` };
+    this.#merges.giveUp(this.#task, merge);
   }
 
   /** Returns whether the agent had a further turn. */
@@ -384,49 +352,19 @@ class Executor {
 
   /** @param saved after a failure: the unfinished work that was pushed */
   async #result(saved?: string | null): Promise<ExecutorResult> {
-    const { branch, baseBranch, rules, start, missing, steps } = this.#prepared;
-    const { outcome, title, summary, description, answers } = this.#answer;
-    const { plan, present } = this.#roundChecks;
-    const tested = present?.head?.acceptance;
-    const head =
-      saved === undefined && (branch.head !== start || this.#isDone) ? branch.head : (saved ?? null);
-    const notices = [
-      ...(await branch.notices()),
-      ...(await baseBranch.notices(start, branch.head)),
-      ...(present?.notices ?? []),
-      ...this.#prover.notices,
-      ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),
-      ...(this.#conversation?.unanswered ?? []).map(unansweredNotice),
-      ...missingFileNotices(this.#prepared.files),
-      ...this.#points.notices,
-      ...missing,
-      ...failedStepNotices(steps, present?.namedSteps),
-      ...agentNotice(rules.agent, this.#round.profile.id, this.#task.request?.agent),
-    ];
-    const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);
-    const proof = head === null ? undefined : await this.#prover.proofOf(head, this.#task);
-    const differences =
-      head === null ? undefined : await comparePlan(this.#round, this.#prepared, this.#task, head);
-    const hasNewTitle =
-      title !== undefined && title !== this.#task.rounds.findLast((round) => round.title)?.title;
-    return {
-      outcome: this.#isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
-      ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
-      head,
-      ...(proof && { proof }),
-      ...(this.#task.takes_base && { base: roundBase(this.#prepared, present) }),
-      ...(differences && { plan_differences: differences }),
-      ...(title && { title }),
-      summary,
-      ...(description && this.#task.rounds.length > 0 && { description }),
-      notices: [...new Set(notices)],
-      checks: [...(present?.results ?? []), ...unrunTests(proof), ...refusals],
-      ...(tested && head === branch.head && { acceptance: [...tested] }),
-      has_checks: plan.checks.length > 0 || refusals.length > 0,
-      ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),
-      answers: withoutEmptyFixes(answers, this.#hasOwnChange || hasNewTitle),
-      feedback: this.#points.newestRead,
-    };
+    return await describeChange(this.#round, this.#prepared, {
+      task: this.#task,
+      answer: this.#answer,
+      isDone: this.#isDone,
+      hasOwnChange: this.#hasOwnChange,
+      saved,
+      roundChecks: this.#roundChecks,
+      prover: this.#prover,
+      points: this.#points,
+      merges: this.#merges,
+      unanswered: this.#conversation?.unanswered ?? [],
+      refusals: Object.values(this.#refusals).filter((refusal) => refusal !== undefined),
+    });
   }
 }
 

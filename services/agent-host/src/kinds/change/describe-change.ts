@@ -1,0 +1,85 @@
+import { type work } from '@whoosh/contracts';
+import { unrunTests } from '@whoosh/verifier';
+import { type Prover } from '../../evidence/prover.ts';
+import { type RoundChecks } from '../../evidence/round-checks.ts';
+import { unansweredNotice } from '../../prompts/follow-ups.ts';
+import { missingFileNotices } from '../../prompts/review-items.ts';
+import { failedStepNotices } from '../../prompts/steps.ts';
+import { agentNotice } from '../../results/agent-notice.ts';
+import { type ExecutorAnswer } from '../../results/answer.ts';
+import { withoutEmptyFixes } from '../../results/claimed-fixes.ts';
+import { type ExecutorResult } from '../../results/fit-submission.ts';
+import { type Prepared } from '../../round/prepare.ts';
+import { type Round } from '../../round/round.ts';
+import { type ReviewItems } from '../../turns/review-items.ts';
+import { comparePlan } from './compare-plan.ts';
+import { roundBase } from './round-base.ts';
+import { type Merges } from './merges.ts';
+
+/** The state in which the work of an executor has ended. */
+interface EndedWork {
+  /** The task as the host has read it last. */
+  readonly task: work.TaskWork;
+  readonly answer: ExecutorAnswer;
+  readonly isDone: boolean;
+  readonly hasOwnChange: boolean;
+  /** The unfinished work that was pushed after a failure. Undefined without a failure. */
+  readonly saved: string | null | undefined;
+  readonly roundChecks: RoundChecks;
+  readonly prover: Prover;
+  readonly points: ReviewItems;
+  readonly merges: Merges;
+  readonly unanswered: readonly work.Feedback[];
+  /** The hooks of the repository that have refused the commit or the push. */
+  readonly refusals: readonly work.CheckResult[];
+}
+
+/** Gathers the agent's answer, the evidence and all notices into the result of the round. */
+export async function describeChange(
+  round: Round,
+  prepared: Prepared,
+  ended: EndedWork,
+): Promise<ExecutorResult> {
+  const { task, answer, isDone, hasOwnChange, saved, unanswered, refusals } = ended;
+  const { roundChecks, prover, points, merges } = ended;
+  const { branch, baseBranch, rules, start, missing, steps } = prepared;
+  const { outcome, title, summary, description, answers } = answer;
+  const { plan, present } = roundChecks;
+  const tested = present?.head?.acceptance;
+  const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
+  const notices = [
+    ...(await branch.notices()),
+    ...(await baseBranch.notices(start, branch.head)),
+    ...(present?.notices ?? []),
+    ...prover.notices,
+    ...merges.notices,
+    ...unanswered.map(unansweredNotice),
+    ...missingFileNotices(prepared.files),
+    ...points.notices,
+    ...missing,
+    ...failedStepNotices(steps, present?.namedSteps),
+    ...agentNotice(rules.agent, round.profile.id, task.request?.agent),
+  ];
+  const proof = head === null ? undefined : await prover.proofOf(head, task);
+  const differences = head === null ? undefined : await comparePlan(round, prepared, task, head);
+  const hasNewTitle =
+    title !== undefined && title !== task.rounds.findLast((earlier) => earlier.title)?.title;
+  return {
+    outcome: isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
+    ...(outcome === 'answer' && !isDone && { is_answer: true }),
+    head,
+    ...(proof && { proof }),
+    ...(task.takes_base && { base: roundBase(prepared, present) }),
+    ...(differences && { plan_differences: differences }),
+    ...(title && { title }),
+    summary,
+    ...(description && task.rounds.length > 0 && { description }),
+    notices: [...new Set(notices)],
+    checks: [...(present?.results ?? []), ...unrunTests(proof), ...refusals],
+    ...(tested && head === branch.head && { acceptance: [...tested] }),
+    has_checks: plan.checks.length > 0 || refusals.length > 0,
+    ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),
+    answers: withoutEmptyFixes(answers, hasOwnChange || hasNewTitle),
+    feedback: points.newestRead,
+  };
+}

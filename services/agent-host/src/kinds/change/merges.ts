@@ -1,0 +1,81 @@
+import { type work } from '@whoosh/contracts';
+import { pathList } from '@whoosh/stdx';
+import { type MergeConflicts } from '../../branch/domain/conflicts.ts';
+import { type Prepared } from '../../round/prepare.ts';
+import { type Round, RoundFailure } from '../../round/round.ts';
+import { saveProgress } from './save-work.ts';
+
+interface Listener {
+  /** A merge has changed the files of the checkout. */
+  readonly onChange: () => void;
+  readonly saveProgress: () => Promise<void>;
+}
+
+/** Brings the commits of other people into the work of an executor. The caller lets the agent resolve the conflicts. */
+export class Merges {
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #listener: Listener;
+  /** A commit of the base that the agent could not merge. */
+  #unmerged: { readonly commit: string; readonly notice: string } | undefined;
+
+  constructor(round: Round, prepared: Prepared, listener: Listener) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#listener = listener;
+  }
+
+  get notices(): string[] {
+    return this.#unmerged?.commit === this.#prepared.branch.base ? [this.#unmerged.notice] : [];
+  }
+
+  /** Merges the new commits of the branch, and then those of its base. Stops at the first merge with conflicts. */
+  async takeInAll(task: work.TaskWork, hasOwnChange: boolean): Promise<MergeConflicts | undefined> {
+    const { publisher, baseBranch } = this.#prepared;
+    const { branch: own } = task;
+    const heads = await this.#round.git.repository.fetch([own, baseBranch.name]);
+    return (
+      (await this.#merge(() => publisher.mergeTheirs(heads.get(own)))) ??
+      (await this.takeInBase(task, hasOwnChange))
+    );
+  }
+
+  async takeInBase(task: work.TaskWork, hasOwnChange: boolean): Promise<MergeConflicts | undefined> {
+    const { branch, baseBranch } = this.#prepared;
+    const { request, is_approved: isApproved = false } = task;
+    if (request?.pull !== undefined || branch.base === this.#unmerged?.commit) return undefined;
+    const update = await baseBranch.planUpdate(branch.head);
+    // A new commit would cost the approval, and the merge queue updates the branch itself.
+    if (update === undefined || (isApproved && !hasOwnChange && update.isForeign !== true)) return undefined;
+    return await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
+  }
+
+  /** Whether a person has changed the base since the work was checked, or dropped commits from it that the work has. */
+  async hasOtherBase(task: work.TaskWork): Promise<boolean> {
+    const { branch, baseBranch } = this.#prepared;
+    if (task.request?.pull !== undefined) return false;
+    const isChanged = baseBranch.follow(task);
+    await this.#round.git.repository.fetch([baseBranch.name]);
+    const mayMove = branch.base !== this.#unmerged?.commit;
+    return isChanged || (mayMove && (await baseBranch.findForeign(branch.head)) !== undefined);
+  }
+
+  /** A conflict with the base that the agent has left becomes a notice. One with the branch itself ends the round. */
+  giveUp(task: work.TaskWork, { name, theirs, conflicts }: MergeConflicts): void {
+    const files = pathList(conflicts.map(({ path }) => path));
+    if (name === task.branch) {
+      throw new RoundFailure(`The agent could not merge the new commits of ${name}. Conflicts: ${files}.`);
+    }
+    this.#unmerged = { commit: theirs, notice: `The branch conflicts with \`${name}\` in ${files}.` };
+  }
+
+  async #merge(merge: () => Promise<MergeConflicts | undefined>): Promise<MergeConflicts | undefined> {
+    const { branch } = this.#prepared;
+    const before = branch.head;
+    await this.#round.folder.forgetProgress();
+    const conflicts = await merge();
+    if (conflicts !== undefined || branch.head !== before) this.#listener.onChange();
+    await this.#listener.saveProgress();
+    return conflicts;
+  }
+}
