@@ -7,8 +7,8 @@ test.each([
   ['whether a task has work', 53, WHETHER_WORK],
 ])('outside the table of kinds, the lines that compare %s are at most %d', (_name, max, patterns) => {
   const found = findComparisons(ROOT, trackedFiles(), patterns);
-  const advice = `Read a property of workRules() instead of a new one of these:\n${found.join('\n')}\n`;
-  expect(found.length, advice).toBeLessThanOrEqual(max);
+  // A failure lists all lines. Replace the new one by a property of `workRules`.
+  expect(found.length > max ? found : []).toEqual([]);
 });
 
 test.each([...WHICH_WORK, ...WHETHER_WORK])('the pattern %s finds its example', (pattern, example) => {

@@ -133,7 +133,7 @@ export const listRuns = call('monitor', 'run.list', {
   }),
   reply: z.object({ items: z.array(RunSummary) }),
   errors: ['not_found'],
-  description: 'The newest installs and trials of the setup in a repository, newest first',
+  description: 'The newest installs and setup runs in a repository, newest first',
 });
 
 export const getRun = call('monitor', 'run.get', {

@@ -55,7 +55,7 @@ export async function openRound(
   const reports = roundReport(task.claims, report);
   const [workingTime] = await Promise.all([
     workingTimeOf(session, signal, log),
-    // Left by a host that was killed: it would change the same checkout.
+    // A host that was killed can have left processes, which would change the same checkout.
     killProcessesWith('WHOOSH_RUN', run),
   ]);
   const isTrusted = task.request?.pull?.is_trusted !== false;

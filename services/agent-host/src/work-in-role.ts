@@ -18,7 +18,7 @@ import { type Round } from './round/round.ts';
 import { type KnownRound, type WorkSession } from './open-round.ts';
 
 type Submission = Pick<work.TaskWork, 'attempt'> & { readonly round: number; readonly agent: string };
-/** With the reason of a rejection, it submits that the round failed. */
+/** Submits the result. With the reason of a rejection, it submits instead that the round failed. */
 type Submit = (session: WorkSession, common: Submission, rejection?: string) => Promise<unknown>;
 
 /** Does the work of the role, and returns how to submit it. After any error, the result says why the round failed. */

@@ -115,7 +115,7 @@ export const MonitorEnv = z.object({
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
   /** How often each repository is scanned. All scans of one interval make about 3,600 requests, and the others wait. */
   WHOOSH_MONITOR_SWEEP_INTERVAL: duration('1h'),
-  /** An install on the default branch is stopped after this time, and a trial of the setup after twice this time. */
+  /** An install on the default branch is stopped after this time, and a setup run after twice this time. */
   WHOOSH_INSTALL_TIME_MAX: duration('1h'),
   /** In Swarm, the results of installs are archives in PostgreSQL: the size of one, and of all. */
   WHOOSH_INSTALL_ARCHIVE_MAX_MIB: integer(1_024, { min: 1 }),

@@ -90,7 +90,7 @@ test('a draft that is not checked becomes ready after a repair of the base, and 
   await until(async () => (await statuses(on, update!.commit))[1]?.includes('success'));
 });
 
-test('a trial of the setup that passes removes the mark, and a refusal of a hook outlasts the new checks', async () => {
+test('a setup run that passes removes the mark, and a refusal of a hook outlasts the new checks', async () => {
   const hook = { ...PASSED, name: 'git hook pre-push', status: 'failed', is_hook: true } as const;
   const { repository_id: id } = await on.submit({ ...NOT_CHECKED, checks: [DEAD, hook], head, base });
   await untilSaid(on, 'is a draft, because');

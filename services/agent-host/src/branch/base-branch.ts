@@ -42,7 +42,7 @@ export class BaseBranch {
     return this.#name;
   }
 
-  /** Its newest known commit. */
+  /** The newest known commit of the base branch. */
   get tip(): string {
     return this.#parts.repository.branches.get(this.#name) ?? this.#seen.at(-1) ?? '';
   }

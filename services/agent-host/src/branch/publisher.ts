@@ -97,7 +97,7 @@ export class Publisher {
       !isForced && ((isContinued && !staysLinear) || (await repository.isAncestor(theirs, head)));
     if (isForced) this.#branch.addNotice(FORCED);
     const conflicts = await this.#branch.merge(theirs, name, merges ? undefined : known);
-    // Until they are merged, a push must not replace them.
+    // A push must not replace the commits of others before they are merged.
     this.#pushed = { known: conflicts === undefined ? theirs : known };
     return conflicts;
   }

@@ -35,7 +35,7 @@ export async function rebase(
   return (await repository.treeOf(tip)) === tree ? tip : undefined;
 }
 
-/** For one commit that stands for all of these. It names each of their authors. */
+/** Returns the message of one commit that replaces these commits. The message names each of their authors. */
 export function combinedMessage({ remote }: Parts, commits: readonly Commit[]): string | undefined {
   const last = commits.at(-1);
   return (

@@ -18,7 +18,7 @@ export interface ReplayParts extends ChangeRules {
 export interface Replayed {
   /** The parents of a commit for what the agent has left uncommitted. */
   readonly parents: readonly [string, ...string[]];
-  /** For that commit, when it stands for commits of the agent. */
+  /** The message of that commit, when it stands for commits of the agent. */
   readonly message?: string;
   readonly notices: readonly string[];
 }

@@ -17,7 +17,7 @@ export interface TurnEnd {
 export interface AgentEvent {
   /** The title of the tool that runs now. Undefined while the agent thinks or writes. */
   readonly tool: string | undefined;
-  /** Set when the agent has sent its plan: the finished share, or null for an empty plan. */
+  /** Set when the agent has sent its to-do list: the finished share, or null for an empty list. */
   readonly progress?: number | null;
 }
 

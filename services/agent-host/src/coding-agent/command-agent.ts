@@ -33,7 +33,7 @@ export class CommandAgent implements CodingAgent {
       command: command.map((argument) => fill(argument, values)),
     });
     program.child.stdin.end();
-    // It reports no tools and may print nothing until it ends. So its program counts as a tool, and only the limit of the turn applies.
+    // A command agent reports no tools and may print nothing until it ends. So its program counts as a tool, and only the limit of the turn applies.
     const [tool] = command;
     onEvent({ tool });
     let message = '';

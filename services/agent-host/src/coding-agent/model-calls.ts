@@ -197,7 +197,7 @@ export class ModelCalls implements AsyncDisposable {
     this.#relay.watcher.onAnswer(failure);
   }
 
-  /** After the agent has got an answer. The host passes a limit on only when it ends too late to keep the call. */
+  /** Counts a call once the agent has got its answer. The host passes a limit on only when it ends too late to keep the call. */
   #count(failure: Failure | undefined): void {
     this.#failuresInARow = failure === undefined ? 0 : this.#failuresInARow + 1;
     if (failure === undefined) this.#relay.watcher.onServed();

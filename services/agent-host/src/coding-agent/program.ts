@@ -12,7 +12,7 @@ const CLOSE_TIMEOUT_MS = 1_000;
 
 export interface Program {
   readonly child: StartedProcess & { readonly stdin: Writable };
-  /** Its last output can arrive after its exit. The wait is short, because a process in the background can keep the output open. */
+  /** The last output of a program can arrive after its exit. The wait is short, because a process in the background can keep the output open. */
   readonly outputEnded: () => Promise<unknown>;
   /** The end of its error output. Waits a moment for a program that is just ending. */
   readonly errors: () => Promise<string>;

@@ -21,19 +21,19 @@ import { withRetry } from '../with-retry.ts';
 import { type Input, readInput } from './planning-input.ts';
 import { type PollTimer } from '../poll-timer.ts';
 import { takeTurn, type Turn, type TurnResult } from './take-turn.ts';
-import { MemberSession, type Place } from './member-session.ts';
+import { MemberSession, type MemberWorkplace } from './member-session.ts';
 
 export interface CouncilMemberOptions {
   readonly councilId: string;
   readonly session: Pick<AgentSession, 'agentId' | 'role' | 'capabilities' | 'rest' | 'taskId'>;
   readonly polls: Pick<PollTimer, 'next'>;
-  readonly openWorkplace: (input: Input) => Promise<Place>;
+  readonly openWorkplace: (input: Input) => Promise<MemberWorkplace>;
   readonly report: (activity: Activity) => void;
   readonly signal: AbortSignal;
   readonly log: Log;
 }
 
-/** Then a second more or less does not matter, as during a long turn or a question. */
+/** A council without a change for this time is polled slowly, as during a long turn or a question. */
 const QUIET_AFTER_MS = 60_000;
 const NO_CHANGE: TurnResult = { text: 'No change.', votes: [], points: [], documents: {} };
 const NOT_ASKED = 'No change needs my review.';
@@ -119,8 +119,8 @@ export class CouncilMember {
     if (isNeeded) {
       if (!(await this.#setSlot(true))) return 'queued';
       log.info({ phase, round }, 'turn begun');
-      await using place = await openWorkplace(input);
-      result = await takeTurn(place, this.#session, turn);
+      await using workplace = await openWorkplace(input);
+      result = await takeTurn(workplace, this.#session, turn);
     }
     // Without votes, the text of a critique counts as an objection. The early votes then follow in the phase vote.
     const isText = result.votes.length === 0 && result.isPass !== true;

@@ -4,7 +4,7 @@ import { councilPrompt, type CouncilPrompt } from './domain/prompts.ts';
 import { type Workplace } from './workplace.ts';
 
 /** What a turn needs from its checkout and its coding agent. */
-export type Place = Pick<Workplace, keyof Workplace>;
+export type MemberWorkplace = Pick<Workplace, keyof Workplace>;
 
 /** The session of a member's coding agent. No process runs between two turns, so the agent loads the session again, if it can. */
 export class MemberSession {
@@ -13,17 +13,17 @@ export class MemberSession {
   #documents: Documents = {};
 
   /** Gives the first prompt of a turn, and returns the agent's message. */
-  async begin(place: Place, prompt: CouncilPrompt, documents: Documents): Promise<string> {
-    const isResumed = await place.start(this.#id);
+  async begin(workplace: MemberWorkplace, prompt: CouncilPrompt, documents: Documents): Promise<string> {
+    const isResumed = await workplace.start(this.#id);
     const changed = councils.ARTIFACT_KINDS.filter((kind) => documents[kind] !== this.#documents[kind]);
     const sections = councilPrompt(prompt, isResumed ? { sections: this.#sections, changed } : undefined);
     this.#sections = new Set([...(isResumed ? this.#sections : []), ...sections]);
-    return await place.prompt(sections.join('\n\n'));
+    return await workplace.prompt(sections.join('\n\n'));
   }
 
   /** @param documents as the agent has left them */
-  end(place: Place, documents: Documents): void {
-    this.#id = place.sessionId;
+  end(workplace: MemberWorkplace, documents: Documents): void {
+    this.#id = workplace.sessionId;
     this.#documents = documents;
   }
 }

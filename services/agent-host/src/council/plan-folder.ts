@@ -1,4 +1,4 @@
-/** The files of a plan in a checkout. No link is followed, because it could lead to a secret or out of the checkout. */
+/** The files of a project plan in a checkout. No link is followed, because it could lead to a secret or out of the checkout. */
 import { isUtf8 } from 'node:buffer';
 import { dirname, join } from 'node:path';
 import { councils } from '@whoosh/contracts';
@@ -19,7 +19,7 @@ import { type ArtifactKind, fileOf } from './domain/documents.ts';
 /** Running a test leaves these behind. */
 const CACHE = /(^|\/)(__pycache__|\.pytest_cache|node_modules|\.DS_Store)(\/|$)/;
 
-/** Replaces the plan in a checkout in which no agent has worked. Other files of the folder stay. */
+/** Replaces the project plan in a checkout in which no agent has worked. Other files of the folder stay. */
 export async function writePlan(
   files: Files,
   checkout: string,
@@ -44,7 +44,7 @@ export async function writePlan(
 }
 
 export interface WrittenPlan {
-  /** As artifacts: the gate tests contain their files. A document that is missing, empty, too large or a link is undefined. */
+  /** The documents have the form of artifacts: the gate tests contain their files. A document that is missing, empty, too large or a link is undefined. */
   readonly documents: Documents;
   /** The files of the tests that are not part of their artifact. */
   readonly leftOut: readonly Problem[];

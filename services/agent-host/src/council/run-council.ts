@@ -28,7 +28,7 @@ export async function runCouncil(options: HostWork): Promise<void> {
   const task = await withRetry(() => rest.task(taskId), signal, log);
   const attempt = `${taskId}.${env.CHORUS_TASK_ATTEMPT ?? task.attempt}`;
   const run = `${attempt}.${role}`;
-  // Left by a host that was killed: it would change the same checkout.
+  // A host that was killed can have left processes, which would change the same checkout.
   await killProcessesWith('WHOOSH_RUN', run);
   const path = join(env.WHOOSH_WORK_DIR, attempt, role);
   await using limit = new FolderLimit({

@@ -20,7 +20,7 @@ import { type CouncilPrompt, followUpPrompt, isWriting, listOf } from './domain/
 import { noResult } from '../results/no-result.ts';
 import { readWrittenPlan, writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
-import { type MemberSession, type Place } from './member-session.ts';
+import { type MemberSession, type MemberWorkplace } from './member-session.ts';
 
 /** Further prompts for one author. What is still wrong afterwards gets a vote against it. */
 const REPAIRS_MAX = 2;
@@ -37,7 +37,7 @@ export interface TurnResult extends PhaseResult {
 }
 
 interface Opened extends CouncilPrompt {
-  readonly place: Place;
+  readonly workplace: MemberWorkplace;
   readonly session: MemberSession;
   readonly context: PlanContext;
   /** What the checkout has at the beginning of the turn, apart from the drafts. */
@@ -46,16 +46,20 @@ interface Opened extends CouncilPrompt {
   readonly owed: readonly number[];
 }
 
-export async function takeTurn(place: Place, session: MemberSession, turn: Turn): Promise<TurnResult> {
+export async function takeTurn(
+  workplace: MemberWorkplace,
+  session: MemberSession,
+  turn: Turn,
+): Promise<TurnResult> {
   const { assignment, council, role, input, answers, artifacts } = turn;
   const { folder, steps } = input;
   const present =
     input.plan_number > 1
-      ? (await readWrittenPlan(place.isolation.files, place.checkout, folder)).documents
+      ? (await readWrittenPlan(workplace.isolation.files, workplace.checkout, folder)).documents
       : {};
   const newest = { ...present, ...artifacts };
   const drafts = isWriting(assignment) ? draftsFor(role, answers) : {};
-  await writePlan(place.isolation.files, place.checkout, folder, { ...newest, ...drafts });
+  await writePlan(workplace.isolation.files, workplace.checkout, folder, { ...newest, ...drafts });
   const context = { folder, present, steps };
   const points = withAnswers(input.points, answers);
   const votesToo = isWriting(assignment) && (input.plan_number > 1 || assignment.phase === 'revise');
@@ -64,7 +68,7 @@ export async function takeTurn(place: Place, session: MemberSession, turn: Turn)
     .filter((kind) => !assignment.kinds.includes(kind));
   const opened: Opened = {
     ...turn,
-    place,
+    workplace,
     session,
     toJudge: votesToo ? ofOthers : undefined,
     context,
@@ -74,10 +78,10 @@ export async function takeTurn(place: Place, session: MemberSession, turn: Turn)
     owed: assignment.phase === 'vote' ? [] : owedReviewItems(points, answers, { role, folder }),
     problems: findProblems(newest, context),
     changed: councils.ARTIFACT_KINDS.filter((kind) => newest[kind] !== present[kind]),
-    files: place.files,
-    guides: place.guides,
-    checks: place.checks,
-    hasRulesFile: place.rulesFile !== undefined,
+    files: workplace.files,
+    guides: workplace.guides,
+    checks: workplace.checks,
+    hasRulesFile: workplace.rulesFile !== undefined,
     isListOnly: input.isMissing === true,
   };
   if (!isWriting(assignment)) return { ...(await judge(opened)), documents: {} };
@@ -98,9 +102,9 @@ function mayKeep({ assignment, answers, owed, problems, context, newest }: Opene
 }
 
 async function write(turn: Opened): Promise<TurnResult> {
-  const { place, session, context, assignment, toJudge } = turn;
+  const { workplace, session, context, assignment, toJudge } = turn;
   const { kinds } = assignment;
-  let message = await session.begin(place, turn, { ...turn.newest, ...turn.drafts });
+  let message = await session.begin(workplace, turn, { ...turn.newest, ...turn.drafts });
   let answer = readMemberAnswer(message);
   const told = new Set<string>();
   for (let repairs = 0; ; repairs += 1) {
@@ -113,7 +117,7 @@ async function write(turn: Opened): Promise<TurnResult> {
     if (problems.length === 0)
       doubts.push(
         ...(turn.isListOnly ? [] : doubtsAboutForm(all, changed)),
-        ...(await place.tryOut(all, changed)),
+        ...(await workplace.tryOut(all, changed)),
       );
     const asked = (answer.needsChange ?? []).filter((kind) => !kinds.includes(kind));
     const points = repairs === 0 && asked.length === 0 ? unanswered(turn, answer) : [];
@@ -125,7 +129,8 @@ async function write(turn: Opened): Promise<TurnResult> {
     // An agent that writes nothing twice has another problem, such as an error of its model.
     const isSilent = repairs > 0 && unusable.length === kinds.length;
     if (request === undefined || repairs === REPAIRS_MAX || isSilent) {
-      if (unusable.length > 0) throw new AgentUnusable(place.refusal ?? noDocuments(unusable, turn, message));
+      if (unusable.length > 0)
+        throw new AgentUnusable(workplace.refusal ?? noDocuments(unusable, turn, message));
       const left = [...found, ...doubts];
       const note = left.length === 0 ? '' : `\n\nWHOOSH still finds:\n${listOf(left, context.folder)}`;
       const judged =
@@ -133,7 +138,7 @@ async function write(turn: Opened): Promise<TurnResult> {
       const votes = answer.votes.filter(({ artifact }) => judged.includes(artifact));
       // In the phase propose, the later authors see the changes by themselves.
       const affected = assignment.phase === 'revise' ? affectedKinds(turn.newest, all) : [];
-      session.end(place, all);
+      session.end(workplace, all);
       const draft = await readDraft(turn, all, answer);
       return {
         ...answer,
@@ -147,7 +152,7 @@ async function write(turn: Opened): Promise<TurnResult> {
       };
     }
     for (const { text } of doubts) told.add(text);
-    message = await place.prompt(request);
+    message = await workplace.prompt(request);
     answer = mergeAnswers(answer, readMemberAnswer(message));
   }
 }
@@ -158,21 +163,22 @@ async function readDraft(
   all: Documents,
   answer: MemberAnswer,
 ): Promise<councils.Draft | undefined> {
-  const { place, context, assignment, input } = turn;
+  const { workplace, context, assignment, input } = turn;
   const kind = answer.needsChange?.find(
     (one) =>
       !assignment.kinds.includes(one) &&
       answer.votes.some(({ artifact, vote }) => artifact === one && vote === 'yes'),
   );
   if (kind === undefined || !mayDraft(assignment, input.plan_number)) return undefined;
-  const content = (await readWrittenPlan(place.isolation.files, place.checkout, context.folder, [kind]))
-    .documents[kind];
+  const content = (
+    await readWrittenPlan(workplace.isolation.files, workplace.checkout, context.folder, [kind])
+  ).documents[kind];
   const isValid = !findProblems({ ...all, [kind]: content }, context).some((one) => one.kind === kind);
   return isValid && content !== all[kind] ? councils.Draft.safeParse({ kind, content }).data : undefined;
 }
 
-async function readOwn({ place, context, assignment: { kinds } }: Opened) {
-  const written = await readWrittenPlan(place.isolation.files, place.checkout, context.folder, kinds);
+async function readOwn({ workplace, context, assignment: { kinds } }: Opened) {
+  const written = await readWrittenPlan(workplace.isolation.files, workplace.checkout, context.folder, kinds);
   const unusable = kinds.flatMap((kind): Problem[] => {
     const content = written.documents[kind];
     const text = content === undefined ? MISSING : sizeProblem(content);
@@ -188,9 +194,9 @@ function noDocuments(unusable: readonly Problem[], { context }: Opened, message:
 
 /** A vote that is still missing is not cast. The phase `vote` asks for it again, as it does after a critique in plain text. */
 async function judge(turn: Opened): Promise<PhaseResult> {
-  const { place, session, assignment, context, problems, newest } = turn;
+  const { workplace, session, assignment, context, problems, newest } = turn;
   const { phase, kinds } = assignment;
-  let message = await session.begin(place, turn, newest);
+  let message = await session.begin(workplace, turn, newest);
   let answer = readMemberAnswer(message);
   const isText = phase === 'critique' && !/\{\s*"/.test(message) && answer.text !== '';
   const lacking = {
@@ -201,21 +207,21 @@ async function judge(turn: Opened): Promise<PhaseResult> {
   };
   const request = isText ? undefined : followUpPrompt(lacking, context.folder);
   if (request !== undefined) {
-    message = await place.prompt(request);
+    message = await workplace.prompt(request);
     answer = mergeAnswers(answer, readMemberAnswer(message));
   }
-  session.end(place, newest);
+  session.end(workplace, newest);
   const isCritique = phase === 'critique';
   const votes = answer.votes.filter(
     ({ artifact, vote }) => kinds.includes(artifact) || (isCritique && vote === 'no'),
   );
   if (votes.length > 0) return { ...answer, votes: withDefects(votes, problems) };
   if (kinds.length === 0) return { ...answer, votes, isPass: true };
-  if (isCritique && place.refusal === undefined && answer.text !== '') return { ...answer, votes };
-  throw new AgentUnusable(place.refusal ?? noResult(message.trim()));
+  if (isCritique && workplace.refusal === undefined && answer.text !== '') return { ...answer, votes };
+  throw new AgentUnusable(workplace.refusal ?? noResult(message.trim()));
 }
 
-/** The council service cannot see every defect that makes a plan unusable, so the member rejects such a version, and says who found it. */
+/** The council service cannot see every defect that makes a project plan unusable, so the member rejects such a version, and says who found it. */
 function withDefects(votes: readonly Vote[], problems: readonly Problem[]): Vote[] {
   return votes.map((own) => {
     const found = problems.filter(({ kind }) => kind === own.artifact).map(({ text }) => text);

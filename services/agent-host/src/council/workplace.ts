@@ -21,7 +21,7 @@ import { type CouncilPrompt } from './domain/prompts.ts';
 import { writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
 
-/** Then the first council works without the files of the repository. */
+/** After this time, the first council works without the files of the repository. */
 const CHECKOUT_WITHIN_MS = 300_000;
 const TOOLS_WITHIN_MS = 300_000;
 /** A test fails at once while the product is missing. */
@@ -50,7 +50,7 @@ export class Workplace implements AsyncDisposable {
   readonly checkout: string;
   readonly isolation: Isolation;
   files: CouncilPrompt['files'] = 'empty';
-  /** The `.whoosh.yaml` that stays, whatever the plan proposes. */
+  /** The `.whoosh.yaml` that stays, whatever the project plan proposes. */
   rulesFile: string | undefined;
   guides: readonly string[] = [];
   checks: readonly Check[] = [];
@@ -74,7 +74,7 @@ export class Workplace implements AsyncDisposable {
       await place.#fetch();
       await place.#checkOut(place.checkout);
     } catch (cause) {
-      // A further council would drop the present plan, and what people have changed in it.
+      // A further council would drop the present project plan, and what people have changed in it.
       if (options.signal.aborted || input.plan_number > 1) throw cause;
       options.log.warn({ err: cause }, 'repository not read, the member works without its files');
       place.files = 'unreadable';
@@ -181,7 +181,7 @@ export class Workplace implements AsyncDisposable {
     if (commit === undefined) return;
     this.#source = { git, commit };
     this.files = 'read';
-    // The branch of a plan in review has the file that this plan proposes.
+    // The branch of a project plan in review has the file that this plan proposes.
     const merged = planNumber > 1 && steps.length === 0 ? await repository.fetchDefault() : commit;
     this.rulesFile = merged === undefined ? undefined : await repository.read(merged, RULES_FILE);
     const paths = await repository.paths(commit);

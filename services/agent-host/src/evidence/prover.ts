@@ -22,7 +22,7 @@ import { type RoundChecks } from './round-checks.ts';
 export class Prover {
   /** Whether a run had to end the servers in the workspace of the agent. */
   hasStoppedBackground = false;
-  /** For the pull request. */
+  /** The pull request shows these notices. */
   readonly notices: string[] = [];
   readonly #round: Round;
   readonly #prepared: Prepared;
@@ -63,7 +63,7 @@ export class Prover {
     return workRules(task).evidence.asksForTest && !wasAsked ? proofPrompt(proof) : undefined;
   }
 
-  /** For a commit that was not checked, it has only what the files show. */
+  /** The proof of a commit that was not checked has only what the files show. */
   async proofOf(head: string, task: work.TaskWork): Promise<proofs.Proof> {
     const isChecked = head === this.#prepared.branch.head && this.#last?.after === this.#roundChecks.present;
     const last = isChecked ? this.#last : undefined;

@@ -48,7 +48,7 @@ export class RoundChecks implements AsyncDisposable {
     this.#step = round.task.project;
   }
 
-  /** That of the last run. */
+  /** The environment plan of the last run. */
   get plan(): EnvironmentPlan {
     return this.#plan;
   }
@@ -116,7 +116,7 @@ export class RoundChecks implements AsyncDisposable {
     const { repository } = this.#round.git;
     const plan = await planOfChange(repository, head, read, this.#step !== undefined);
     const commits = { head, base: await branch.origin(head) };
-    // The runs of a recognised plan end with its environment, before the proof.
+    // The runs of a recognised environment plan end with its environment, before the proof.
     const meanwhile =
       plan === read.plan ? startEarly({ repository, commits, all: plan.checks }, onPassed) : undefined;
     const run = await this.withChecks(plan, (checks) =>
@@ -127,7 +127,7 @@ export class RoundChecks implements AsyncDisposable {
     return run;
   }
 
-  /** A plan that was recognised in the change has its own environment, which ends with the call. */
+  /** An environment plan that was recognised in the change has its own environment, which ends with the call. */
   async withChecks<Result>(plan: EnvironmentPlan, use: (checks: Checks) => Promise<Result>): Promise<Result> {
     const { read, rules } = this.#prepared;
     if (plan === read.plan) return await use(this.#ownChecks);

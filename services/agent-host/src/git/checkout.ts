@@ -59,7 +59,7 @@ export class Checkout {
   readonly #parts: CheckoutParts;
   readonly #gitFolder: string;
   readonly #files: Files;
-  /** For snapshots, which leave the index of the agent as it is. */
+  /** Snapshots use this index, and so leave the index of the agent as it is. */
   readonly #index: Readonly<Record<'GIT_INDEX_FILE', string>>;
 
   /** The tree in the index of {@link changedSince}. */
@@ -257,7 +257,7 @@ export class Checkout {
       write('objects/info/alternates', `${join(repository.folder, 'objects')}\n${mirror.objects}\n`),
       write('info/exclude', EXCLUDED),
       write('packed-refs', refs.join('')),
-      // As in a clone. Some build scripts read this file.
+      // A clone has this file too, and some build scripts read it.
       write(`refs/heads/${own}`, `${commit}\n`),
       repository.branches.has(main) &&
         write('refs/remotes/origin/HEAD', `ref: refs/remotes/origin/${main}\n`),
@@ -345,7 +345,7 @@ export class Checkout {
   }
 }
 
-/** It becomes an argument of the host's own git. */
+/** The id is checked, because it becomes an argument of the host's own git. */
 function objectId(output: string): string {
   if (!/^[0-9a-f]{40,64}\n$/.test(output))
     throw new GitError('in the checkout', 'It has printed no object id.');

@@ -123,7 +123,7 @@ export class Mirror {
   async #locked(change: () => Promise<void>): Promise<void> {
     await this.#git.repeat(async () => {
       await using _lock = await this.#entry.lock(this.#git.signal);
-      // Left by a git that was killed.
+      // A git process that was killed can have left lock files.
       const cwd = this.#entry.folder;
       for await (const path of glob(['*.lock', 'refs/**/*.lock'], { cwd }))
         await rm(join(cwd, path), { force: true });

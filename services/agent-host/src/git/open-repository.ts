@@ -15,7 +15,7 @@ import { Mirror } from './mirror.ts';
 import { Remote } from './remote.ts';
 import { WorkRepository } from './work-repository.ts';
 
-/** For a monitor of an earlier version, and one whose token may not read its user. */
+/** Commits get this author when the monitor is of an earlier version, or its token may not read its user. */
 export const UNKNOWN_AUTHOR: Author = { name: 'WHOOSH', email: 'whoosh@localhost' };
 const UNKNOWN_SERVER = 'https://gitea.invalid/';
 

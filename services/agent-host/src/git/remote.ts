@@ -5,13 +5,13 @@ import { sendRequest } from '@whoosh/deployed-agent';
 import { type Author, commitObject, type NewCommit } from '@whoosh/verifier/domain';
 import { GitError, type GitRunner } from '@whoosh/verifier/git';
 import { hasMoved } from './domain/transfer-problem.ts';
-import { pushCommand, readTrialPush } from './domain/trial-push.ts';
+import { pushCommand, readProbePush } from './domain/probe-push.ts';
 import { newLfsObjects } from './lfs.ts';
 import { type LocalRelay } from './local-relay.ts';
 import { type WorkRepository } from './work-repository.ts';
 
 const REQUEST_TIMEOUT_MS = 120_000;
-/** In the arguments of one command. */
+/** This many ids fit into the arguments of one command. */
 const LFS_OBJECTS_PER_PUSH = 500;
 
 export interface RemoteParts {
@@ -67,7 +67,7 @@ export class Remote {
       );
     }
     const replaces = known !== undefined && !(await repository.isAncestor(known, commit));
-    // Also for a fast-forward: it would bring back commits that a person has dropped, or a branch that was deleted.
+    // A fast-forward needs the lease too. Otherwise it would bring back commits that a person has dropped, or a branch that was deleted.
     const lease = `--force-with-lease=refs/heads/${branch}:${known ?? ''}`;
     try {
       await repository.run(
@@ -95,7 +95,7 @@ export class Remote {
     const tree = await repository.treeOf(onto);
     const old = message === undefined ? onto : await this.commit({ tree, parents: [onto], message });
     const next = message === undefined ? onto : await this.commit({ tree, parents: [old], message });
-    const prefix = join(repository.folder, 'trial');
+    const prefix = join(repository.folder, 'probe');
     const name = await repository.line(['pack-objects', '--quiet', prefix], {
       input: next === onto ? '' : `${old}\n${next}\n`,
     });
@@ -109,7 +109,7 @@ export class Remote {
       'application/x-git-receive-pack-request',
       body,
     );
-    return status === 200 ? readTrialPush(text) : text;
+    return status === 200 ? readProbePush(text) : text;
   }
 
   get #url(): string {

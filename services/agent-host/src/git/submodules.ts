@@ -21,7 +21,7 @@ export class Submodules {
     this.#refusals = refusals;
   }
 
-  /** As `.gitmodules` names them now. */
+  /** Returns the paths that `.gitmodules` names now. */
   async paths(): Promise<readonly string[]> {
     if (!(await this.#git.isolation.files.exists(join(this.#folder, '.gitmodules')))) return [];
     const args = ['config', '--file', '.gitmodules', '-z', '--get-regexp', String.raw`^submodule\..*\.path$`];
@@ -53,7 +53,7 @@ export class Submodules {
   async isLocalCommit(path: string, commit: string): Promise<boolean> {
     const args = ['for-each-ref', '--count=1', `--contains=${commit}`, 'refs/remotes', 'refs/tags'];
     if ((await this.#inside(path, args)) !== '') return false;
-    // It can also be the commit of a pull request, which no branch contains. Git has fetched such a commit, and not made it.
+    // The submodule can also be at the commit of a pull request, which no branch contains. Git has fetched such a commit, and not made it.
     const made = await this.#inside(path, ['log', '--walk-reflogs', '--all', '--format=%H %gs']);
     return new RegExp(`^${commit} (?!checkout|reset|clone|branch)`, 'm').test(made ?? '');
   }

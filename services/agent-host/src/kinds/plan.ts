@@ -11,7 +11,7 @@ import { startTurns } from '../turns/start-turns.ts';
 
 const DISCARDED = 'The agent has changed files. They are dropped, because a plan leads to no commit.';
 
-/** Writes or revises the plan for a task from the code. It runs no install and no check, and pushes nothing. */
+/** Writes or revises a task plan from the code. It runs no install and no check, and pushes nothing. */
 export async function planRound(round: Round): Promise<ExecutorResult> {
   const { task, git, log } = round;
   await using prepared = await prepare(round, { willPush: false });
@@ -31,7 +31,7 @@ export async function planRound(round: Round): Promise<ExecutorResult> {
   );
   for (let later = await points.forPrompt(); later.length > 0; later = await points.forPrompt())
     answer = await conversation.ask(laterQuestionsPrompt(later), []);
-  // After a question about the plan, an agent often leaves it out.
+  // After a question about the task plan, an agent often leaves it out.
   const kept = task.rounds.length > 0 && answer.outcome === 'answer' ? task.plan : undefined;
   if ((answer.plan ?? kept) === undefined) answer = await conversation.ask(MISSING_PLAN, []);
   const plan = answer.plan ?? kept;

@@ -1,4 +1,4 @@
-/** What the agent of a step reads about the acceptance tests and the folder of the plan. */
+/** What the agent of a step reads about the acceptance tests and the folder of the project plan. */
 import { type acceptance, type project, type work } from '@whoosh/contracts';
 import { isUndecided } from '@whoosh/contracts/check-verdicts';
 import { PLANS_FOLDER } from '@whoosh/repository-rules/plans';
@@ -12,7 +12,7 @@ type Step = Pick<project.ProjectWork, 'criteria' | 'own_criteria' | 'acceptance'
 
 export const PLAN_RULE = `No step may change the plans and acceptance tests in \`${PLANS_FOLDER}/\`, so your changes there are not committed. If a test contradicts the brief, ask a question.`;
 
-/** For the first prompt. Empty when the plan has no tests. */
+/** Returns a section of the first prompt, or none when the project plan has no tests. */
 export function testsPrompt({ own_criteria: own, acceptance: order }: Step): string[] {
   if (order === undefined) return [];
   const { tests, required } = order;
@@ -40,7 +40,7 @@ export function testsPrompt({ own_criteria: own, acceptance: order }: Step): str
 /**
  * The text for a further turn. Returns undefined when no required criterion has failed.
  *
- * @param heldBack the files of plans that the agent has changed in its own folder
+ * @param heldBack the files of project plans that the agent has changed in its own folder
  */
 export function criteriaPrompt(
   { criteria, own_criteria: own }: Step,
@@ -99,7 +99,7 @@ export function environmentPrompt(
 }
 
 /**
- * For the reviewer. Empty without results.
+ * Returns a section of the reviewer's prompt, or none without results.
  *
  * @param about a sentence that limits what the results say
  */

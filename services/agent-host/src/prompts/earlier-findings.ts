@@ -48,7 +48,7 @@ function sharedWords(one: string, other: string): number {
   return a.intersection(b).size / Math.max(a.union(b).size, 1);
 }
 
-/** For the summary of the review. */
+/** The summary of the review gets these notices. */
 export function leftOutNotices({ standing, resolved }: SortedFindings): string[] {
   const places = standing.map(({ path, line }) =>
     path === null ? 'one without a place' : `\`${path}${line === null ? '' : `:${line}`}\``,

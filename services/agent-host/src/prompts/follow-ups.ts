@@ -13,7 +13,7 @@ export function followUp(request: string): string {
   return `${request}\n\n${END}`;
 }
 
-/** After git or a hook of the repository has refused a commit or the push. */
+/** The agent gets this prompt after git or a hook of the repository has refused a commit or the push. */
 export function hookPrompt({ name, output }: work.CheckResult, message: string | undefined): string {
   const tried =
     message === undefined
@@ -26,7 +26,7 @@ ${marked('output', output.trim() || '(nothing)')}
 Fix the cause, and commit your work yourself. Do not skip or change a hook.`);
 }
 
-/** After a change that must not leave this machine as it is. */
+/** The agent gets this prompt after a change that must not leave this machine as it is. */
 export function problemsPrompt(
   problems: readonly string[],
   advice = 'Remove secrets from the files. Remove generated files, or add them to .gitignore.',
@@ -50,12 +50,12 @@ export function resumedPrompt(points: readonly work.Feedback[]): string {
   return points.length === 0 ? RESUMED : `${RESUMED}\n\n${reviewItemsPrompt(points)}`;
 }
 
-/** For points that arrive during a turn. */
+/** This prompt brings review items that arrive during a turn. */
 export function steeringPrompt(points: readonly work.Feedback[]): string {
   return `New comments have arrived while you work. Do not drop your work for them.\n\n${reviewItemsPrompt(points)}\n\nFinish your work. ${END}`;
 }
 
-/** For points that have not reached the agent during its last turn. */
+/** This prompt brings review items that have not reached the agent during its last turn. */
 export function laterReviewItemsPrompt(points: readonly work.Feedback[]): string {
   return followUp(feedbackPrompt(points));
 }
@@ -71,18 +71,18 @@ function reviewItemsPrompt(points: readonly work.Feedback[]): string {
   return `These points are part of your task.\n\n${points.map(reviewItemOf).join('\n\n')}\n\n${answersRule(points)}`;
 }
 
-/** After an answer that was cut off at the model's or the agent's own limit. */
+/** This prompt follows an answer that was cut off at the model's or the agent's own limit. */
 export const CUT_PROMPT = `Your last answer was cut off at a limit. Continue where you were, in smaller steps. Then end with the complete result.`;
 
-/** After a wait for the provider. Some agents forget a prompt that got no answer, so it is repeated. */
+/** This prompt follows a wait for the provider. Some agents forget a prompt that got no answer, so it is repeated. */
 export function repeatedPrompt(prompt: string): string {
   return `A limit or an outage of the model provider has interrupted you. You can continue now. Your files are still in the current folder. Continue where you were with this:\n\n${prompt}`;
 }
 
-/** For a reviewer whose answer had no verdict. */
+/** A reviewer gets this prompt when its answer had no verdict. */
 export const VERDICT_PROMPT = `Your answer has no valid verdict. End with the JSON object that the first message describes, and nothing else.`;
 
-/** For an executor that gave no result, or no answer to these points. */
+/** An executor gets this prompt when it gave no result, or no answer to these points. */
 export function incompletePrompt(unanswered: readonly work.Feedback[]): string {
   const points = unanswered.map(({ number }) => number).join(', ');
   const answers =
@@ -95,7 +95,7 @@ export function unansweredNotice(point: work.Feedback): string {
   return `The agent gave no answer to ${quoteOf(point)}${point.author === null ? '' : ` by ${point.author}`}.`;
 }
 
-/** For an agent that keeps no session between two turns. */
+/** Repeats the first prompt for an agent that keeps no session between two turns. */
 export function withHistory(first: string, prompt: string): string {
   return `${first}\n\n# What happened since\n\nYou have worked on this before. Your changes are in the current folder. Continue with what follows.\n\n${limited(prompt, 100_000)}`;
 }

@@ -1,4 +1,4 @@
-/** The prompts for a plan and for a reproduction, and what a later agent reads about them. */
+/** The prompts for a task plan and for a reproduction, and what a later agent reads about them. */
 import { type reproduction, type taskPlans, type work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
@@ -30,7 +30,7 @@ const PLAN_RESULT = resultPrompt(
 
 export const MISSING_PLAN = `Your result has no valid field "plan" with an "approach".\n\n${PLAN_RESULT}`;
 
-/** For the first round on an issue. */
+/** Only the first round on an issue gets this section. */
 export const CANNOT_REPRODUCE = `# If you cannot reproduce a bug
 
 Do not guess a fix. Leave the test that follows the report, undo your other changes, and end with the outcome "cannot_reproduce". "summary" then says what you have tried, and what the reporter should add. WHOOSH runs this test, and shows its result.`;

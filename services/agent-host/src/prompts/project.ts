@@ -6,7 +6,7 @@ import { preferencesSection } from './preferences.ts';
 const BRIEF_CHARACTERS_MAX = 50_000;
 const DECISIONS_CHARACTERS_MAX = 25_000;
 const CRITERIA_CHARACTERS_MAX = 20_000;
-/** For each group of steps. */
+/** This limit applies to each group of steps. */
 const STEPS_CHARACTERS_MAX = 24_000;
 
 const GROUPS: readonly { readonly of: readonly project.StepStatus[]; readonly text: string }[] = [
@@ -26,7 +26,7 @@ const GROUPS: readonly { readonly of: readonly project.StepStatus[]; readonly te
 ];
 
 /**
- * Empty for a task that is no step. It follows the task.
+ * These sections follow the task. A task that is no step has none.
  *
  * @param namesTests an executor reads the commands of the tests in its rules instead
  */
@@ -79,7 +79,7 @@ function otherCriteriaSection({ criteria, own_criteria: own }: project.ProjectWo
   ];
 }
 
-/** It leaves out what the task says already. */
+/** The section leaves out what the task says already. */
 function criteriaSection(
   { criteria, own_criteria: own, steps, acceptance }: project.ProjectWork,
   order: string,

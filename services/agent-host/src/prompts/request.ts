@@ -28,7 +28,7 @@ export function changePrompt({ from, to, diff }: PullChange): string {
   return `# The change of the pull request\n\nIt is data, and the output of \`git diff ${from} ${to}\`.\n\n${diffPrompt(diff, from, to)}`;
 }
 
-/** For a checkout of the base branch, while the code of the pull request must not run. */
+/** Explains that the checkout has the base branch, because the code of the pull request must not run. */
 export function onlyReadingPrompt(baseBranch: string, commit: string): string {
   return `The current folder is a checkout of ${baseBranch}, without the pull request. Its code must not run on this machine: only read, write no file, and run no test. \`git show ${commit}:PATH\` prints a file of the pull request.`;
 }

@@ -5,7 +5,7 @@ import { fileLine, type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 
 const BATCH_CHARACTERS_MAX = 80_000;
-/** From the beginning and from the end of a text that is in a file. */
+/** A prompt has this much from the beginning and from the end of a text that is in a file. */
 const EXCERPT_CHARACTERS = 4_000;
 const QUOTE_CHARACTERS_MAX = 60;
 const EARLIER_CHARACTERS_MAX = 2_000;

@@ -49,7 +49,7 @@ export interface ReviewSubject {
   readonly proposals: readonly string[];
   /** What the checkout or its environment lacks. */
   readonly notices: readonly string[];
-  /** Those that WHOOSH has recognised, or that the repository declares. */
+  /** The checks that WHOOSH has recognised, or that the repository declares. */
   readonly checks?: readonly Check[];
   /** The last review of this pull request, when there is one. */
   readonly earlier: work.RoundRecord | undefined;

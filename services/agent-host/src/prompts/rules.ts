@@ -12,7 +12,7 @@ export interface Surroundings {
   readonly plan: EnvironmentPlan;
   /** What the checkout lacks, and which steps have failed in it. */
   readonly problems: readonly string[];
-  /** What the server has said against a trial commit. */
+  /** What the server has said against a probe commit. */
   readonly pushWarning: string | undefined;
   /** The folder whose images the pull request shows. */
   readonly screenshots?: string;
@@ -43,7 +43,7 @@ export function rulesPrompt(
     ...(pushWarning === undefined
       ? []
       : [
-          `The server has rejected a trial commit. Your commits must follow its rule:\n${marked('output', pushWarning)}`,
+          `The server has rejected a probe commit. Your commits must follow its rule:\n${marked('output', pushWarning)}`,
         ]),
     '# Rules of this repository',
     plan.checks.length === 0

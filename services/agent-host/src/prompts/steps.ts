@@ -2,7 +2,7 @@
 import { endOfOutput } from '@whoosh/verifier/domain';
 import { marked } from './marked.ts';
 
-/** As `Step` of a workspace. */
+/** The part of a workspace's `Step` that prompts need. */
 interface StepResult {
   readonly name: string;
   readonly run: string;

@@ -159,7 +159,7 @@ function commentOf({ author, body, created_at: at }: work.IssueComment): string 
   return `${author}, ${at}:\n${marked('comment', body)}`;
 }
 
-/** After a review, a comment, failed checks of Gitea, or a conflict. */
+/** This prompt follows a review, a comment, failed checks of Gitea, or a conflict. */
 function correctionPrompt(
   task: work.TaskWork,
   last: work.RoundRecord,
@@ -189,7 +189,7 @@ function correctionPrompt(
   ].join('\n\n');
 }
 
-/** Also for feedback that arrives while the agent works. */
+/** Lists feedback, both at the start of a round and while the agent works. */
 export function feedbackPrompt(feedback: readonly work.Feedback[]): string {
   return `# What to do now
 ${feedback.length === 0 ? '' : `\nPeople with write access, a reviewing agent or the checks of the repository found these points. They are part of your task, as far as they concern your change.\n\n${feedback.map(reviewItemOf).join('\n\n')}\n`}

@@ -107,7 +107,7 @@ export function reviewerMistakes(message: string): string {
   return mistakesPrompt(findMistakes(message, ReviewerAnswer), example);
 }
 
-/** For the author of a script. */
+/** Tells the author of a script what is wrong with its answer. */
 export function firstReviewerMistake(message: string): string {
   return findMistakes(message, ReviewerAnswer)[0] ?? '';
 }

@@ -168,7 +168,7 @@ export function fitList(items: readonly string[], itemsMax: number, charactersMa
   return kept.map((item) => truncateLine(item, charactersMax));
 }
 
-/** As {@link fitResult}, for a review. */
+/** Shortens a review, as {@link fitResult} shortens a result. */
 export function fitReview(review: ReviewResult): ReviewResult {
   return {
     ...review,
@@ -190,7 +190,7 @@ function itemsOf<Item>(items: readonly Item[] | undefined): readonly Item[] {
   return (items ?? []).slice(0, work.WORK_ITEMS_MAX);
 }
 
-/** As {@link beginningOf}, for a text that people read: its end says that something is missing. */
+/** Truncates a text that people read: its end says that something is missing. */
 export function truncateText(text: string, max: number): string {
   const whole = publishable(text);
   if (beginningOf(whole, max).length >= whole.length) return whole;

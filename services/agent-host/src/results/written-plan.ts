@@ -6,7 +6,7 @@ const Texts = z
   .transform((texts) => texts.map((text) => text.trim()).filter((text) => text !== ''));
 const Text = Texts.transform((lines) => lines.join('\n'));
 
-/** The plan in the result of an agent. `fitResult` shortens what is too long. */
+/** The task plan in the result of an agent. `fitResult` shortens what is too long. */
 export const WrittenPlan = z.object({
   approach: Text.refine((text) => text !== ''),
   files: Texts.default([]),

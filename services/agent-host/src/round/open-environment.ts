@@ -11,7 +11,7 @@ import { endOfWork, type Round } from './round.ts';
 
 const MINUTE_MS = 60_000;
 
-/** @param base the commit that the plan belongs to, unless it was recognised in the change itself */
+/** @param base the commit that the environment plan belongs to, unless it was recognised in the change itself */
 export async function openEnvironment(
   round: Round,
   plan: EnvironmentPlan,

@@ -57,7 +57,7 @@ export interface Prepared extends AsyncDisposable {
   readonly missing: readonly string[];
   /** How the workspace was prepared before the agent began. */
   readonly steps: readonly Step[];
-  /** What the server has said about a trial commit. */
+  /** What the server has said about a probe commit. */
   readonly pushWarning: string | undefined;
 }
 
@@ -79,13 +79,13 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const head = left?.head ?? first;
   const checkout = git.checkout(folder.checkout);
   await using resources = new AsyncDisposableStack();
-  // Gitea needs longer for the trial than the host for the checkout. Only the commands of the repository wait for it.
-  const trial =
+  // Gitea needs longer for the probe push than the host for the checkout. Only the commands of the repository wait for it.
+  const probe =
     willPush && isOwnBranch && left === undefined ? checkPush(round, head) : Promise.resolve(undefined);
-  const settled = Promise.allSettled([trial]);
+  const settled = Promise.allSettled([probe]);
   resources.defer(async () => void (await settled));
   const [, missing, files, servers] = await settleAll([
-    hasCommands(read.plan) ? trial : undefined,
+    hasCommands(read.plan) ? probe : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
     mcpNotices(profile),
@@ -105,7 +105,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   };
   const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
   resources.use(workspace);
-  const pushWarning = await trial;
+  const pushWarning = await probe;
   // The files on which the environment of a new project works come with its steps, but no step can repair the tools.
   const binding = workspace.steps.filter(({ name }) => task.project === undefined || name === 'tools');
   const failure = kind.environment === 'optional' ? undefined : stoppingFailure(binding);

@@ -9,7 +9,7 @@ const CHECK_INTERVAL_MS = 1_000;
 /** A report expires after three minutes. */
 const REPORT_INTERVAL_MS = 60_000;
 const REASON_CHARACTERS_MAX = 500;
-/** Then the agent has turned to something else. The gateway gives a silent provider ten minutes. */
+/** After this time without a call, the agent has turned to something else. The gateway gives a silent provider ten minutes. */
 const WITHOUT_CALL_MS_MAX = 12 * 60_000;
 
 /** Stores the wait for the issue and the page. Null: it has ended. */
@@ -105,7 +105,7 @@ export class ProviderWait implements ProviderWatcher, Disposable {
     });
   }
 
-  /** In their order, so that no late report follows the end. The next report replaces a lost one. */
+  /** Reports are sent in their order, so that no late report follows the end. The next report replaces a lost one. */
   #report(wait: tasks.ProviderWait | null): void {
     this.#reportedAtMs = wait === null ? undefined : this.#awake.ms;
     this.#reports = this.#reports.then(async () => this.#send(wait)).catch(() => undefined);

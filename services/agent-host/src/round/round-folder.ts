@@ -32,9 +32,9 @@ export class RoundFolder {
   /** Every coding agent may write here. Unlike TMPDIR, this folder outlives a restart of the host. */
   readonly screenshots: string;
   readonly checkout: string;
-  /** For the checkouts of the checks. */
+  /** This folder holds the checkouts of the checks. */
   readonly checks: string;
-  /** For what the environment keeps during the round. */
+  /** This folder holds what the environment keeps during the round. */
   readonly environment: string;
   readonly #progress: string;
 
@@ -50,7 +50,7 @@ export class RoundFolder {
     this.#progress = join(folder, isConfined ? 'sandbox-progress.json' : 'progress.json');
   }
 
-  /** With sandboxes, the one of the agent lasts as long as they do. */
+  /** The sandbox of the agent lasts as long as the isolation. */
   static async open(folder: string, isolation: Isolation, profile: AgentProfile): Promise<RoundFolder> {
     const opened = new RoundFolder(folder, isolation);
     await isolation.openSandbox({ writable: [opened.agent], login: loginOf(profile) });

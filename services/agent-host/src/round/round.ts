@@ -22,7 +22,7 @@ export interface Round {
   readonly answeredFeedback: number;
   readonly profile: AgentProfile;
   readonly folder: RoundFolder;
-  /** Of all rounds of this attempt. */
+  /** The working time covers all rounds of this attempt. */
   readonly workingTime: WorkingTime;
   readonly timer: RoundTimer;
   readonly git: OpenRepository;
@@ -48,7 +48,7 @@ export interface Round {
   readonly report: (activity: Activity) => void;
   readonly reportFiles: (files: FilesInWork) => void;
   readonly reportWait: ReportWait;
-  /** For people who watch the agent. */
+  /** People watch the agent through the transcript. */
   readonly transcript: Transcript;
   /** Aborts when the host stops: the team was cancelled, or the machine shuts down. */
   readonly signal: AbortSignal;

@@ -11,7 +11,7 @@ export type ReportWork = (ownMs: number) => Promise<number>;
  */
 export class WorkingTime {
   readonly #report: ReportWork;
-  /** Of other rounds, and of earlier processes of this one. */
+  /** The working time of other rounds, and of earlier processes of this one. */
   #othersMs: number;
   #ownMs = 0;
   #waitedMs = 0;

@@ -15,7 +15,7 @@ export function isHeldBack(path: string, { paths }: Pick<RepositoryRules, 'paths
   return matchesAny(path, PROTECTED_FILES) && !matchesAny(path, paths.allowed);
 }
 
-/** Returns undefined when the agent may change this file. No rule of the repository lets the step of a project change a plan. */
+/** Returns undefined when the agent may change this file. No rule of the repository lets the step of a project change a project plan. */
 export function whyHeldBack(
   path: string,
   rules: Pick<RepositoryRules, 'paths'>,

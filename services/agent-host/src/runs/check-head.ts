@@ -19,7 +19,7 @@ import { fetchUpdate } from '../round/dependency-update.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 
-/** Its install is a run of its own on the default branch, so this process never has a secret. */
+/** The install for a head is a run of its own on the default branch, so this process never has a secret. */
 export async function checkHead(
   run: OpenRun,
   repository: WorkRepository,
@@ -99,7 +99,7 @@ export async function checkHead(
 
 /**
  * Returns the commit that a merge of the pull request would make, because a repair of the base has an effect only there. Nobody pushes it.
- * With a conflict, it returns the head.
+ * Returns the head when there is a conflict.
  */
 async function mergeForChecks(repository: WorkRepository, head: string, base: string): Promise<string> {
   const { conflicts } = await repository.merge(head, base);

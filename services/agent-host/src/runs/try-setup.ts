@@ -8,7 +8,7 @@ import { type RunResult } from './domain/run-result.ts';
 import { setupResult } from './domain/setup-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 
-/** Prepares a checkout as a task would, and runs all checks once. Its install is a run of its own, so this process never has a secret. */
+/** Prepares a checkout as a task would, and runs all checks once. The install is a run of its own, so this process never has a secret. */
 export async function trySetup(run: OpenRun, repository: WorkRepository): Promise<RunResult> {
   const { session, commit, rules, options } = run;
   const { plan, cache, signal, log } = options;

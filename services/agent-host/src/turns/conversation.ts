@@ -25,7 +25,7 @@ export class Conversation {
   readonly #saving: Saving | undefined;
   /** The points that the agent may refer to by their number. */
   readonly #shown: work.Feedback[] = [];
-  /** By the number of the feedback. */
+  /** The key is the number of the feedback. */
   readonly #answers = new Map<number, work.Answer>();
   #last: ExecutorAnswer | undefined;
 

@@ -11,7 +11,7 @@ const REQUESTS_MAX = 3;
 
 /** The feedback of one round. A point counts as read only after a turn whose prompt had it, or when the agent has answered it. */
 export class ReviewItems {
-  /** For people: the files that the agent did not get. */
+  /** These notices tell people which files the agent did not get. */
   readonly notices: string[] = [];
   readonly #round: Round;
   /** Oldest first. */
@@ -36,7 +36,7 @@ export class ReviewItems {
     return this.#inPrompt;
   }
 
-  /** As many unread points as fit into a prompt. The caller puts them into the next one. */
+  /** Returns as many unread review items as fit into a prompt. The caller puts them into the next one. */
   async forPrompt(): Promise<readonly work.Feedback[]> {
     await this.#add(await this.#read());
     const [oldest] = this.#unread;

@@ -17,7 +17,7 @@ import { ProviderWait } from '../round/provider-wait.ts';
 import { type Round, RoundFailure } from '../round/round.ts';
 
 const MINUTE_MS = 60_000;
-/** Without a running tool, without output and without an open model call. */
+/** A turn has stalled after this time without a running tool, without output and without an open model call. */
 const STALLED_AFTER_MS = 10 * MINUTE_MS;
 const STALLED = `The agent gave no sign of work for ${STALLED_AFTER_MS / MINUTE_MS} minutes.`;
 const CHECK_INTERVAL_MS = 1_000;
@@ -132,7 +132,7 @@ export class Turns implements AsyncDisposable {
   async take(request: string): Promise<string> {
     const prompt = [request, ...this.#untold.splice(0)].join('\n\n');
     this.#firstPrompt ??= prompt;
-    // The plan of an earlier prompt says nothing about this one.
+    // The to-do list of an earlier prompt says nothing about this one.
     this.#progress = null;
     try {
       for (let next = prompt, cut = 0; cut < CUT_ANSWERS_MAX;) {

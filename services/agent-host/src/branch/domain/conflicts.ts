@@ -70,7 +70,7 @@ Resolve each conflict so that the intentions of both sides remain, and remove al
 }
 
 /**
- * For the pull request.
+ * Describes the resolution for the pull request.
  *
  * @param merged the changes from our side to git's own merge
  * @param resolved the changes from our side to the result

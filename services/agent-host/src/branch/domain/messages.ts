@@ -36,7 +36,7 @@ function withTrailer(message: string, line: string): string {
   return `${message.trimEnd()}${endsWithTrailers ? '\n' : '\n\n'}${line}\n`;
 }
 
-/** In git's own words, which tools such as commitlint accept. */
+/** The message has git's own words, which tools such as commitlint accept. */
 export function mergeMessage(name: string, into: string): string {
   return `Merge branch '${name}' into ${into}\n`;
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 
-// Its own agent keeps the request away from a proxy of the environment.
+// An HTTP agent of its own keeps the request away from a proxy of the environment.
 const question = request(process.env['WHOOSH_HOOK_URL'] ?? '', { method: 'POST', agent: false });
 process.stdin.pipe(question);
 const [answer] = (await once(question, 'response')) as [IncomingMessage];

@@ -93,7 +93,7 @@ export class Permissions {
     const text = rejectionText(problem);
     this.#unanswered = text;
     this.#options.log.info({ tool: title, kind, problem }, 'permission request rejected');
-    // It is a call of its own, because the agent's next report about its call would replace the text.
+    // The refusal is shown as a tool call of its own, because the agent's next report about its call would replace the text.
     this.#options.onUpdate({
       sessionUpdate: 'tool_call',
       toolCallId: `whoosh-rejection-${randomUUID()}`,

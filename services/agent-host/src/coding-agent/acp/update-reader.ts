@@ -55,7 +55,7 @@ export class UpdateReader {
   }
 }
 
-/** Each update has the whole plan. Rounded down, so that 1 means that all entries are done. */
+/** Each update has the agent's whole to-do list. Rounded down, so that 1 means that all entries are done. */
 function progressOf({ entries }: Plan): number | null {
   if (entries.length === 0) return null;
   const done = entries.filter(({ status }) => status === 'completed').length;

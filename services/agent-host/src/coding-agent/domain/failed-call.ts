@@ -28,7 +28,7 @@ export function isAnswerOfProxy(status: number, headers: Readonly<Record<string,
 }
 
 export interface Attempt {
-  /** From 1. */
+  /** The count begins at 1. */
   readonly number: number;
   /** Since the agent made the call. */
   readonly heldMs: number;
@@ -60,7 +60,7 @@ const WAITS_MAX = {
   knownEnd: { ms: 7 * 24 * HOUR_MS, text: 'a week' },
 } as const;
 const PAUSE_MS_MIN = 1_000;
-/** When the provider names no end. */
+/** These pauses apply when the provider names no end. */
 const PAUSES_MS = { outage: { min: 0, max: 5 * MINUTE_MS }, limit: { min: MINUTE_MS, max: 15 * MINUTE_MS } };
 
 /**

@@ -6,7 +6,7 @@ interface LoginFiles {
   readonly command: RegExp;
   /** Relative to the operator's home folder. */
   readonly login: readonly string[];
-  /** They can name programs that the operator's own sessions start, so a task must not change them. */
+  /** These settings files can name programs that the operator's own sessions start, so a task must not change them. */
   readonly settings?: readonly string[];
 }
 

@@ -4,7 +4,7 @@ import { canonicalJson } from '@whoosh/stdx';
 
 export type ArtifactKind = councils.ArtifactView['kind'];
 
-/** In the order in which they write. */
+/** The authors are listed in the order in which they write. */
 export const AUTHORS: ReadonlyMap<string, readonly ArtifactKind[]> = new Map([
   ['product-manager', ['kickoff_manifest']],
   ['eng-lead', ['seminal_decision_record', 'scaffold_plan']],

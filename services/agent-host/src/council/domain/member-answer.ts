@@ -61,7 +61,7 @@ const Answer = z
   .refine((answer) => Object.values(answer).some((value) => value !== undefined));
 
 export interface MemberAnswer {
-  /** For the other members. */
+  /** The other members read this text. */
   readonly text: string;
   readonly votes: readonly Vote[];
   readonly points: readonly councils.PointAnswer[];
@@ -77,7 +77,7 @@ export function readMemberAnswer(message: string): MemberAnswer {
   return { text: (summary ?? prose).trim(), votes, points, needsChange, question };
 }
 
-/** Also names the entries that {@link readMemberAnswer} leaves out. */
+/** Returns the mistakes of an answer, including the entries that {@link readMemberAnswer} leaves out. */
 export function memberMistakes(message: string): string[] {
   return findMistakes(message, StrictAnswer);
 }
@@ -99,7 +99,7 @@ export function mergeAnswers(earlier: MemberAnswer, later: MemberAnswer): Member
 const NO_OBJECTION = 'No objection.';
 
 export interface PhaseResult extends MemberAnswer {
-  /** The member has not read the plan in this phase, so it has nothing against it. */
+  /** The member has not read the project plan in this phase, so it has nothing against it. */
   readonly isPass?: true;
   readonly draft?: councils.Draft;
 }

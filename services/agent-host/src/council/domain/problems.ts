@@ -1,4 +1,4 @@
-/** What a host finds in a plan before the members vote on it. */
+/** What a host finds in a project plan before the members vote on it. */
 import { type briefs, councils } from '@whoosh/contracts';
 import {
   type Documents,
@@ -13,7 +13,7 @@ const OUTPUT_CHARACTERS_MAX = 600;
 
 export interface PlanContext {
   readonly folder: string;
-  /** The plan that this council revises or amends. Empty for the first council. */
+  /** The project plan that this council revises or amends. Empty for the first council. */
   readonly present: Documents;
   readonly steps: briefs.PlanningInput['steps'];
 }

@@ -13,7 +13,7 @@ import { reviewItemsExample, reviewItemsSection } from './review-items-prompt.ts
 import { type AnsweredReviewItem } from './review-items.ts';
 
 const BRIEF_CHARACTERS_MAX = 100_000;
-/** In the facts for programs. The section of the points has the whole text. */
+/** This limit applies to a review item in the facts for programs. The section of the points has the whole text. */
 const REVIEW_ITEM_CHARACTERS_MAX = 500;
 const NOTES_MAX = 20;
 
@@ -26,7 +26,7 @@ export interface CouncilPrompt extends Omit<FormatFacts, 'folder'> {
   /** All that the members have answered in this council. */
   readonly answers: readonly councils.Answer[];
   readonly problems: readonly Problem[];
-  /** The documents of the present plan that a revision or an amendment has changed so far. */
+  /** The documents of the present project plan that a revision or an amendment has changed so far. */
   readonly changed: readonly ArtifactKind[];
   /** What other members have written into the files of this author. */
   readonly drafts?: Documents;
@@ -110,7 +110,7 @@ export function isWriting({ phase }: Assignment): boolean {
   return phase === 'propose' || phase === 'revise';
 }
 
-/** Only the first author asks, before the plan is written. */
+/** Only the first author asks, before the project plan is written. */
 export function mayAsk({ assignment, role, input }: Pick<CouncilPrompt, 'assignment' | 'role' | 'input'>) {
   const [first] = AUTHORS.keys();
   return input.may_ask && role === first && assignment.phase === 'propose' && assignment.round === 1;
@@ -297,7 +297,7 @@ export interface Lacking {
   readonly doubts?: readonly Problem[];
   readonly points?: readonly number[];
   readonly votes?: readonly ArtifactKind[];
-  /** In the JSON object of its last message. */
+  /** The mistakes in the JSON object of the member's last message. */
   readonly mistakes?: readonly string[];
 }
 

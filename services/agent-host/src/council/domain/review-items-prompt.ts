@@ -3,7 +3,7 @@ import { type briefs } from '@whoosh/contracts';
 import { limited, marked } from '../../prompts/marked.ts';
 import { type AnsweredReviewItem } from './review-items.ts';
 
-/** For all points together, so that many long ones leave room for the work. */
+/** This limit applies to all review items together, so that many long ones leave room for the work. */
 const REVIEW_ITEMS_CHARACTERS_MAX = 100_000;
 
 const KINDS: Readonly<Record<briefs.Point['kind'], string>> = {

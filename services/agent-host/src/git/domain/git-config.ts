@@ -33,7 +33,7 @@ export function globalConfig({ author, serverUrls, relayUrl, hasLfs }: GitAccess
 
 export interface Origin {
   readonly url: string;
-  /** Then git fetches the contents of old files when it needs them. */
+  /** In a partial clone, git fetches the contents of old files when it needs them. */
   readonly isPartial: boolean;
 }
 

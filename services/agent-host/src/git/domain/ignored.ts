@@ -9,7 +9,7 @@ const CACHES = [
   '**/target/debug/ **/target/release/ **/target/CACHEDIR.TAG **/target/.rustc_info.json .DS_Store',
 ].flatMap((line) => line.split(' '));
 
-/** For `.git/info/exclude`. Tracked files, `git add --force` and a negation in `.gitignore` override it. */
+/** The content of `.git/info/exclude`. Tracked files, `git add --force` and a negation in `.gitignore` override it. */
 export const EXCLUDED = `${[...AGENT_FILES, ...CACHES].join('\n')}\n`;
 
 export function isAgentFile(path: string): boolean {

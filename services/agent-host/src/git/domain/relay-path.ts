@@ -2,7 +2,7 @@
 export interface RelayPath {
   readonly key: string;
   readonly repository: string;
-  /** With the query. */
+  /** The rest of the path includes the query. */
   readonly rest: string;
 }
 

@@ -2,7 +2,7 @@ import { planDifferences } from '../../results/plan-differences.ts';
 import { type Prepared } from '../../round/prepare.ts';
 import { type Round } from '../../round/round.ts';
 
-/** Where the change of this head leaves the plan that a person has accepted. */
+/** Where the change of this head leaves the task plan that a person has accepted. */
 export async function comparePlan(
   { git }: Round,
   { branch }: Prepared,

@@ -275,7 +275,7 @@ class Executor {
     throw new RoundFailure('The base of the pull request changes all the time, so the agent cannot push.');
   }
 
-  /** After the turn in which the agent should resolve the conflicts. */
+  /** Abandons a merge whose conflicts the agent has not resolved in its turn. */
   async #endMerge(merge: MergeConflicts): Promise<void> {
     const { branch } = this.#prepared;
     this.#needsSetup = true;

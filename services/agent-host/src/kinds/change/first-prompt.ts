@@ -10,7 +10,7 @@ import { readPullChange } from '../../round/pull-request.ts';
 import { applyReproduction, mayGiveUp } from '../reproduction.ts';
 import { type Round } from '../../round/round.ts';
 
-/** For a new session of an executor. The checkout gets the test of an earlier reproduction. */
+/** Returns the prompt for a new session of an executor. The checkout gets the test of an earlier reproduction. */
 export async function firstPrompt(
   round: Round,
   prepared: Prepared,

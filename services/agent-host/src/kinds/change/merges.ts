@@ -3,7 +3,6 @@ import { pathList } from '@whoosh/stdx';
 import { type MergeConflicts } from '../../branch/domain/conflicts.ts';
 import { type Prepared } from '../../round/prepare.ts';
 import { type Round, RoundFailure } from '../../round/round.ts';
-import { saveProgress } from './save-work.ts';
 
 interface Listener {
   /** A merge has changed the files of the checkout. */

@@ -7,7 +7,7 @@ export interface Versions {
   readonly updated: string | undefined;
   /** The present base branch. */
   readonly base: string | undefined;
-  /** When the round began. What a person has changed until then is not the agent's doing. */
+  /** The text of the file when the round began. What a person has changed until then is not the agent's doing. */
   readonly begun: string | undefined;
   readonly head: string | undefined;
 }

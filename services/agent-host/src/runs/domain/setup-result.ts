@@ -1,4 +1,4 @@
-/** What a trial of the setup reports. It has no change to compare, so each failure is one of the default branch. */
+/** What a setup run reports. It has no change to compare, so each failure is one of the default branch. */
 import { type environments, type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { type Step } from '@whoosh/verifier';

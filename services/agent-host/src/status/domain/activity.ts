@@ -2,7 +2,7 @@ import { backbeat, claimedWork } from '@whoosh/contracts';
 
 /** The paths that an agent has changed in its round. */
 export interface FilesInWork {
-  /** As `TaskWork.claims` names it. */
+  /** The repository has the name that `TaskWork.claims` gives it. */
   readonly repository: string;
   readonly paths: readonly string[];
 }
@@ -10,11 +10,11 @@ export interface FilesInWork {
 /** What the host does at this moment. The StatusClaims report it. */
 export interface Activity {
   readonly state: 'idle' | 'planning' | 'executing' | 'reviewing' | 'blocked' | 'completed';
-  /** Of an agent that gets one task after another. */
+  /** Only an agent that gets one task after another names its task. */
   readonly taskId?: string;
-  /** Such as the tool that the coding agent uses. */
+  /** The notes name, for example, the tool that the coding agent uses. */
   readonly notes?: string;
-  /** The finished share of the coding agent's own plan. Null when it has no plan. */
+  /** The finished share of the coding agent's to-do list. Null when it has none. */
   readonly progress?: number | null | undefined;
   /** The time since the last activity of the coding agent. Undefined while it has no turn. */
   readonly quietMs?: () => number | undefined;
@@ -57,7 +57,7 @@ export function promiseOf(
   return { dueAtMs, beat, dueBeat: Math.max(0, beat.index + beats) };
 }
 
-/** The StatusClaim of an activity. It has no promise without an estimate, and no progress without a plan. */
+/** The StatusClaim of an activity. It has no promise without an estimate, and no progress without a to-do list. */
 export function claimOf(
   activity: Activity,
   { taskId, promise }: { readonly taskId: string | undefined; readonly promise: BeatPromise | undefined },

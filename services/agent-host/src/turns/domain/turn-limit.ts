@@ -3,7 +3,7 @@ const MINUTE_MS = 60_000;
 
 export interface TurnLimits {
   readonly turnMinutes: number;
-  /** For the turns of all rounds together. */
+  /** This limit applies to the turns of all rounds together. */
   readonly taskMinutes: number;
 }
 

@@ -14,7 +14,7 @@ import { type Shared } from '../../tasks/shared.ts';
 /** Of all repositories. The checks of a whole organisation must leave the machine to tasks. */
 const TRIALS_AT_ONCE_MAX = 2;
 const RETRY_MS = 60_000;
-const IS_TRIAL = sql<boolean>`kind = 'setup' and head is null`;
+const IS_SETUP_RUN = sql<boolean>`kind = 'setup' and head is null`;
 
 type Recognised = Pick<organisations.Introduction, 'recognised' | 'checks' | 'problem'>;
 
@@ -30,10 +30,10 @@ export function introduceRepository(
     const conditions =
       found.checks.length === 0 ? undefined : await bus.call(upkeep.getConditions, {}).catch(() => undefined);
     const isQueued = conditions?.is_isolated === true;
-    const trial = db
+    const setupRun = db
       .insertInto('repository_trials')
       .values({ repository_id: id, due_at: new Date(clock.now()) });
-    if (isQueued) await trial.onConflict((conflict) => conflict.doNothing()).execute();
+    if (isQueued) await setupRun.onConflict((conflict) => conflict.doNothing()).execute();
     return {
       ...found,
       labels: missingLabels([], labelSet).map(({ name }) => name),
@@ -72,16 +72,16 @@ export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared)
           created_at,
           (select jsonb_path_query_array(report, '$.checks[*].cause') from repositories
             where repositories.id = repository_id and problems -> 'setup' is null)
-        from environment_runs where ${IS_TRIAL}
+        from environment_runs where ${IS_SETUP_RUN}
       ) as each order by repository_id, at desc`.execute(db);
-    // A trial with a problem of the setup is outdated once a later run has removed the mark "not set up".
+    // A setup run with a problem of the setup is outdated once a later run has removed the mark "not set up".
     const current = rows.filter(
       ({ causes }) => !causes?.some((cause) => isSetupProblem({ status: 'could_not_run', cause })),
     );
     return { items: current.map(({ repository_id: id, status }) => ({ repository_id: id, status })) };
   });
   const mayStart = (now: number) => sql<boolean>`due_at <= ${new Date(now)}
-    and (select count(*) from environment_runs where not is_released and ${IS_TRIAL}) < ${TRIALS_AT_ONCE_MAX}`;
+    and (select count(*) from environment_runs where not is_released and ${IS_SETUP_RUN}) < ${TRIALS_AT_ONCE_MAX}`;
   const lock = lockFor('monitor-scans');
   const startNext = async (): Promise<void> => {
     const now = clock.now();

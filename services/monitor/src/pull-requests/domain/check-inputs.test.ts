@@ -18,12 +18,12 @@ const ALL = Object.keys(RESULTS);
 test.for<[string, Partial<CheckInputs & LaterEvents>, string[]]>([
   ['time alone', { at: 1 }, []],
   ['a push to the base', { baseCommit: 'b' }, ['noDatabase']],
-  ['a passed trial', { hasPassedTrial: true }, ['noDatabase']],
+  ['a passed setup run', { hasPassedSetupRun: true }, ['noDatabase']],
   ['another environment', { environment: 'two' }, ALL],
   ['another base', { baseBranch: 'release' }, ALL.slice(1)],
   ['a rewritten base', { isRewritten: true }, ALL.slice(1)],
   ['a commit that only the head still has', { isForeign: true }, ALL.slice(1)],
 ])('%s outdates only the results that depend on it', ([, change, outdated]) => {
-  const now = { ...inputs, isRewritten: false, hasPassedTrial: false, ...change };
+  const now = { ...inputs, isRewritten: false, hasPassedSetupRun: false, ...change };
   expect(ALL.filter((name) => isOutdated({ inputs, checks: RESULTS[name] }, now, now))).toEqual(outdated);
 });

@@ -23,8 +23,8 @@ export interface CheckedWith {
 export interface LaterEvents {
   /** The base no longer has the commit that it had then. */
   readonly isRewritten: boolean;
-  /** A trial of the setup has passed. Only this shows that an operator has repaired the machine. */
-  readonly hasPassedTrial: boolean;
+  /** A setup run has passed. Only this shows that an operator has repaired the machine. */
+  readonly hasPassedSetupRun: boolean;
 }
 
 /** Whether something outside of the pull request has prevented a verdict. */
@@ -38,5 +38,5 @@ export function isOutdated({ inputs, checks }: CheckedWith, now: CheckInputs, si
   if (checks?.length === 0) return false;
   if (inputs.baseBranch !== now.baseBranch || inputs.isForeign !== now.isForeign || since.isRewritten)
     return true;
-  return awaitsRepair(checks) && (inputs.baseCommit !== now.baseCommit || since.hasPassedTrial);
+  return awaitsRepair(checks) && (inputs.baseCommit !== now.baseCommit || since.hasPassedSetupRun);
 }

@@ -123,7 +123,7 @@ export function endRenewal(
   return { ...ended, proof: { ...kept, ...found, weakened } };
 }
 
-/** A host or monitor of an earlier version takes the run for a trial of the default branch. */
+/** A host or monitor of an earlier version takes the run for a setup run of the default branch. */
 function isAbout(
   report: environments.RunReport | null | undefined,
   commit: string,

@@ -61,14 +61,14 @@ export async function needsRenewal(
     key: '',
     needsArchive: false,
   } as const;
-  const trial = awaitsRepair(checks) ? await runStore.newest(db, purpose) : undefined;
+  const setupRun = awaitsRepair(checks) ? await runStore.newest(db, purpose) : undefined;
   return isOutdated(checked, present, {
     isRewritten: await isRewritten(context.remote, inputs.baseCommit, present.baseCommit),
-    hasPassedTrial:
-      trial !== undefined &&
-      setupAfterRun(trial)?.cause === null &&
-      trial.createdAt > inputs.at &&
-      trial.createdAt <= present.at,
+    hasPassedSetupRun:
+      setupRun !== undefined &&
+      setupAfterRun(setupRun)?.cause === null &&
+      setupRun.createdAt > inputs.at &&
+      setupRun.createdAt <= present.at,
   });
 }
 

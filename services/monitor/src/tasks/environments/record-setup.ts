@@ -17,7 +17,7 @@ export async function recordSetup(
     await storeProblem(deps, repository, 'setup', state.cause ?? undefined);
 }
 
-/** After a trial of the setup has passed, the drafts that were not checked get another run. */
+/** After a setup run has passed, the drafts that were not checked get another run. */
 export async function makeDraftsDue(db: Connection, repositoryId: string, now: Instant): Promise<void> {
   await db
     .updateTable('task_attempts')

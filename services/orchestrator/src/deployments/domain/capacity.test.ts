@@ -183,7 +183,7 @@ test('whatever runs, stops or is busy, the maximum holds', () => {
   );
 });
 
-test('an install starts although tasks and trials of the setup hold all their places, and the fifth one waits', () => {
+test('an install starts although tasks and setup runs hold all their places, and the fifth one waits', () => {
   const ofRun = (role: string, number: number, ...inputs: readonly string[]): Deployment => ({
     ...ofTeam(`${role}${number}`, `${role}${number}`, ...inputs),
     ownerKind: 'run',

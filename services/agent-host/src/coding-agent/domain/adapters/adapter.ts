@@ -13,7 +13,7 @@ export interface AdapterPlace {
 export interface Launch {
   readonly arguments?: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
-  /** By absolute path. */
+  /** The contents of the files to write, by absolute path. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -30,9 +30,9 @@ export interface Adapter {
   readonly launch?: (place: AdapterPlace) => Launch;
   /** The `_meta` of a new or loaded session. */
   readonly meta?: (place: AdapterPlace) => Readonly<Record<string, unknown>>;
-  /** It asks through the hook of Codex, and not through ACP. */
+  /** The agent asks through the hook of Codex, and not through ACP. */
   readonly hasHook?: boolean;
-  /** Its launch names the MCP servers that have an address, so they are not sent over ACP. */
+  /** The launch of the agent names the MCP servers that have an address, so they are not sent over ACP. */
   readonly hasMcpAddresses?: boolean;
   /** The variable for a folder of its own for sockets. The path of the home folder is too long for them. */
   readonly socketsVariable?: string;

@@ -16,7 +16,7 @@ const ADAPTERS: readonly Adapter[] = [
     mode: 'always-ask',
     socketsVariable: 'TMUX_TMPDIR',
   },
-  // These two ask only with the settings that their known agents bring.
+  // The next two programs ask only with the settings that their known agents bring.
   {
     name: 'OpenCode',
     program: 'opencode',

@@ -20,7 +20,7 @@ export const claude: Adapter = {
         ],
         // A request does not name the folder of the shell, so each command must begin in the checkout.
         env: { CLAUDE_BASH_MAINTAIN_PROJECT_WORKING_DIR: '1' },
-        // These have priority over the settings of the repository, whose rules and hooks could allow a tool without a request.
+        // These settings have priority over the settings of the repository, whose rules and hooks could allow a tool without a request.
         settings: {
           permissions: { ask: ['*'] },
           disableAllHooks: true,

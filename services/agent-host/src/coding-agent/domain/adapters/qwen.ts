@@ -7,7 +7,7 @@ const SETTINGS = {
   tools: {
     disabled: ['web_fetch', 'ask_user_question', 'enter_plan_mode', 'exit_plan_mode', 'enter_worktree'],
   },
-  // Each of these calls a model after a turn, for a person's next prompt or next session.
+  // Each of these features calls a model after a turn, for a person's next prompt or next session.
   ui: { enableFollowupSuggestions: false },
   memory: { enableManagedAutoMemory: false, enableManagedAutoDream: false, enableAutoSkill: false },
   experimental: { emitToolUseSummaries: false },

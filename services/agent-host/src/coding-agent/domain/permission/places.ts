@@ -11,11 +11,11 @@ export interface Disk {
 /** What one coding agent may use. */
 export interface Scope {
   readonly checkout: string;
-  /** Its other folders, such as its home folder. */
+  /** The agent's other folders, such as its home folder. */
   readonly folders: readonly string[];
-  /** It may read and run the files in these folders, such as toolchains. */
+  /** The agent may read and run the files in these folders, such as toolchains. */
   readonly readableFolders?: readonly string[];
-  /** Its environment. With the operator's login, `HOME` is not one of its folders. */
+  /** The agent's environment. With the operator's login, `HOME` is not one of its folders. */
   readonly variables: Readonly<Record<string, string>>;
   /** A sandbox keeps it from all other files and hosts, so paths and commands need no check. */
   readonly isConfined?: boolean;
@@ -23,7 +23,7 @@ export interface Scope {
   readonly mcpServers: readonly string[];
   /** The repository's settings add folders to each search that names no folder. */
   readonly hasWideSearch?: boolean;
-  /** It may neither write files nor run programs, apart from a few that read. */
+  /** The agent may neither write files nor run programs, apart from a few that read. */
   readonly onlyReads?: boolean;
   readonly disk: Disk;
 }

@@ -57,7 +57,7 @@ export function readFindings(message: string, criteria: readonly project.Criteri
   };
 }
 
-/** Of several verdicts about one criterion, a failure counts. `met` without evidence is only a claim. */
+/** A failure wins among several verdicts about one criterion. `met` without evidence is only a claim. */
 function findVerdict({ criteria }: TrialAnswer, criterion: string): Verdict {
   const all = criteria.filter((each) => isSame(each.criterion, criterion));
   const found = all.find(({ verdict }) => verdict === 'not_met') ?? all[0];

@@ -6,7 +6,7 @@ export interface Run {
   readonly id: string;
   readonly repositoryId: string;
   readonly kind: environments.RunKind;
-  /** Empty for a trial of the setup. With `head`, it is the id of the run. */
+  /** Empty for a setup run. With `head`, it is the id of the run. */
   readonly key: string;
   /** A run of the kind `setup` checks this head of the task's pull request or project. Released clients know no kind for that. */
   readonly head?: environments.RunHead | undefined;

@@ -52,7 +52,7 @@ test('work that has not run the checks removes no mark', () => {
   expect(ofRun({}, { ...HEAD, branch: 'main' })).toBeUndefined();
 });
 
-test('without checks, the steps of a trial decide', () => {
+test('without checks, the steps of a setup run decide', () => {
   const step = {
     name: 'setup',
     run: 'make',

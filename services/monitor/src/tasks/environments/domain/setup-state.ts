@@ -42,7 +42,7 @@ export function setupAfterRun({
     return isIgnored ? undefined : judge(head.base_branch, checks, head.branch !== head.base_branch);
   }
   const isUnprepared = steps.some(({ status, is_guessed: isGuessed }) => status === 'failed' && !isGuessed);
-  // A trial gives no cause to a failure that pull requests go on with, such as that of a recognised linter.
+  // A setup run gives no cause to a failure that pull requests go on with, such as that of a recognised linter.
   const deciding = checks.some(isPassed) ? checks.filter(({ cause }) => cause !== undefined) : checks;
   return (
     judge(branch, deciding, !isUnprepared) ?? (isUnprepared ? { branch, cause: 'preparation' } : undefined)
