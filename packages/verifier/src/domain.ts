@@ -3,7 +3,7 @@ export { unmet } from './checks/acceptance/domain/results.ts';
 export { Outcome } from './checks/domain/outcome.ts';
 export { describeStep, findBlockingStep } from './checks/domain/preparation.ts';
 export { isStaticCheck } from './checks/domain/static-checks.ts';
-export { checkResult } from './checks/domain/verdict.ts';
+export { judgeAlone } from './checks/domain/judge-alone.ts';
 export { endOfOutput } from './environment/domain/end-of-output.ts';
 export { type Variables } from './environment/domain/variables.ts';
 export { type Author, type Commit, commitObject, type NewCommit } from './git/domain/commit-object.ts';

@@ -7,7 +7,7 @@ export { type CheckRun, type Checks, type CommitRun } from './checks/types.ts';
 export { listUncovered } from './checks/uncovered-code.ts';
 export { createEnvironment } from './environment/environment.ts';
 export { buildInstall } from './environment/install/build-install.ts';
-export { machineSandbox } from './environment/machine-sandbox.ts';
+export { machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
 export { toolEnvironment } from './environment/machine.ts';
 export { findProgram, runProgram, shellWord } from './environment/programs.ts';
 export { createPythonLayer } from './environment/python-layer.ts';
@@ -33,11 +33,17 @@ export {
 export { describeProof, runProof, unrunTests } from './find-proof.ts';
 export { openLocalRepository } from './local/local-repository.ts';
 export { UserCheckout } from './local/user-checkout.ts';
+export {
+  type CheckoutEvidence,
+  type CheckoutOptions,
+  type Subject,
+  verifyCheckout,
+} from './local/verify-checkout.ts';
 export { type Findings, prove, withoutRuns } from './proof/prove.ts';
 export { type Commits, readChange } from './proof/read-change.ts';
 export { type OnPassed, startEarly } from './proof/start-early.ts';
 export { findBreakage } from './reproduction/find-breakage.ts';
 export { proveRepair } from './reproduction/prove-repair.ts';
 export { reproduce } from './reproduction/reproduce.ts';
-export { VerifierError } from './verifier-error.ts';
+export { InvalidInput, VerifierError } from './verifier-error.ts';
 export { findBrokenTests, openVerifier, verifyChange } from './verify.ts';

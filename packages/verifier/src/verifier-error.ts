@@ -2,3 +2,6 @@
 export class VerifierError extends Error {
   override readonly name = 'VerifierError';
 }
+
+/** The caller has named a checkout, a commit or a rules file that cannot be used. */
+export class InvalidInput extends VerifierError {}

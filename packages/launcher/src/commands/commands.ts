@@ -15,6 +15,15 @@ Other settings go into settings.env in that folder, or into the environment.
 Example:
   whoosh up --detach --gitea https://gitea.example.com --gitea-token-file token --agent claude --api-key-file key --repository acme/shop`;
 
+const PROVE_HELP = `
+The base is where the change has left the default branch. A commit that this branch has already is compared with its parent.
+Without a change, it shows how the repository is installed, and runs its checks. Your files, index and branches stay as they are.
+Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 unknown.
+
+Examples:
+  whoosh prove
+  whoosh prove 3f2a9c1 --markdown`;
+
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 export function addLauncherCommands(program: Command): void {
@@ -22,6 +31,7 @@ export function addLauncherCommands(program: Command): void {
     new Option('--checkout', 'use .whoosh and .env of this checkout, as make does').hideHelp(),
   );
   addUp(program);
+  addProve(program);
   addRunCommands(program);
   addServiceCommands(program);
   addDataCommands(program);
@@ -34,7 +44,8 @@ function run<Options>(command: Command, load: () => Promise<(options: Options) =
     const options = command.optsWithGlobals();
     const refused = { url: '--url', tokenFile: '--token-file', json: '--json' };
     for (const [key, flag] of Object.entries(refused)) {
-      if (options[key] === undefined || (key === 'json' && ['ps', 'link'].includes(command.name()))) continue;
+      if (options[key] === undefined || (key === 'json' && ['ps', 'link', 'prove'].includes(command.name())))
+        continue;
       throw new CliError(
         EXIT.usage,
         `${flag} is no option of ${command.name()}, which works on this machine.`,
@@ -109,6 +120,20 @@ function addUp(program: Command): void {
     .option('--no-input', 'never ask, also on a terminal')
     .addHelpText('after', UP_HELP);
   run(up, async () => (await import('./up.ts')).up);
+}
+
+function addProve(program: Command): void {
+  const prove = program
+    .command('prove')
+    .description('check and prove a change in this git checkout, without a server, key or model')
+    .argument('[commit]', 'default: the working tree, with its untracked files')
+    .option('--base <branch>', 'compare with this branch, tag or commit')
+    .option('--json', 'print JSON')
+    .option('--markdown', 'print the table as a pull request has it')
+    .option('--sandbox', 'run nothing unless the sandbox works')
+    .option('--no-sandbox', 'run the code of the repository as your user')
+    .addHelpText('after', PROVE_HELP);
+  run(prove, async () => (await import('./prove.ts')).prove);
 }
 
 function addServiceCommands(program: Command): void {

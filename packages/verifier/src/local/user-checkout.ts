@@ -1,7 +1,7 @@
 import { copyFile, stat, utimes } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { git, GitError, type GitOptions } from '../git/git.ts';
-import { VerifierError } from '../verifier-error.ts';
+import { InvalidInput } from '../verifier-error.ts';
 
 /** A hook gets these variables. They would make git ignore the folder in which it runs. */
 const REPOSITORY_VARIABLE = /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|PREFIX|COMMON_DIR|OBJECT_DIRECTORY)$/;
@@ -26,7 +26,7 @@ export class UserCheckout {
     const args = ['rev-parse', '--path-format=absolute', '--show-toplevel', '--git-common-dir'];
     const output = await new UserCheckout(folder, '', signal).run(args).catch((cause: unknown) => {
       if (!(cause instanceof GitError) || signal.aborted) throw cause;
-      throw new VerifierError(
+      throw new InvalidInput(
         `Git cannot open a checkout in ${folder}: ${cause.stderr.replace(/^fatal: /, '').trim()}`,
       );
     });
@@ -58,16 +58,15 @@ export class UserCheckout {
       accept: [0, 1, 128],
     });
     const refs = await this.readRefs();
-    return (
-      [declared, ...USUAL_BASES.map((name) => `origin/${name}`)].find((name) =>
-        refs.has(`refs/remotes/${name}`),
-      ) ?? USUAL_BASES.find((name) => refs.has(`refs/heads/${name}`))
+    const remote = [declared, ...USUAL_BASES.map((name) => `origin/${name}`)].find((name) =>
+      refs.has(`refs/remotes/${name}`),
     );
+    return remote ?? USUAL_BASES.find((name) => refs.has(`refs/heads/${name}`));
   }
 
   /**
-   * Writes what `git add --all` would stage as a tree of another repository, with a copy of the index. Returns the tree, and the untracked
-   * folders that it leaves out because they are repositories of their own.
+   * Writes what `git add --all` would stage as a tree of another repository, with a copy of the index. Returns the tree, and the folders
+   * whose uncommitted files it leaves out: submodules, and other repositories inside this one.
    *
    * @param target the folder of a repository that borrows the objects of this one
    * @param excluded patterns for untracked files, in addition to those of `.gitignore`
@@ -85,7 +84,7 @@ export class UserCheckout {
       await utimes(env.GIT_INDEX_FILE, times.atime, times.mtime);
     }
     if ((await this.run(['ls-files', '--unmerged'], { env })) !== '')
-      throw new VerifierError('The checkout has unresolved conflicts. Resolve them first, or name a commit.');
+      throw new InvalidInput('The checkout has unresolved conflicts. Resolve them first, or name a commit.');
     await this.run(['add', '--update'], { env });
     const listing = [
       'ls-files',
@@ -97,9 +96,15 @@ export class UserCheckout {
     const others = (await this.run(listing, { env, hasPaths: true })).split('\0').slice(0, -1);
     const input = others.map((path) => (path.endsWith('/') ? '' : `${path}\0`)).join('');
     await this.run(['update-index', '--add', '--remove', '--replace', '-z', '--stdin'], { env, input });
+    // All other files are staged now.
+    const submodules = (
+      await this.run(['diff', '--name-only', '--ignore-submodules=none', '-z'], { env, hasPaths: true })
+    )
+      .split('\0')
+      .slice(0, -1);
     return {
       tree: await this.run(['write-tree', '--missing-ok'], { env }),
-      leftOut: others.filter((path) => path.endsWith('/')),
+      leftOut: [...others.filter((path) => path.endsWith('/')), ...submodules],
     };
   }
 

@@ -1,8 +1,8 @@
 /** What a setup run reports. It has no change to compare, so each failure is one of the default branch. */
-import { type environments, type work } from '@whoosh/contracts';
+import { type environments } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { type Step } from '@whoosh/verifier';
-import { checkResult, describeStep, findBlockingStep, type Outcome } from '@whoosh/verifier/domain';
+import { judgeAlone, describeStep, findBlockingStep, type Outcome } from '@whoosh/verifier/domain';
 import { type RunResult } from './run-result.ts';
 
 const PATHS_SHOWN_MAX = 5;
@@ -26,7 +26,7 @@ export function setupResult(
   const failedSteps = steps.filter(({ status }) => status === 'failed');
   const ofSteps = failedSteps.map(describeStep);
   const results = checks.map((check) =>
-    resultOnBase(check, outcomes.get(check), missing, findBlockingStep(failedSteps)),
+    judgeAlone(check, outcomes.get(check), missing, findBlockingStep(failedSteps)),
   );
   // Pull requests go on without a recognised linter that cannot run, so it is no problem of the setup.
   if (checks.some(({ isLinter }) => !isLinter))
@@ -65,26 +65,4 @@ export function setupResult(
       ],
     },
   };
-}
-
-function resultOnBase(
-  check: Check,
-  outcome: Outcome | undefined,
-  missing: readonly string[],
-  blocking: Step | undefined,
-): work.CheckResult {
-  const { name } = check;
-  if (outcome === undefined)
-    return {
-      name,
-      status: 'could_not_run',
-      cause: 'preparation',
-      exit_code: null,
-      output: '',
-      ...(blocking && { note: describeStep(blocking) }),
-    };
-  // Compared with itself, the commit gets the result that a change without effect would get.
-  const base = { outcome: { ...outcome, rewritten: undefined }, missing };
-  const { base_output: _, known_failures: __, ...result } = checkResult(check, outcome, missing, base);
-  return result.status === 'failed_before' ? { ...result, status: 'failed' } : result;
 }

@@ -1,0 +1,73 @@
+/** `whoosh prove`: the checks and the proof of a pull request, for a checkout on this machine. */
+import { constants } from 'node:os';
+import { CliError, EXIT } from '@whoosh/cli/error';
+import { plainText } from '@whoosh/cli/plain-text';
+import { ConfigError } from '@whoosh/lifecycle/config';
+import { maskSecrets } from '@whoosh/stdx';
+import { type CheckoutEvidence, InvalidInput, UserCheckout, verifyCheckout } from '@whoosh/verifier';
+import { printOnStderr, printOnStdout } from '../progress.ts';
+import { showCommands } from '../prove/command-progress.ts';
+import {
+  describeSubject,
+  jsonReport,
+  markdownReport,
+  overallResult,
+  terminalReport,
+} from '../prove/domain/report.ts';
+import { openMachine } from '../prove/machine.ts';
+import { messageOf } from '../run/print-error.ts';
+
+interface Options {
+  readonly args: readonly string[];
+  readonly base?: string;
+  readonly json?: boolean;
+  readonly markdown?: boolean;
+  readonly sandbox?: boolean;
+}
+
+const EXIT_UNKNOWN = EXIT.unavailable;
+/** A shell reports a signal as this number plus the number of the signal. */
+const EXIT_SIGNAL = 128;
+
+export async function prove(options: Options): Promise<void> {
+  if (options.json && options.markdown) throw new CliError(EXIT.usage, 'Choose either --json or --markdown.');
+  const stop = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.on(name, () => stop.abort(new CliError(EXIT_SIGNAL + constants.signals[name], 'Stopped.')));
+  const { evidence, isConfined } = await verify(options, stop.signal).catch((cause: unknown) => {
+    stop.signal.throwIfAborted();
+    // An error of this machine says nothing about the change, so it must not look like a failed check.
+    throw new CliError(
+      cause instanceof InvalidInput || cause instanceof ConfigError ? EXIT.usage : EXIT_UNKNOWN,
+      messageOf(cause),
+    );
+  });
+  stop.signal.throwIfAborted();
+  const format = options.markdown ? markdownReport : terminalReport;
+  printOnStdout(options.json ? jsonReport(evidence, isConfined) : plainText(maskSecrets(format(evidence))));
+  const result = overallResult(evidence);
+  if (result !== 'passed')
+    throw new CliError(result === 'failed' ? EXIT.failed : EXIT_UNKNOWN, `\nResult: ${result}`);
+  printOnStderr(`\nResult: ${result}`);
+}
+
+async function verify(
+  { args: [commit], base, sandbox }: Options,
+  signal: AbortSignal,
+): Promise<{ evidence: CheckoutEvidence; isConfined: boolean }> {
+  const say = (text: string): void => printOnStderr(plainText(text));
+  const checkout = await UserCheckout.open(process.cwd(), signal);
+  await using resources = new AsyncDisposableStack();
+  const machine = await openMachine({ checkout: checkout.folder, sandbox, say }, resources);
+  const evidence = await verifyCheckout(checkout, {
+    ...machine,
+    commit,
+    base,
+    signal,
+    transcript: resources.use(showCommands(say)),
+    onStart: (subject) => say(`${describeSubject(subject)}\n`),
+  });
+  await machine.cache.trim(signal);
+  say('');
+  return { evidence, isConfined: machine.isolation.isConfined };
+}

@@ -1,0 +1,126 @@
+/** What `whoosh prove` prints. The rows and their verdicts are those of a pull request. */
+import { type work } from '@whoosh/contracts';
+import { CHECK_CAUSES, isBlocking } from '@whoosh/contracts/check-verdicts';
+import {
+  notCheckedLead,
+  PLAIN,
+  runReport,
+  runRows,
+  shortCommit,
+  type Verdict,
+} from '@whoosh/pull-request-text';
+import { maskSecrets } from '@whoosh/stdx';
+import { type CheckoutEvidence, type Subject } from '@whoosh/verifier';
+
+type Result = 'passed' | 'failed' | 'unknown';
+
+const RESULTS: Readonly<Record<Verdict['state'], Result>> = {
+  success: 'passed',
+  failure: 'failed',
+  pending: 'unknown',
+};
+const MARKS: Readonly<Record<Result, string>> = { passed: '✓', failed: '✗', unknown: '?' };
+
+function judgeRows(evidence: CheckoutEvidence): { name: string; result: Result; lines: readonly string[] }[] {
+  const hasFailed = evidence.checks.some(({ status }) => status === 'failed');
+  return runRows(evidence, PLAIN).map(([name, { state, lines }], index) => {
+    // The first row has the checks. One that could not run keeps a pull request from being merged, but it has not failed.
+    const isUndecided = index === 0 && state === 'failure' && !hasFailed;
+    return { name, result: isUndecided ? 'unknown' : RESULTS[state], lines };
+  });
+}
+
+export function overallResult(evidence: CheckoutEvidence): Result {
+  const results = new Set(judgeRows(evidence).map(({ result }) => result));
+  return results.has('failed') ? 'failed' : results.has('unknown') ? 'unknown' : 'passed';
+}
+
+function heading({ head, isUncommitted }: Subject): string {
+  return isUncommitted ? 'Working tree' : `Commit ${shortCommit(head)}`;
+}
+
+/** Says what is compared, and with which commands. */
+export function describeSubject(subject: Subject): string {
+  const { base, plan } = subject;
+  const steps = {
+    tools: plan.tools.map(({ spec, probe }) =>
+      probe === undefined ? spec : `${spec}, unless the machine has it`,
+    ),
+    install: plan.install ? [plan.install.run] : [],
+    services: plan.services.map(({ name, run }) => `${name}: ${run}`),
+    setup: plan.setup ? [plan.setup.run] : [],
+    checks: plan.checks.map(({ run }) => run),
+  };
+  return [
+    base
+      ? `${heading(subject)}, compared with ${base.name} at ${shortCommit(base.commit)}.`
+      : `${heading(subject)}: there is no change to prove, so only the checks run.`,
+    ...plan.recognised,
+    ...(base ? [] : columns(Object.entries(steps).map(([name, lines]) => [`  ${name}`, lines]))),
+  ].join('\n');
+}
+
+/** The table is last, where a terminal shows it without scrolling. */
+export function terminalReport(evidence: CheckoutEvidence): string {
+  const table = columns(
+    judgeRows(evidence).map(({ name, result, lines }) => [`${MARKS[result]} ${name}`, lines]),
+  );
+  const warnings = evidence.notices.map((notice) => `Warning: ${notice}`);
+  return [...evidence.checks.filter(isBlocking).map(describeCheck), ...warnings, table.join('\n')].join(
+    '\n\n',
+  );
+}
+
+function describeCheck({ name, output, note, cause, new_failures: added = [] }: work.CheckResult): string {
+  return [
+    `── ${name}`,
+    output.trimEnd().replaceAll(/^(?=.)/gm, '  '),
+    note,
+    added.length > 0 && `Fails only with the change: ${added.join(', ')}`,
+    cause && `Next step: ${CHECK_CAUSES[cause].nextStep}`,
+  ]
+    .filter(Boolean)
+    .join('\n');
+}
+
+function columns(rows: readonly (readonly [string, readonly string[]])[]): string[] {
+  const width = Math.max(...rows.map(([name]) => name.length)) + 2;
+  return rows.flatMap(([name, lines]) =>
+    lines
+      .flatMap((text) => text.trimEnd().split('\n'))
+      .map((line, index) => (index === 0 ? name : '').padEnd(width) + line),
+  );
+}
+
+export function markdownReport(evidence: CheckoutEvidence): string {
+  return [evidence.base && notCheckedLead(evidence.checks), runReport(heading(evidence), evidence)]
+    .filter(Boolean)
+    .join('\n\n');
+}
+
+/** `checks` and `proof` have the form of the REST API. */
+export function jsonReport(evidence: CheckoutEvidence, isConfined: boolean): string {
+  const { head, isUncommitted, base, plan, checks, proof, notices } = evidence;
+  const report = {
+    result: overallResult(evidence),
+    commit: isUncommitted ? null : head,
+    base: base?.commit ?? null,
+    sandbox: isConfined,
+    plan: {
+      recognised: plan.recognised,
+      tools: plan.tools.map(({ spec }) => spec),
+      install: plan.install?.run ?? null,
+      services: plan.services.map(({ name, run }) => ({ name, run })),
+      setup: plan.setup?.run ?? null,
+      checks: plan.checks.map(({ name, run }) => ({ name, run })),
+    },
+    checks,
+    proof,
+    notices,
+  };
+  return JSON.stringify(
+    report,
+    (_, value: unknown) => (typeof value === 'string' ? maskSecrets(value) : value),
+    2,
+  );
+}

@@ -1,0 +1,122 @@
+/** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
+import { type proof, type work } from '@whoosh/contracts';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { judgeAlone } from '../checks/domain/judge-alone.ts';
+import { findBlockingStep } from '../checks/domain/preparation.ts';
+import { type Verifier } from '../checks/types.ts';
+import { listUncovered } from '../checks/uncovered-code.ts';
+import { type CommitRules, planOf, planOfChange, readCommitRules } from '../environment/read-plan.ts';
+import { type Repository } from '../git/repository.ts';
+import { InvalidInput } from '../verifier-error.ts';
+import { openVerifier, type VerifierOptions, verifyChange } from '../verify.ts';
+import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
+import { openLocalRepository } from './local-repository.ts';
+import { type UserCheckout } from './user-checkout.ts';
+
+const RULES_FILE = '.whoosh.yaml';
+
+/** What is about to be verified. Without a change, `base` is undefined. */
+export interface Subject extends ChosenCommits {
+  readonly plan: EnvironmentPlan;
+}
+
+export interface CheckoutEvidence extends Subject {
+  readonly checks: readonly work.CheckResult[];
+  /** Null without a change. */
+  readonly proof: proof.Proof | null | undefined;
+}
+
+export interface CheckoutOptions
+  extends
+    WantedCommits,
+    Pick<
+      VerifierOptions,
+      'isolation' | 'cache' | 'slots' | 'folder' | 'run' | 'timeoutMs' | 'transcript' | 'signal' | 'log'
+    > {
+  /** Is called before any code of the repository runs. */
+  readonly onStart: (subject: Subject) => void;
+}
+
+/**
+ * The rules are those of the change, so that a person can try them before a commit. All else follows a pull request: the files of the base
+ * decide what is recognised, and only the base's install is cached. When nothing but the rules differs from the base, the checks run once,
+ * and no failure is excused.
+ */
+export async function verifyCheckout(
+  checkout: UserCheckout,
+  options: CheckoutOptions,
+): Promise<CheckoutEvidence> {
+  const local = await openLocalRepository(checkout, options);
+  const { repository } = local;
+  const chosen = await chooseCommits(checkout, repository, options);
+  const { head } = chosen;
+  const rules = await readCommitRules(repository, head);
+  if (typeof rules === 'string') throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${rules}.`);
+  const changed = (await repository.changes(chosen.base?.commit ?? head, head)).map(({ path }) => path);
+  const base = changed.some((path) => path !== RULES_FILE) ? chosen.base : undefined;
+  const basePlan = base ? await planOf(repository, base.commit, rules.file) : rules.plan;
+  const plan = await planOfChange(repository, head, { ...rules, plan: basePlan }, false);
+  const areNew = plan !== basePlan;
+  const notices = [
+    ...chosen.notices,
+    ...ruleNotices(rules, base !== undefined && changed.includes(RULES_FILE)),
+  ];
+  const subject = { ...chosen, base, plan, notices };
+  options.onStart(subject);
+  await using verifier = openVerifier({
+    ...options,
+    ...local,
+    plan,
+    repositoryKey: checkout.gitFolder,
+    defaultBranch: areNew ? undefined : { commit: base?.commit ?? head, plan },
+    timeoutMs: (rules.file.limits.turn_minutes ?? 0) * 60_000 || options.timeoutMs,
+    report: () => undefined,
+  });
+  const found = base
+    ? await verifyChange(verifier, {
+        base: base.commit,
+        head,
+        areNew,
+        proof: { title: await readTitle(repository, base.commit, head) },
+      })
+    : { ...(await checkAlone(verifier, subject)), proof: null };
+  return { ...subject, checks: found.checks, proof: found.proof, notices: [...notices, ...found.notices] };
+}
+
+/** The subject of the first commit stands for the title of a pull request. It tells whether the change is a bug fix. */
+async function readTitle(repository: Repository, base: string, head: string): Promise<string> {
+  return (
+    (await repository.line(['log', '--no-merges', '--format=%s', `${base}..${head}`])).split('\n').at(-1) ??
+    ''
+  );
+}
+
+function ruleNotices({ plan: { secrets, image }, notices }: CommitRules, hasChanged: boolean): string[] {
+  return [
+    ...notices,
+    ...(hasChanged
+      ? [`This run uses your changed \`${RULES_FILE}\`. A pull request uses that of its base.`]
+      : []),
+    ...(secrets.length > 0 ? [`The install runs without the secrets ${pathList(secrets)}.`] : []),
+    ...(image === undefined ? [] : [`The checks run on this machine, and not in the image \`${image}\`.`]),
+  ];
+}
+
+async function checkAlone(
+  { checks, all, background, repository }: Verifier,
+  { head, plan }: Subject,
+): Promise<Pick<CheckoutEvidence, 'checks' | 'notices'>> {
+  const run = await checks.runOn({ commit: head, checks: all }, background);
+  const results = all.map((check) =>
+    judgeAlone(check, run.outcomes.get(check), run.missing, findBlockingStep(run.failedSteps)),
+  );
+  const uncovered = listUncovered(plan, await repository.paths(head), run).map((name): work.CheckResult => ({
+    name,
+    status: 'could_not_run',
+    cause: 'uncovered',
+    exit_code: null,
+    output: '',
+  }));
+  return { checks: [...results, ...uncovered], notices: run.missing };
+}
