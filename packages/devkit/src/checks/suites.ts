@@ -25,6 +25,7 @@ export const MAIN_TESTS: readonly string[] = [
   integration('services/orchestrator', '{nats-auth,owners,registry,runs,slots,store,usage}'),
   integration('services/pulse', '{cluster,raft-port}'),
   integration('services/reverb', '{checkpoints,projection,windows}'),
+  'test/integration/prove.int.test.ts',
   'test/e2e/{main-workflow,project}.e2e.test.ts',
 ];
 

@@ -64,7 +64,7 @@ async function verify(
     commit,
     base,
     signal,
-    transcript: resources.use(showCommands(say)),
+    transcript: resources.use(showCommands(say, machine.isolation)),
     onStart: (subject) => say(`${describeSubject(subject)}\n`),
   });
   await machine.cache.trim(signal);

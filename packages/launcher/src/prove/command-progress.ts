@@ -7,7 +7,11 @@ const NEXT_LINE_EVERY_MS = 15_000;
 const ENDS = { done: 'ok', failed: 'fails' } as const;
 
 /** Prints a line at the end of each command, and now and then while it runs. Commands can run side by side. */
-export function showCommands(print: PrintLine): CheckoutOptions['transcript'] & Disposable {
+export function showCommands(
+  print: PrintLine,
+  isolation: CheckoutOptions['isolation'],
+): CheckoutOptions['transcript'] & Disposable {
+  const refusals = new Set<string>();
   const running = new Map<string, { readonly startedMs: number; timer: NodeJS.Timeout }>();
   return {
     newId: randomUUID,
@@ -23,6 +27,11 @@ export function showCommands(print: PrintLine): CheckoutOptions['transcript'] & 
       }
       function remind(): void {
         show('…');
+        // A package manager can try a refused host again for many minutes.
+        for (const reason of new Set(isolation.refusalsSince(0)).difference(refusals)) {
+          refusals.add(reason);
+          print(`The sandbox has refused a connection: ${reason}`);
+        }
         command.timer = setTimeout(remind, NEXT_LINE_EVERY_MS);
       }
       if (status === 'running') return;

@@ -10,6 +10,7 @@ import { Cache, type CheckoutOptions, machineSandbox, RunSlots, SandboxSettings 
 import { noSandbox, sandboxIsolation, SYSTEM_FOLDERS, TemporaryFolders } from '@whoosh/verifier/isolation';
 import { type PrintLine } from '../progress.ts';
 import { NoSandbox, workingBubblewrap } from '../servers/bubblewrap.ts';
+import { findRegistryNetworks } from '../system/registry-networks.ts';
 
 const Settings = SandboxSettings.extend({
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(5_120, { min: 1 }),
@@ -39,7 +40,11 @@ export async function openMachine(
   const backend =
     program &&
     machineSandbox({
-      settings: { ...settings, WHOOSH_SANDBOX_PROGRAM: program },
+      settings: {
+        ...settings,
+        WHOOSH_SANDBOX_PROGRAM: program,
+        WHOOSH_AGENT_EGRESS_NETWORKS: await chooseNetworks(settings, wanted.say),
+      },
       privateFolders: [root, wanted.checkout],
       log: log.child({}, { level: 'error' }),
     });
@@ -84,6 +89,16 @@ async function findSandbox({ sandbox, say }: Wanted): Promise<string | undefined
     if (sandbox) throw new NoSandbox(cause.message);
     return void say(`${UNCONFINED} ${cause.message}`);
   }
+}
+
+/** The first run should need no setting behind a package cache. Only the names of registries lead there, unless all hosts are allowed. */
+async function chooseNetworks(settings: SandboxSettings, say: PrintLine): Promise<string[]> {
+  const { WHOOSH_AGENT_EGRESS: mode, WHOOSH_AGENT_EGRESS_NETWORKS: given } = settings;
+  if (mode !== 'packages' || given.length > 0) return given;
+  const found = await findRegistryNetworks();
+  if (found.length > 0)
+    say(`It reaches the package registries at their internal address ${found.join(', ')}.`);
+  return found;
 }
 
 /** Also removes what killed runs have left. The data folder would not do: on macOS its path has a space, which breaks some builds. */

@@ -1,9 +1,8 @@
+import { IGNORED_PATTERNS } from '@whoosh/ecosystems';
+import { pathList } from '@whoosh/stdx';
 import { type Repository } from '../git/repository.ts';
 import { InvalidInput } from '../verifier-error.ts';
 import { type UserCheckout } from './user-checkout.ts';
-import { pathList } from '@whoosh/stdx';
-
-const CACHE_PATTERNS = ['node_modules/'];
 
 export interface WantedCommits {
   /** By default, the working tree with its untracked files. */
@@ -39,7 +38,7 @@ export async function chooseCommits(
     if (commit !== undefined) await checkout.fetchFiles(commit);
   if (tip !== undefined && wanted.commit !== undefined)
     return { head: tip, isUncommitted: false, base, notices: [] };
-  const { tree, leftOut } = await checkout.writeTree(repository.folder, CACHE_PATTERNS);
+  const { tree, leftOut } = await checkout.writeTree(repository.folder, IGNORED_PATTERNS);
   const notices =
     leftOut.length === 0
       ? []

@@ -1,7 +1,5 @@
 /** Decides whether agents run in a sandbox, and what they reach from there. An existing installation keeps what it has. */
-import { lookup } from 'node:dns/promises';
-import { setTimeout as delay } from 'node:timers/promises';
-import { isAllowedAddress } from '@whoosh/lifecycle/allowed-addresses';
+import { findRegistryNetworks } from '../../system/registry-networks.ts';
 import { NoSandbox, workingBubblewrap } from '../../servers/bubblewrap.ts';
 import { type Guide } from './guide.ts';
 import { type PrintLine } from '../../progress.ts';
@@ -10,15 +8,13 @@ import { type Env } from '../../run/dev-settings.ts';
 const SANDBOX = 'WHOOSH_SANDBOX';
 const EGRESS = 'WHOOSH_AGENT_EGRESS';
 const NETWORKS = 'WHOOSH_AGENT_EGRESS_NETWORKS';
-const REGISTRIES = ['registry.npmjs.org', 'pypi.org'];
-const LOOKUP_MS_MAX = 2_000;
 const SAMPLE_WITHOUT = 'The sample goes on without a sandbox.';
 
 /** @param isFirst whether this is the sample, or a first start that asks questions */
 export async function askSandbox(
   { home, flags, draft, dialog, say }: Guide,
   isFirst: boolean,
-  addressesOf: (host: string) => Promise<readonly string[]> = lookUp,
+  addressesOf?: (host: string) => Promise<readonly string[]>,
 ): Promise<void> {
   if (flags.sandbox !== undefined) draft.set({ [SANDBOX]: flags.sandbox ? 'on' : 'off' });
   if (!isFirst) return;
@@ -36,16 +32,10 @@ export async function askSandbox(
   ]);
   draft.set({ [EGRESS]: reach });
   if (draft.env[NETWORKS]) return;
-  const advice = networkAdvice(await Promise.all(REGISTRIES.map(addressesOf)).then((all) => all.flat()));
-  if (advice !== undefined) say('warn', `${advice} to ${home.settingsFile}, and start again.`);
-}
-
-/** A company's package cache can answer for the registries, at an internal address. */
-function networkAdvice(addresses: readonly string[]): string | undefined {
-  const internal = new Set(addresses.filter((address) => !isAllowedAddress(address, [])));
-  if (internal.size === 0) return undefined;
-  const networks = [...internal].map((address) => `${address}/32`).join(',');
-  return `The package registries have internal addresses here, so installs will fail. Add the line ${NETWORKS}=${networks}`;
+  const networks = (await findRegistryNetworks(addressesOf)).join(',');
+  if (networks === '') return;
+  const advice = `Add the line ${NETWORKS}=${networks} to ${home.settingsFile}, and start again.`;
+  say('warn', `The package registries have internal addresses here, so installs will fail. ${advice}`);
 }
 
 /** For `make demo`, which stores no answers. */
@@ -54,13 +44,6 @@ export async function sandboxOfDemo(env: Env, print: PrintLine): Promise<Env> {
   if (await canStart(env, (_, text) => print(text))) return { [SANDBOX]: 'on' };
   print(SAMPLE_WITHOUT);
   return {};
-}
-
-async function lookUp(host: string): Promise<readonly string[]> {
-  const found = lookup(host, { all: true, family: 4 }).catch(() => []);
-  return (await Promise.race([found, delay(LOOKUP_MS_MAX, [], { ref: false })])).map(
-    ({ address }) => address,
-  );
 }
 
 async function canStart(env: Env, say: Guide['say']): Promise<boolean> {

@@ -1,0 +1,115 @@
+/** The command `whoosh prove` as a process. The verifier's own tests have the forms of checkouts and changes. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { repositoryRoot } from '@whoosh/devkit';
+import { processesWith } from '@whoosh/lifecycle';
+import { until } from '@whoosh/testkit';
+import { expect, onTestFinished, test } from 'vitest';
+
+const WHOOSH = join(repositoryRoot, 'packages/launcher/src/main.ts');
+const testOf = (name: string, sum: string) =>
+  `require('node:test')('${name}', () => require('node:assert').ok(require('./add.js')${sum}));\n`;
+const TEST = { 'two.test.js': testOf('adds two', '(1, 2) === 3') };
+const FIX = { 'add.js': 'module.exports = (a, b) => a + b;\n' };
+
+function createCheckout() {
+  const root = mkdtempDisposableSync(join(tmpdir(), 'whoosh-prove-'));
+  onTestFinished(() => root.remove());
+  const cwd = join(root.path, 'shop');
+  mkdirSync(cwd);
+  const write = (files: Record<string, string>) =>
+    Object.entries(files).forEach(([path, content]) => writeFileSync(join(cwd, path), content));
+  write({
+    '.whoosh.yaml': `checks: [{ name: tests, run: '"${process.execPath}" --test' }]`,
+    'add.js': 'module.exports = (a, b) => a - b;\n',
+    'zero.test.js': testOf('adds zero', '(1, 0) === 1'),
+  });
+  const env = {
+    ...process.env,
+    XDG_CACHE_HOME: root.path,
+    GIT_CONFIG_GLOBAL: '/dev/null',
+    WHOOSH_AGENT_EGRESS: 'none',
+  };
+  execFileSync(
+    'sh',
+    ['-c', 'git init -qb main && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a'],
+    { cwd, env },
+  );
+  const start = (args: string[], more = {}) =>
+    spawn(process.execPath, [WHOOSH, 'prove', ...args], { cwd, env: { ...env, ...more } });
+  const prove = async (args: string[] = [], more = {}) => {
+    const child = start(args, more);
+    const [output, errors] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'close'),
+    ]);
+    return { code: child.exitCode, output, errors };
+  };
+  const runs = () => readdirSync(join(root.path, 'whoosh/prove')).filter((name) => name.startsWith('run-'));
+  return { cwd, write, start, prove, runs };
+}
+
+test('a test fails without its fix, and proves the fix in the sandbox', async () => {
+  const { write, prove, runs } = createCheckout();
+  write(TEST);
+  const failed = await prove(['--json', '--no-sandbox']);
+  expect([failed.code, JSON.parse(failed.output)]).toMatchObject([
+    1,
+    { result: 'failed', commit: null, sandbox: false, checks: [{ new_failures: ['adds two'] }] },
+  ]);
+  write(FIX);
+  const { code, output, errors } = await prove(['--sandbox']);
+  expect(output).toBe(`✓ Checks                     Passed: tests (2 passed)
+✓ Proof                      Fails before and passes now: adds two
+✓ Tests removed or weakened  None found
+`);
+  expect(errors).toMatch(/Working tree, compared with main[^]*fails tests on the base/);
+  expect([code, runs()]).toEqual([0, []]);
+});
+
+test('a change without a test has no proof', async () => {
+  const { write, prove } = createCheckout();
+  write(FIX);
+  const { code, output } = await prove(['--markdown']);
+  expect([code, output]).toEqual([1, expect.stringContaining('| Proof | **No proof:** no test |')]);
+});
+
+test('the sandbox hides the checkout, and a machine without one says so', async () => {
+  const { cwd, write, prove } = createCheckout();
+  write({ '.whoosh.yaml': `checks: [cat ${cwd}/.git/config]` });
+  const hidden = await prove();
+  expect([hidden.code, hidden.output]).toEqual([3, expect.stringContaining('? Checks  Not checked')]);
+  const broken = { WHOOSH_SANDBOX_PROGRAM: '/missing/bwrap' };
+  const { code, errors } = await prove([], broken);
+  expect([code, errors]).toEqual([
+    0,
+    expect.stringMatching(/^No sandbox: [^]*no change to prove[^]*checks +cat /),
+  ]);
+  expect(await prove(['--sandbox'], broken)).toMatchObject({ code: 3, output: '' });
+  expect(await prove(['--base', 'missing'])).toMatchObject({ code: 2, output: '' });
+});
+
+test('Ctrl-C ends the checks, and leaves no files', async () => {
+  const { cwd, write, start, runs } = createCheckout();
+  const mark = join(cwd, '../started');
+  write({ '.whoosh.yaml': `checks: ['printf %s $WHOOSH_RUN > ${mark}; sleep 600']` });
+  const child = start(['--no-sandbox']);
+  await until(() => existsSync(mark) && readFileSync(mark, 'utf8') !== '');
+  const processes = () => processesWith('WHOOSH_RUN', readFileSync(mark, 'utf8'));
+  expect(await processes()).not.toEqual([]);
+  child.kill('SIGINT');
+  await once(child, 'exit');
+  expect([child.exitCode, runs(), await processes()]).toEqual([130, [], []]);
+});
