@@ -79,18 +79,23 @@ test('a test fails without its fix, and proves the fix in the sandbox', async ()
   expect([code, runs()]).toEqual([0, []]);
 });
 
-test('a change without a test has no proof', async () => {
+test('a change without a test has no proof, and a check that cannot run is unknown', async () => {
   const { write, prove } = createCheckout();
   write(FIX);
   const { code, output } = await prove(['--markdown']);
   expect([code, output]).toEqual([1, expect.stringContaining('| Proof | **No proof:** no test |')]);
+  write({ '.whoosh.yaml': 'checks: [missing-runner]' });
+  expect(await prove()).toMatchObject({
+    code: 3,
+    output: expect.stringMatching(/^\? Checks +Not checked/m) as string,
+  });
 });
 
 test('the sandbox hides the checkout, and a machine without one says so', async () => {
   const { cwd, write, prove } = createCheckout();
   write({ '.whoosh.yaml': `checks: [cat ${cwd}/.git/config]` });
   const hidden = await prove();
-  expect([hidden.code, hidden.output]).toEqual([3, expect.stringContaining('? Checks  Not checked')]);
+  expect([hidden.code, hidden.output]).toEqual([1, expect.stringContaining('No such file')]);
   const broken = { WHOOSH_SANDBOX_PROGRAM: '/missing/bwrap' };
   const { code, errors } = await prove([], broken);
   expect([code, errors]).toEqual([

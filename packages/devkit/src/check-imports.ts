@@ -1,8 +1,23 @@
-/** A step of `make check`: no package or service in this folder has a circle of imports, and the floors of the monitor import only downwards. */
+/** A step of `make check`: no package or service in this folder has a circle of imports, and the floors of the monitor and the verifier import only downwards. */
 import { globSync, readFileSync } from 'node:fs';
 import { findViolations, type Floors, relativeImports } from './checks/import-graph.ts';
 
 const FLOORS: Floors = {
+  'packages/verifier/src': [
+    'index.ts',
+    'domain.ts',
+    'local',
+    'verify.ts',
+    'find-proof.ts',
+    'reproduction',
+    'proof',
+    'checks',
+    'environment',
+    'git',
+    'isolation',
+    'cache',
+    'verifier-error.ts',
+  ],
   'services/monitor/src': [
     'main.ts',
     'monitor.ts',

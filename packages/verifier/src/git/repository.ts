@@ -21,7 +21,7 @@ const DIFF = [
 
 /** The repository that has the history. */
 export interface ObjectSource {
-  /** The path of its folder `objects`. */
+  /** The folders with its objects, one per line. */
   readonly objects: string;
   /** The ids of its branches and tags, by their full names. */
   readonly refs: ReadonlyMap<string, string>;

@@ -45,7 +45,9 @@ export async function openLocalRepository(
     async checkOut(path, commit) {
       commits.set(path, commit);
       await deleteFolder(path);
-      return await checkOut(path, commit, { ...history, objects: join(folder, 'objects') }, git);
+      // Git LFS does not follow the alternates of an alternate.
+      const objects = `${join(folder, 'objects')}\n${history.objects}`;
+      return await checkOut(path, commit, { ...history, objects }, git);
     },
     async restore(path) {
       const [commit = 'HEAD', inside] = [commits.get(path), { checkout: path, cwd: path, hasPaths: true }];
@@ -73,12 +75,13 @@ async function readHistory(checkout: UserCheckout, git: GitRunner): Promise<Hist
     checkout.run(['-c', 'core.quotePath=false', 'count-objects', '-v']),
     readFile(join(checkout.gitFolder, 'shallow'), 'utf8').catch(() => undefined),
   ]);
-  git.isolation.share({ readable: [objects, ...(counts.match(/(?<=^alternate: ).+/gm) ?? [])] });
+  const readable = [objects, ...(counts.match(/(?<=^alternate: ).+/gm) ?? [])];
+  git.isolation.share({ readable });
   const config =
     format === 'sha1'
       ? ''
       : `[core]\n\trepositoryformatversion = 1\n[extensions]\n\tobjectformat = ${format}\n`;
-  return { checkout, objects, refs, config, shallow };
+  return { checkout, objects: readable.join('\n'), refs, config, shallow };
 }
 
 async function borrow(folder: string, history: History, git: GitRunner): Promise<Repository> {

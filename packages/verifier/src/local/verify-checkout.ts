@@ -118,5 +118,16 @@ async function checkAlone(
     exit_code: null,
     output: '',
   }));
-  return { checks: [...results, ...uncovered], notices: run.missing };
+  return { checks: [...results.map(withoutExcuse), ...uncovered], notices: run.missing };
+}
+
+/** A check in which nothing passes has failed on this commit, unless the environment explains that. */
+function withoutExcuse(result: work.CheckResult): work.CheckResult {
+  if (result.cause !== 'nothing_passes' || !result.exit_code) return result;
+  return {
+    ...result,
+    status: 'failed',
+    cause: undefined,
+    note: 'While nothing passes here, a pull request on this commit is "not checked".',
+  };
 }
