@@ -2,6 +2,9 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 
+// Without this cache, each worker, thread and program that runs from the sources would strip their types again.
+process.env['NODE_COMPILE_CACHE'] ??= `${import.meta.dirname}/.whoosh/cache/test-modules`;
+
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
 const globalSetup = ['packages/testkit/src/global-setup.ts'];
 const setupFiles = ['packages/testkit/src/file-setup.ts'];
@@ -22,6 +25,9 @@ const native = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
 };
+
+/** Starting a program copies the page tables of the worker, so a worker that starts many keeps its space for new objects small. */
+const startingPrograms = { ...native, execArgv: ['--max-semi-space-size=8'] };
 
 /** Much of a run is waiting, so three files at a time fill two cores. Projects that run together need the same number. */
 const WORKERS_WITH_SERVERS = 3;
@@ -70,7 +76,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          ...native,
+          ...startingPrograms,
           tags: [{ name: 'gitea', description: 'Needs the real Gitea instead of the in-memory forge' }],
           ...suiteFiles(
             '.int.test.ts',
@@ -88,7 +94,7 @@ export default defineConfig({
       {
         test: {
           name: 'verifier',
-          ...native,
+          ...startingPrograms,
           include: [VERIFIER_TESTS],
           exclude,
           setupFiles,
@@ -100,7 +106,7 @@ export default defineConfig({
       {
         test: {
           name: 'agents',
-          ...native,
+          ...startingPrograms,
           include: ['{packages,services}/*/test/**/*.agent.test.ts'],
           exclude,
           setupFiles,
@@ -171,7 +177,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          ...native,
+          ...startingPrograms,
           ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
           globalSetup,
           setupFiles,

@@ -32,6 +32,7 @@ export * from './provider/index.ts';
 export { quietLog } from './quiet-log.ts';
 export { refusedSubjects } from './refused-subjects.ts';
 export { startServiceProcess, type ServiceProcess } from './service-process.ts';
+export { sharePythonLayer } from './share-python-layer.ts';
 export { startNats } from './start-nats.ts';
 export type { TestNats, TestNatsOptions } from './start-nats.ts';
 export { startNatsCluster } from './start-nats-cluster.ts';

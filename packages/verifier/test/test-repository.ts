@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deleteFolder, killProcessesWith } from '@whoosh/lifecycle';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { quietLog } from '@whoosh/testkit';
+import { quietLog, sharePythonLayer } from '@whoosh/testkit';
 import { Cache } from '../src/cache/cache.ts';
 import { createEnvironment } from '../src/environment/environment.ts';
 import { type Workspace, type CommandEntry } from '../src/environment/types.ts';
@@ -57,7 +57,7 @@ export class TestRepository implements AsyncDisposable {
   readonly #origin: string;
   readonly #local: LocalRepository;
   readonly #isolation: Isolation;
-  readonly #environments = new AsyncDisposableStack();
+  readonly #resources = new AsyncDisposableStack();
 
   private constructor(folder: string, plan: EnvironmentPlan, local: LocalRepository, isolation: Isolation) {
     this.folder = folder;
@@ -65,6 +65,7 @@ export class TestRepository implements AsyncDisposable {
     this.#origin = join(folder, 'origin');
     this.#local = local;
     this.#isolation = isolation;
+    this.#resources.use(sharePythonLayer(join(folder, 'cache')));
   }
 
   static async create(
@@ -124,25 +125,25 @@ export class TestRepository implements AsyncDisposable {
   }
 
   openVerifier(changed: Partial<VerifierOptions> = {}): ReturnType<typeof openVerifier> {
-    return this.#environments.use(openVerifier(this.options(changed)));
+    return this.#resources.use(openVerifier(this.options(changed)));
   }
 
   async open(changed: Partial<VerifierOptions> & { readonly commit?: string } = {}): Promise<Workspace> {
     const options = this.options(changed);
     const checkout = join(options.folder, 'checkout');
     await options.source.checkOut(checkout, changed.commit ?? this.main);
-    const environment = this.#environments.use(createEnvironment(options));
+    const environment = this.#resources.use(createEnvironment(options));
     return await environment.open({ checkout, home: join(options.folder, 'home') });
   }
 
   /** Opens the folders of a disposed workspace again, as after a restart. */
   resume({ checkout }: Workspace): Promise<Workspace> {
-    const environment = this.#environments.use(createEnvironment(this.options()));
+    const environment = this.#resources.use(createEnvironment(this.options()));
     return environment.open({ checkout, home: join(checkout, '../home'), isResumed: true });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#environments.disposeAsync();
+    await this.#resources.disposeAsync();
     await killProcessesWith('WHOOSH_RUN', this.run);
     await deleteFolder(this.folder);
   }

@@ -5,7 +5,8 @@ import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { feedback } from './earlier-work.ts';
 import { DONE, playRound, TASK } from './play-round.ts';
-import { scriptedProfile, startHost } from './start-host.ts';
+import { scriptedProfile } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { type Step } from './step.ts';
 import { TestGateway } from './test-gateway.ts';
 
@@ -19,8 +20,7 @@ const answering = (...numbers: number[]) => ({
 /** The comment arrives after the agent has got its first prompt. */
 async function playWithComment(steps: readonly Step[]) {
   await using gateway = await TestGateway.start(TASK);
-  await using host = await startHost(gateway, {
-    natsUrl: 'nats://127.0.0.1:1',
+  await using host = await startRound(gateway, {
     profile: scriptedProfile(steps),
   });
   const patient = { timeoutMs: 60_000, describe: () => host.log() };

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { scriptedProfile, startHost } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
@@ -38,7 +39,7 @@ test('failing checks go back to the agent, and failures of the base do not count
     { files: { greeting: 'hallo\n' }, run: 'git add -A && git commit -qm mine', says: DONE },
     { files: { greeting: 'hello\n', 'new.txt': 'new\n' }, says: DONE },
   ]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   const result = await resultOf(gateway);
   expect(result).toMatchObject({ outcome: 'done', has_checks: true });
   expect(result.notices).toContain('Left out: `setup.txt`, because the setup wrote them, not the agent.');
@@ -65,7 +66,7 @@ test('a check carries the mark by which the orchestrator finds the processes of 
     { '.whoosh.yaml': JSON.stringify({ checks: [check] }) },
   );
   const profile = scriptedProfile([{ files: { a: '1' }, says: DONE }]);
-  await using _host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using _host = await startRound(gateway, { profile });
   expect((await resultOf(gateway)).checks).toMatchObject([{ name: check, status: 'passed' }]);
 });
 
@@ -80,7 +81,7 @@ test('the agent gets the comments and files of the issue, and the files are neve
   });
   gateway.files.set('u1', 'picture');
   const profile = scriptedProfile([{ files: { greeting: 'hello\n' }, run: 'git add -A', says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   expect(await resultOf(gateway)).toMatchObject({ outcome: 'done' });
   const file = join(host.folder, 'home/attachments/u1-a-picture.png');
   expect(readFileSync(file, 'utf8')).toBe('picture');
@@ -97,7 +98,7 @@ test('new commits of other people are merged, and the agent resolves conflicts',
     { files: { greeting: 'hello and hallo\n' }, says: DONE },
   ]);
   // A person pushes while the agent starts.
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   await until(() => existsSync(join(host.folder, 'progress.json')), PATIENT);
   gateway.commit('main', { greeting: 'hallo\n', other: '2\n' });
   const result = await resultOf(gateway);
@@ -117,7 +118,7 @@ test('what a person removes from the branch with a forced push stays removed', a
   gateway.commit(branch, { good: '1\n', bad: '1\n' });
   const clean = gateway.commit('clean', { good: '1\n' });
   const profile = scriptedProfile([{ files: { new: '1\n' }, says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   await until(() => existsSync(join(host.folder, 'progress.json')), PATIENT);
   gateway.git('update-ref', `refs/heads/${branch}`, clean);
   expect(await resultOf(gateway)).toMatchObject({ outcome: 'done' });
@@ -135,8 +136,7 @@ test('changes that a person must make are held back, and tests that disappear ar
     'test/a.test.js': null,
     'a.js': '1\n',
   };
-  await using host = await startHost(gateway, {
-    natsUrl: NO_NATS,
+  await using host = await startRound(gateway, {
     profile: scriptedProfile([{ files, says: DONE }]),
   });
   const result = await resultOf(gateway);
@@ -155,7 +155,7 @@ test('the summary gets the form of the template that Gitea would use', async () 
     '.github/PULL_REQUEST_TEMPLATE.md': '## Other\n',
   });
   const profile = scriptedProfile([{ files: { a: '1' }, says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   await resultOf(gateway);
   const [prompt] = host.prompts();
   expect(prompt).toMatch(/write "summary" in its form[\s\S]*<template-\w+>\n## Why\n/);
@@ -169,7 +169,7 @@ test('a secret is never pushed', async () => {
     { files: { config: `key=${key}\n` }, says: DONE },
     { files: { config: `key = ${key}\n` }, says: DONE },
   ];
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile: scriptedProfile(steps) });
+  await using host = await startRound(gateway, { profile: scriptedProfile(steps) });
   const result = await resultOf(gateway);
   expect(result).toMatchObject({ outcome: 'failed', head: null });
   expect(result.summary).toContain('config contains a secret: AWS access key');
@@ -232,7 +232,7 @@ test.each([
   },
 ])('after $name, the result has the reason, and the work is kept', async ({ profile, reason }) => {
   await using gateway = await TestGateway.start(TASK);
-  await using _host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using _host = await startRound(gateway, { profile });
   const { outcome, summary, head } = await resultOf(gateway);
   expect([outcome, head]).toEqual(['failed', gateway.git('rev-parse', gateway.task.branch)]);
   expect(summary).toContain(reason);
@@ -244,8 +244,7 @@ test('protected files stay when the agent replaces a folder by a file, or a file
   await using gateway = await TestGateway.start(TASK, files);
   const run =
     'rm -r .github CODEOWNERS; mkdir CODEOWNERS; echo 1 > .github; echo 1 > CODEOWNERS/a; echo 1 > b';
-  await using _host = await startHost(gateway, {
-    natsUrl: NO_NATS,
+  await using _host = await startRound(gateway, {
     profile: scriptedProfile([{ run, says: DONE }]),
   });
   const { notices } = await resultOf(gateway);
@@ -260,8 +259,7 @@ test('the files of a repository that the agent creates inside the checkout are c
     `mkdir -p ${folder} && cd ${folder} && git init -q && echo hello > greeting`;
   const commit = 'git add . && git -c user.name=a -c user.email=a@localhost commit -qm first';
   const run = `(${create('app')}; ${commit}); (${create('app/inner')}); (${create('empty')})`;
-  await using _host = await startHost(gateway, {
-    natsUrl: NO_NATS,
+  await using _host = await startRound(gateway, {
     profile: scriptedProfile([{ run, says: DONE }]),
   });
   expect(await resultOf(gateway)).toMatchObject({ outcome: 'done' });
@@ -275,7 +273,7 @@ test('the files of a repository that the agent creates inside the checkout are c
 test('a file whose name is not UTF-8 keeps its name', async () => {
   await using gateway = await TestGateway.start(TASK);
   const steps = [{ run: `echo hello > "$(printf 'caf\\351')"`, says: DONE }];
-  await using _host = await startHost(gateway, { natsUrl: NO_NATS, profile: scriptedProfile(steps) });
+  await using _host = await startRound(gateway, { profile: scriptedProfile(steps) });
   expect(await resultOf(gateway)).toMatchObject({ outcome: 'done' });
   expect(gateway.git('diff', '--name-only', 'main', gateway.task.branch)).toBe(String.raw`"caf\351"`);
 });
@@ -285,7 +283,7 @@ test('no agent starts when another branch prevents that of the task', async () =
   const [folder = ''] = gateway.task.branch.split('/');
   gateway.commit(folder, { a: '1' });
   const profile = scriptedProfile([{ files: { a: '1' }, says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   const { outcome, summary } = await resultOf(gateway);
   expect(outcome).toBe('failed');
   expect(summary).toContain(`Rename or delete \`${folder}\``);
@@ -298,7 +296,7 @@ test('a folder that cannot be used is a result with a reason', async () => {
   await using folders = new AsyncDisposableStack();
   folders.defer(() => rm(workFolder, { recursive: true, force: true }));
   await writeFile(join(workFolder, `${gateway.task.task_id}.1`), 'not a folder');
-  await using _host = await startHost(gateway, { natsUrl: NO_NATS, workFolder });
+  await using _host = await startRound(gateway, { workFolder });
   const { outcome, summary } = await resultOf(gateway);
   expect(outcome).toBe('failed');
   expect(summary).toContain('ENOTDIR');
@@ -317,7 +315,7 @@ test('a rejected result is followed by one that says why', async () => {
   await using gateway = await TestGateway.start(TASK);
   gateway.rejectedResults = 1;
   const profile = scriptedProfile([{ files: { a: '1' }, says: DONE }]);
-  await using _host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using _host = await startRound(gateway, { profile });
   const { outcome, summary, head } = await resultOf(gateway);
   expect([outcome, head]).toEqual(['failed', gateway.git('rev-parse', gateway.task.branch)]);
   expect(summary).toContain('summary is invalid');

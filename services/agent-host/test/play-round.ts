@@ -1,5 +1,6 @@
 import { until } from '@whoosh/testkit';
 import { type HostOptions, scriptedProfile, startHost } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { type Step } from './step.ts';
 import { type TestGateway } from './test-gateway.ts';
 
@@ -7,7 +8,9 @@ export const TASK = { title: 'Add a greeting', body: 'Greet the reader.' };
 export const DONE = { outcome: 'done', title: 'Add a greeting', summary: 'It greets.' };
 
 export interface PlayOptions extends Partial<HostOptions> {
-  /** Waits for what the host does after its result. Then the host is killed. */
+  /** A process is needed for `user`, `launcher`, `natsUrl` and the variables of a machine. */
+  readonly hasOwnProcess?: boolean;
+  /** Waits for what the host does after its result. Then the host is stopped. */
   readonly afterResult?: (() => Promise<unknown>) | undefined;
 }
 
@@ -21,11 +24,8 @@ export async function playRound(
     typeof turn === 'string' ? { run: `set -e\n${turn}`, says: DONE } : turn,
   );
   const before = gateway.results.length;
-  await using host = await startHost(gateway, {
-    natsUrl: 'nats://127.0.0.1:1',
-    profile: scriptedProfile(steps),
-    ...options,
-  });
+  const all = { natsUrl: 'nats://127.0.0.1:1', profile: scriptedProfile(steps), ...options };
+  await using host = await (options.hasOwnProcess ? startHost : startRound)(gateway, all);
   await until(() => gateway.results.length > before, { timeoutMs: 60_000, describe: () => host.log() });
   const result = gateway.results[before];
   if (result === undefined) throw new Error('no result');

@@ -6,7 +6,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type tasks, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { DONE, playRound, TASK } from './play-round.ts';
-import { builtinProfile, type HostOptions, scriptedProfile, startHost } from './start-host.ts';
+import { builtinProfile, type HostOptions, scriptedProfile } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { type Step } from './step.ts';
 import { TestGateway } from './test-gateway.ts';
 
@@ -48,8 +49,7 @@ async function openPull(
 
 async function playReview(gateway: TestGateway, step: Step, options: Partial<HostOptions> = {}) {
   const profile = scriptedProfile([step]);
-  await using host = await startHost(gateway, {
-    natsUrl: 'nats://127.0.0.1:1',
+  await using host = await startRound(gateway, {
     role: 'reviewer',
     profile,
     ...options,

@@ -4,6 +4,7 @@ import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { feedback, record } from './earlier-work.ts';
 import { scriptedProfile, startHost } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
@@ -29,7 +30,7 @@ test('an executor answers the points of a review on the same branch, also those 
     { files: { greeting: 'hello\n' }, says: answer(2) },
     { files: { greeting: 'hello!\n' }, says: answer(3) },
   ]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, round: 2 });
+  await using host = await startRound(gateway, { profile, round: 2 });
   await until(() => host.prompts().length === 1, PATIENT);
   gateway.task = { ...gateway.task, feedback: [...gateway.task.feedback, feedback(3, 'Add a mark.')] };
   await until(() => gateway.results.length > 0, PATIENT);
@@ -55,7 +56,7 @@ test('a point without an answer is asked for once, then the pull request names i
   const says = { outcome: 'done', summary: 'Done.' };
   const answers = [{ feedback: 1, answer: 'fixed', text: 'It says hello.' }];
   const profile = scriptedProfile([{ files: { greeting: 'hello\n' }, says }, { says: { ...says, answers } }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, round: 2 });
+  await using host = await startRound(gateway, { profile, round: 2 });
   await until(() => gateway.results.length > 0, PATIENT);
   expect(gateway.results[0]).toMatchObject({
     outcome: 'done',
@@ -84,7 +85,7 @@ test('an agent follows the instructions of the base branch, and continues those 
     'rm CLAUDE.md.proposed',
   ].join('\n');
   const profile = scriptedProfile([{ run, says }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, round: 2 });
+  await using host = await startRound(gateway, { profile, round: 2 });
   await until(() => gateway.results.length > 0, PATIENT);
   expect(gateway.results[0]).toMatchObject({ outcome: 'done', notices: [] });
   expect(gateway.read(branch, 'seen')).toBe(
@@ -106,7 +107,7 @@ test('a reviewer reads the change, and a blocking finding requests changes', asy
     { files: { greeting: 'changed by the reviewer\n' }, says: 'Looks good to me.' },
     { says: { outcome: 'approved', summary: 'One defect.', findings: [finding] } },
   ]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, role: 'reviewer', round: 2 });
+  await using host = await startRound(gateway, { profile, role: 'reviewer', round: 2 });
   await until(() => gateway.reviews.length > 0, PATIENT);
   expect(gateway.reviews[0]).toMatchObject({
     round: 2,
@@ -140,7 +141,7 @@ test('the executor gets the findings of a review as points, and is asked again f
     { files: { greeting: 'hello you\n' }, says: { ...done, answers: answers.slice(0, 1) } },
     { says: { ...done, answers: answers.slice(1) } },
   ]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, round: 3 });
+  await using host = await startRound(gateway, { profile, round: 3 });
   await until(() => gateway.results.length > 0, PATIENT);
   expect(host.prompts()[0]).toMatch(
     /Point 9001 \(review, greeting:1\):\n<feedback-\w+>\n.*blocking finding:\n\nIt greets nobody/,
@@ -163,7 +164,7 @@ test('a second review shows only what the branch itself has changed since the fi
   gateway.task = { ...gateway.task, rounds };
   const run = 'sh -c "$(grep -o "git diff [0-9a-f]* [0-9a-f]*" "$HOME/prompts/000.md")" > "$HOME/diff"';
   const profile = scriptedProfile([{ run, says: { outcome: 'approved', summary: 'Good.', findings: [] } }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, role: 'reviewer', round: 4 });
+  await using host = await startRound(gateway, { profile, role: 'reviewer', round: 4 });
   await until(() => gateway.reviews.length > 0, PATIENT);
   expect(gateway.reviews[0]).toMatchObject({ outcome: 'approved', head });
   const [prompt] = host.prompts();
@@ -210,7 +211,7 @@ test('an agent without ACP runs once per prompt', async () => {
       JSON.stringify({ outcome: 'done', summary: 'ready' }),
     ],
   });
-  await using _host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using _host = await startRound(gateway, { profile });
   await until(() => gateway.results.length > 0, PATIENT);
   const { branch } = gateway.task;
   expect(gateway.results[0]).toMatchObject({ outcome: 'done', summary: 'ready' });

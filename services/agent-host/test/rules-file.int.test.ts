@@ -1,7 +1,8 @@
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { playRound } from './play-round.ts';
-import { scriptedProfile, startHost } from './start-host.ts';
+import { scriptedProfile } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const TASK = { title: 'Add a greeting', body: 'Greet the reader.' };
@@ -22,7 +23,7 @@ test.each([
 ])('the result names the mistake in %j', async (files, prompts, text) => {
   await using gateway = await TestGateway.start(TASK, files);
   const profile = scriptedProfile([{ files: { a: '1' }, says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: 'nats://127.0.0.1:1', profile });
+  await using host = await startRound(gateway, { profile });
   await until(() => gateway.results.length > 0, { timeoutMs: 60_000 });
   expect(JSON.stringify(gateway.results)).toMatch(text);
   expect(host.prompts()).toHaveLength(prompts);

@@ -6,6 +6,7 @@ import { processesWith } from '@whoosh/lifecycle';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { scriptedProfile, startHost } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
@@ -87,7 +88,7 @@ test('a repository that is renamed and a Gitea that is unavailable for a moment 
   gateway.unavailableGitRequests = 1;
   const untilRenamed = 'until [ -e ../renamed ]; do sleep 0.05; done';
   const profile = scriptedProfile([{ files: { a: '1' }, run: untilRenamed, says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   await until(() => existsSync(join(host.folder, 'progress.json')), PATIENT);
   gateway.renameRepository('dev/store');
   gateway.unavailableGitRequests = 2;
@@ -101,7 +102,7 @@ test('a repository that is renamed during a git request does not end the work', 
   await using gateway = await TestGateway.start(TASK);
   gateway.nameOfNextGitRequest = 'dev/store';
   const profile = scriptedProfile([{ files: { a: '1' }, says: DONE }]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
   expect(gateway.results[0]).toMatchObject({ outcome: 'done' });
 });

@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -21,6 +21,8 @@ import { type TestCouncil } from './test-council.ts';
 export const AGENT_TOKEN = 'agent-token';
 export const BOT = { name: 'whoosh', email: 'whoosh@example.com' };
 const REPOSITORY = 'dev/shop';
+const SERVER_CONFIG =
+  '[http]\nreceivepack\n[receive]\nautogc = false\n[uploadpack]\nallowFilter\nallowAnySHA1InWant\n';
 
 type Result = RequestOf<typeof work.submitResult>;
 type Review = RequestOf<typeof work.submitReview>;
@@ -106,9 +108,9 @@ export class TestGateway implements AsyncDisposable {
       rounds: [],
       ...task,
     });
-    execFileSync('git', ['init', '-q', '--bare', '-b', 'main', join(root, `${REPOSITORY}.git`)]);
-    for (const key of ['http.receivepack', 'uploadpack.allowFilter', 'uploadpack.allowAnySHA1InWant'])
-      gateway.git('config', key, 'true');
+    const folder = join(root, `${REPOSITORY}.git`);
+    execFileSync('git', ['init', '-q', '--bare', '-b', 'main', folder]);
+    appendFileSync(join(folder, 'config'), SERVER_CONFIG);
     gateway.commit('main', files);
     gateway.#server.listen(0, '127.0.0.1');
     await once(gateway.#server, 'listening');
@@ -139,24 +141,21 @@ export class TestGateway implements AsyncDisposable {
     files: Readonly<Record<string, string | Buffer | null>>,
     email = 'dev@example.com',
   ): string {
-    const env = { GIT_INDEX_FILE: join(this.#root, 'index') };
     const parent = [branch, 'main'].find((name) => this.#hasBranch(name));
-    if (parent === undefined) this.#git(['read-tree', '--empty'], { env });
-    else this.#git(['read-tree', parent], { env });
-    for (const [path, content] of Object.entries(files)) {
-      if (content === null) {
-        this.#git(['update-index', '--index-info'], { env, input: `0 ${'0'.repeat(40)}\t${path}\n` });
-        continue;
-      }
-      const id = this.#git(['hash-object', '-w', '--stdin'], { input: content });
-      this.#git(['update-index', '--add', '--cacheinfo', `100644,${id},${path}`], { env });
-    }
-    const tree = this.#git(['write-tree'], { env });
-    const parents = parent === undefined ? [] : ['-p', this.git('rev-parse', parent)];
-    const author = ['-c', 'user.name=dev', '-c', `user.email=${email}`];
-    const commit = this.git(...author, 'commit-tree', tree, ...parents, '-m', 'by a person');
-    this.git('update-ref', `refs/heads/${branch}`, commit);
-    return commit;
+    const data = (content: string | Buffer) => [`data ${Buffer.byteLength(content)}\n`, content, '\n'];
+    const stream = [
+      `commit refs/heads/${branch}\nmark :1\ncommitter dev <${email}> now\n`,
+      ...data('by a person\n'),
+      parent === undefined ? '' : `from refs/heads/${parent}^0\n`,
+      ...Object.entries(files).flatMap(([path, content]) =>
+        content === null
+          ? `D ${JSON.stringify(path)}\n`
+          : [`M 100644 inline ${JSON.stringify(path)}\n`, ...data(content)],
+      ),
+      '\nget-mark :1\n',
+    ];
+    const input = Buffer.concat(stream.map((part) => Buffer.from(part)));
+    return this.#git(['fast-import', '--quiet', '--date-format=now'], { input });
   }
 
   /** Merges one branch into another, as a person would. */
@@ -182,14 +181,10 @@ export class TestGateway implements AsyncDisposable {
     return this.git('for-each-ref', `refs/heads/${name}`) !== '';
   }
 
-  #git(
-    words: readonly string[],
-    { env, input }: { env?: Record<string, string>; input?: string | Buffer } = {},
-    isTrimmed = true,
-  ): string {
+  #git(words: readonly string[], { input }: { input?: Buffer } = {}, isTrimmed = true): string {
     const output = execFileSync('git', words, {
       cwd: join(this.#root, `${this.task.repository}.git`),
-      env: { PATH: process.env['PATH'], ...env },
+      env: { PATH: process.env['PATH'] },
       encoding: 'utf8',
       ...(input !== undefined && { input }),
     });

@@ -12,6 +12,7 @@ import { expect, test } from 'vitest';
 import { feedback, record } from './earlier-work.ts';
 import { limitAfterOutput } from './limit-after-output.ts';
 import { scriptedProfile, startHost } from './start-host.ts';
+import { startRound } from './start-round.ts';
 import { type Step } from './step.ts';
 import { TestGateway } from './test-gateway.ts';
 
@@ -48,7 +49,7 @@ function callingProfile(steps: readonly Step[]) {
   return { ...profile, provider: 'anthropic' as const, variables };
 }
 
-test('a usage limit of the provider pauses the work, and the same session continues afterwards', async () => {
+test.concurrent('a usage limit of the provider pauses the work, and the same session continues afterwards', async () => {
   await using nats = await startNats();
   const [registry, log] = [newRegistry('test'), quietLog()];
   await using bus = await connectBus({ servers: nats.url, service: 'test', profile: 'beat', log, registry });
@@ -86,7 +87,7 @@ test('a usage limit of the provider pauses the work, and the same session contin
   await until(() => gateway.transcript.some(({ text }) => text?.includes('Then it continues.')), PATIENT);
 });
 
-test('an agent that repeats refused calls without end is paused too', async () => {
+test.concurrent('an agent that repeats refused calls without end is paused too', async () => {
   let isLimited = true;
   await using provider = await startProvider(() => isLimited);
   await using gateway = await TestGateway.start(TASK);
@@ -94,8 +95,7 @@ test('an agent that repeats refused calls without end is paused too', async () =
   const step = { callsModel: true, repeatsCalls: true, files: { greeting: 'hello\n' }, says: DONE };
   const profile = scriptedProfile(Array.from({ length: PROMPTS }, () => step));
   const variables = { ...profile.variables, MODEL_URL: '{model_url}', MODEL_TOKEN: '{model_token}' };
-  await using host = await startHost(gateway, {
-    natsUrl: NO_NATS,
+  await using host = await startRound(gateway, {
     profile: { ...profile, provider: 'anthropic', variables },
   });
   const isPaused = () => gateway.transcript.some(({ text }) => text?.includes("provider's usage limit"));
@@ -105,19 +105,19 @@ test('an agent that repeats refused calls without end is paused too', async () =
   expect(gateway.results[0]).toMatchObject(DONE);
 });
 
-test('an agent with its own login reports the limit in its error', async () => {
+test.concurrent('an agent with its own login reports the limit in its error', async () => {
   await using gateway = await TestGateway.start(TASK);
   const profile = scriptedProfile([
     { fails: "You've hit your usage limit. Try again in 1 second.", says: '' },
     { files: { greeting: 'hello\n' }, says: DONE },
   ]);
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
+  await using host = await startRound(gateway, { profile });
   await until(() => gateway.results.length > 0, PATIENT);
   expect(gateway.results[0]).toMatchObject(DONE);
   expect(host.prompts()).toHaveLength(2);
 });
 
-test.each([
+test.concurrent.each([
   ['task', true, 'model'],
   ['project', true, 'project_budget'],
   ['project', undefined, undefined],
@@ -129,8 +129,7 @@ test.each([
     gateway.exhaustedScope = scope;
     gateway.modelUrl = provider.url;
     gateway.isBudgetExhausted = () => true;
-    await using host = await startHost(gateway, {
-      natsUrl: NO_NATS,
+    await using host = await startRound(gateway, {
       profile: callingProfile([{ says: 'Oh.' }]),
     });
     await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
@@ -143,7 +142,7 @@ test.each([
   },
 );
 
-test('an agent continues after an outage of the model relay, and after its token has expired', async () => {
+test.concurrent('an agent continues after an outage of the model relay, and after its token has expired', async () => {
   await using provider = await startProvider();
   await using gateway = await TestGateway.start(TASK);
   gateway.modelUrl = provider.url;
@@ -166,7 +165,7 @@ test('an agent continues after an outage of the model relay, and after its token
   expect(gateway.unavailableModelCalls).toBe(0);
 });
 
-test('a result counts although the budget ended before all points were answered', async () => {
+test.concurrent('a result counts although the budget ended before all points were answered', async () => {
   await using provider = await startProvider();
   await using gateway = await TestGateway.start(TASK);
   gateway.modelUrl = provider.url;
@@ -178,8 +177,7 @@ test('a result counts although the budget ended before all points were answered'
     feedback: [feedback(1, 'Greet twice.')],
   };
   const step = { files: { greeting: 'hello\n' }, says: DONE };
-  await using host = await startHost(gateway, {
-    natsUrl: NO_NATS,
+  await using host = await startRound(gateway, {
     profile: callingProfile([step]),
     round: 2,
   });

@@ -52,6 +52,7 @@ export async function openMachine() {
     const steps = turns.map((turn) => (typeof turn === 'string' ? { run: turn, says: DONE } : turn));
     const profile = scriptedProfile(steps, change);
     return playRound(gateway, [], {
+      hasOwnProcess: true,
       user: NOBODY,
       launcher,
       afterResult,
