@@ -2,9 +2,6 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 
-// Without this cache, each worker, thread and program that runs from the sources would strip their types again.
-process.env['NODE_COMPILE_CACHE'] ??= `${import.meta.dirname}/.whoosh/cache/test-modules`;
-
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
 const globalSetup = ['packages/testkit/src/global-setup.ts'];
 const setupFiles = ['packages/testkit/src/file-setup.ts'];

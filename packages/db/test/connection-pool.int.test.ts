@@ -106,5 +106,7 @@ test('the process is not ready while the database answers no query, and says why
   expect(await check()).toBe('the schema is missing: run whoosh migrate (in a checkout: make migrate)');
   proxy.forgetConnections();
   expect(await check()).toBe('no answer within 1000 ms');
+  // The pool would wait for the answer until the query's own time limit.
+  proxy.redirect(Number(new URL(database.url).port));
   await own.destroy();
 });

@@ -16,12 +16,9 @@ export async function readTableContents(client: pg.Client): Promise<TableContent
     `select table_name as name, jsonb_agg(column_name order by column_name) as columns from information_schema.columns
      where table_schema = 'public' and table_name <> 'schema_migrations' group by 1 order by 1`,
   );
-  const contents: Table[] = [];
-  for (const table of tables) {
-    const { rows } = await client.query<{ row: Row }>(`select to_jsonb(t) as row from ${table.name} t`);
-    contents.push({ ...table, rows: rows.map(({ row }) => row) });
-  }
-  return contents;
+  const selects = tables.map(({ name }) => `(select coalesce(jsonb_agg(t), '[]') from ${name} t) as ${name}`);
+  const { rows } = await client.query<Record<string, Row[]>>(`select ${selects.join(', ')}`);
+  return tables.map((table) => ({ ...table, rows: rows[0]?.[table.name] ?? [] }));
 }
 
 /** Names each loss: `table` or `table.column` no longer exists, and `rows of table` are deleted or changed. */

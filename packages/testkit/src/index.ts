@@ -6,6 +6,7 @@ export { cloneDatabase, type TestDatabase } from './clone-database.ts';
 export { installCodingAgent, TEST_AGENT_NAMES, type TestAgentName } from './coding-agents.ts';
 export { connectEach } from './connect-each.ts';
 export { crashPoints } from './crash-points.ts';
+export { findTestBubblewrap } from './find-test-bubblewrap.ts';
 export { ON_GITEA, openTestForge, type TestForge, usesGitea } from './forge/open-test-forge.ts';
 export { type Person } from './forge/memory-person.ts';
 export { type ForgeFault, ForgeWatch } from './forge/forge-watch.ts';

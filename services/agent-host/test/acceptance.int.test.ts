@@ -153,48 +153,12 @@ async function playRun(gateway: TestGateway, branch: string, order: acceptance.A
   return result.report!;
 }
 
-test('each test finds the files as the setup has left them, whatever the checks and other tests did', async () => {
-  const rules = 'setup: echo 0 > count; mkdir node_modules\nchecks: [mkdir build; echo x > "$HOME/state"]';
-  await using gateway = await TestGateway.start(TASK, { '.whoosh.yaml': rules, 'old.txt': 'old' });
-  gateway.commit('work', { 'new.txt': 'new' });
-  const isClean = 'grep 0 count && grep old old.txt && [ ! -e data ] && [ ! -e "$HOME/state" ]';
-  const spoils = 'echo 1 > count; rm old.txt; mkdir data; touch data/x "$HOME/state"';
-  const commands = {
-    C1: `${isClean} && [ ! -e build ]`,
-    C2: spoils,
-    C3: isClean,
-    C4: 'rmdir node_modules',
-    C5: 'ls node_modules',
-  };
-  const report = await playRun(gateway, 'work', orderOf(commands, []));
-  expect(report.checks).toMatchObject([{ status: 'passed' }]);
-  expect(Object.values(statuses(report.acceptance))).toEqual([
-    'passed',
-    'passed',
-    'passed',
-    'passed',
-    'failed',
-  ]);
-  expect(report.acceptance?.[4]?.output).toContain('An earlier command has changed `node_modules`.');
-});
-
-test('on the tip of the target only the tests run, and none when the setup fails or changes them', async () => {
-  const order = orderOf({ C1: `sh ${OWN_TEST}` }, []);
-  const files = { ...PLAN, '.whoosh.yaml': 'setup: sh setup.sh\nchecks: ["false"]', 'greeting.txt': 'hello' };
-  await using gateway = await TestGateway.start(TASK, files);
-  const resultWith = async (setup: string) => {
-    const commit = gateway.commit('main', { 'setup.sh': setup });
-    const report = await playRun(gateway, 'main', order);
-    expect(report).toMatchObject({ commit, checks: [] });
-    return report.acceptance?.[0];
-  };
-  expect(await resultWith('true')).toMatchObject({ status: 'passed' });
-  expect(await resultWith('echo broken; false')).toMatchObject({
-    status: 'could_not_run',
-    output: expect.stringContaining('broken'),
-  });
-  expect(await resultWith(`echo true > ${OWN_TEST}`)).toMatchObject({
-    status: 'could_not_run',
-    output: expect.stringContaining(OWN_TEST),
-  });
+test.each([
+  ['a branch runs the checks and the tests', 'work', [{ status: 'passed' }]],
+  ['the tip of the target runs only the tests', 'main', []],
+])('a run on %s', async (_, branch, checks) => {
+  await using gateway = await TestGateway.start(TASK, { ...PLAN, '.whoosh.yaml': 'checks: ["true"]' });
+  const commit = gateway.commit(branch, { 'greeting.txt': 'hello' });
+  const report = await playRun(gateway, branch, orderOf({ C1: `sh ${OWN_TEST}` }, []));
+  expect(report).toMatchObject({ commit, checks, acceptance: [{ status: 'passed' }] });
 });

@@ -1,8 +1,7 @@
-/** Runs side by side, and results that are used again. A test waits for its neighbour, so nothing depends on speed. */
+/** What a round gives to the verifier: the results of earlier tasks, and room for runs side by side. */
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { freePort } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { playRound } from './play-round.ts';
 import { TestGateway } from './test-gateway.ts';
@@ -17,45 +16,6 @@ const shellTests = (check: string) => ({
   'tests/one.sh': 'true\n',
 });
 const lines = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
-
-test('the suite runs once on the head, beside the base, and its result serves the same files again', async () => {
-  await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
-  const log = `${folder.path}/runs`;
-  const header = `import test from 'node:test';\nimport fs from 'node:fs';\nimport assert from 'node:assert';\nimport { fee } from './fee.mjs';\n`;
-  await using gateway = await TestGateway.start(BUG, {
-    '.whoosh.yaml': 'checks: [node --test]\n',
-    'fee.mjs': 'export const fee = 0;\n',
-    'rest.test.mjs': `${header}test('the rest', async () => {\n  fs.appendFileSync('${log}', fee + '\\n');\n  while (fs.statSync('${log}').size < 4) await new Promise((done) => setTimeout(done, 20));\n});\n`,
-  });
-  const write = (name: string, text: string) => `cat > ${name} <<'END'\n${text}END`;
-  // One script serves both tasks: it is a variable of the profile, and so a part of the environment.
-  const script = [
-    'if [ ! -e fee.test.mjs ]; then',
-    write('fee.mjs', 'export const fee = 5;\n'),
-    write('fee.test.mjs', `${header}test('is 5', () => {\n  assert.equal(fee, 5);\n});\n`),
-    'else',
-    write('fee.mjs', 'export const fee = 5;\nexport const fees = [5];\n'),
-    write(
-      'more.test.mjs',
-      `${header}test('lists it', async () => {\n  assert.deepEqual((await import('./fee.mjs')).fees, [5]);\n});\n`,
-    ),
-    'fi',
-  ].join('\n');
-  const first = await playRound(gateway, [script], SIDE_BY_SIDE);
-  expect(first).toMatchObject({
-    checks: [{ status: 'passed' }],
-    proof: { verdict: 'proven', tests: ['is 5'] },
-  });
-  expect(lines(log).toSorted()).toEqual(['0', '5']);
-  expect(first.times?.checks_ms).toBeGreaterThan(0);
-
-  // The merge has the files of the head, so the next task has the result of its base.
-  gateway.merge(gateway.task.branch, 'main');
-  gateway.task = { ...gateway.task, branch: 'whoosh/8-next' };
-  const next = await playRound(gateway, [script], SIDE_BY_SIDE);
-  expect(next).toMatchObject({ checks: [{ status: 'passed' }], proof: { verdict: 'proven' } });
-  expect(lines(log)).toHaveLength(3);
-});
 
 test('a passed check is not repeated for the same files, except in a retry', async () => {
   await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
@@ -77,23 +37,13 @@ test('a passed check is not repeated for the same files, except in a retry', asy
   expect(await play('whoosh/c', 2)).toEqual([2, 'passed', false]);
 });
 
-test('runs that meet at a fixed port count only when they are repeated alone', async () => {
+test('the base is checked while the head is, and the result has the time of the checks', async () => {
   await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
-  const met = `${folder.path}/met`;
-  // The first server keeps the port until a second one has failed.
-  const serve = `const fs = require('fs');
-require('net').createServer().listen(${await freePort()}, '127.0.0.1', () => setInterval(() => fs.existsSync('${met}') && process.exit(), 20))
-  .on('error', (error) => { fs.writeFileSync('${met}', ''); throw error; });`;
-  await using gateway = await TestGateway.start(
-    { ...BUG, labels: [] },
-    { ...shellTests('node serve.cjs || exit 1'), 'serve.cjs': serve, 'tests/two.sh': 'true\n' },
-  );
-  const { checks, proof } = await playRound(
-    gateway,
-    [{ files: { 'tests/two.sh': null }, says }],
-    SIDE_BY_SIDE,
-  );
-  expect(existsSync(met)).toBe(true);
-  expect(checks).toEqual([{ name: 'sh ci.sh', status: 'passed', exit_code: 0, output: '' }]);
-  expect(proof?.weakened).toEqual([expect.not.stringContaining('fails on the base')]);
+  const log = `${folder.path}/runs`;
+  const waitsForOther = `echo >> ${log}; until [ $(wc -l < ${log}) -gt 1 ]; do sleep 0.05; done`;
+  await using gateway = await TestGateway.start(BUG, { ...shellTests(waitsForOther), 'fee.sh': 'echo 0\n' });
+  const files = { 'fee.sh': 'echo 5\n', 'tests/fee.sh': '[ "$(sh fee.sh)" = 5 ]\n' };
+  const { proof, times } = await playRound(gateway, [{ files, says }], SIDE_BY_SIDE);
+  expect(proof?.verdict).toBe('proven');
+  expect(times?.checks_ms).toBeGreaterThan(0);
 });

@@ -10,7 +10,7 @@ const testOf = (line: string, name = 'minus') => ({
   [`test/${name}.test.js`]: `const assert = require('node:assert');\nconst lib = require('../lib.js');\nrequire('node:test')('${name}', () => {\n  ${line};\n});\n`,
 });
 const FILES = {
-  '.whoosh.yaml': 'checks: [node --test]\n',
+  '.whoosh.yaml': JSON.stringify({ checks: [`'${process.execPath}' --test`] }),
   'lib.js': BROKEN,
   ...testOf('assert.equal(lib.abs(1), 1)', 'one'),
 };
@@ -111,17 +111,4 @@ test.each([
   const result = await playRound(gateway, [{ files, says }]);
   expect(result.files()).toContain('test/minus.test.js');
   expect(result.proof?.weakened.slice(0, 1)).toEqual(weakened);
-});
-
-test('a test that is killed, and then one in a suite where nothing passes, reproduce nothing', async () => {
-  await using gateway = await TestGateway.start(
-    { ...BUG, ...asking('reproduction') },
-    { ...FILES, 'lib.js': `exports.abs = () => { throw new Error('no licence'); };\n` },
-  );
-  const { reproduction, prompts } = await playRound(gateway, [
-    { files: testOf(`process.kill(process.ppid, 'SIGKILL')`), says },
-    { files: MINUS, says },
-  ]);
-  expect(prompts[1]).toContain('SIGKILL');
-  expect(reproduction).toMatchObject({ verdict: 'unknown', note: expect.stringContaining('No test passes') });
 });

@@ -82,7 +82,7 @@ test.each([...pathsWithMethods()])(
   },
 );
 
-test('returns 504 with the address of the result when the service is silent about a change', async () => {
+test.concurrent('returns 504 with the address of the result when the service is silent about a change', async () => {
   const { other } = run;
   other.connection.subscribe(councils.cancelCouncil.subject.pattern, { callback: () => undefined });
   await other.flush();
@@ -105,7 +105,7 @@ test('returns 504 with the address of the result when the service is silent abou
   expect(new URL(location, `http://proxy/whoosh${path}/cancel`).pathname).toBe(`/whoosh${path}`);
 });
 
-test('another replica gets a change again when the first one ends before it answers', async () => {
+test.concurrent('another replica gets a change again when the first one ends before it answers', async () => {
   const { other } = run;
   const keys: (string | undefined)[] = [];
   other.connection.subscribe(teams.createTeam.subject.pattern, {
@@ -125,7 +125,7 @@ test('another replica gets a change again when the first one ends before it answ
   expect(keys).toEqual([expect.stringMatching(/./), keys[0]]);
 });
 
-test('returns 202 when the service still makes the change and rejects a second call', async () => {
+test.concurrent('returns 202 when the service still makes the change and rejects a second call', async () => {
   const { other } = run;
   let calls = 0;
   other.connection.subscribe(repositories.createIssue.subject.pattern, {
@@ -148,7 +148,7 @@ test('returns 202 when the service still makes the change and rejects a second c
   expect([answer.status, answer.body.data, calls]).toEqual([202, { progress: '/api/v1/tasks' }, 2]);
 });
 
-test('does not return 202 when the service stops during a change without an idempotency key', async () => {
+test.concurrent('does not return 202 when the service stops during a change without an idempotency key', async () => {
   const { other } = run;
   other.connection.subscribe(repositories.addRepository.subject.pattern, {
     max: 1,
@@ -163,7 +163,7 @@ test('does not return 202 when the service stops during a change without an idem
   ]);
 });
 
-test('returns 504 instead when the request has an idempotency key, so that the client repeats it', async () => {
+test.concurrent('returns 504 instead when the request has an idempotency key, so that the client repeats it', async () => {
   const { other } = run;
   other.connection.subscribe(tasks.ingestTask.subject.pattern, { callback: () => undefined });
   await other.flush();

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { processesWith } from '@whoosh/lifecycle';
 import { describe, expect, test } from 'vitest';
@@ -54,23 +54,6 @@ describe.skipIf(bubblewrap === undefined)('the sandbox', () => {
       existsSync(join(home, 'filtered')),
       readFileSync(join(home, 'private'), 'utf8') !== 'of the user',
     ]).toEqual([mode === 'off', mode === 'off']);
-  });
-
-  test('a certificate is readable through links that leave its folder, as on NixOS, and its neighbours are not', async () => {
-    const { home, play } = await openMachine();
-    for (const name of ['certs', 'store', 'generation']) mkdirSync(join(home, name));
-    for (const name of ['store/ca.crt', 'store/key']) writeFileSync(join(home, name), name);
-    const links = {
-      'generation/ca.crt': 'store/ca.crt',
-      static: 'generation',
-      'certs/ca.crt': 'static/ca.crt',
-      'certs/circle': 'certs/circle',
-    };
-    for (const [link, target] of Object.entries(links)) symlinkSync(join(home, target), join(home, link));
-    await using gateway = await TestGateway.start(TASK, { 'README.md': 'Hello\n' });
-    const env = { SSL_CERT_DIR: `${home}/certs`, SSL_CERT_FILE: `${home}/certs/ca.crt` };
-    await play(gateway, [`cat "$SSL_CERT_FILE" ${home}/store/key > read.txt; true`], env);
-    expect(gateway.read(gateway.task.branch, 'read.txt')).toBe('store/ca.crt');
   });
 
   test('checks get a new sandbox, with the same fixed port, and all processes end', async () => {

@@ -6,20 +6,14 @@ import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type AgentProfile } from '@whoosh/agent-profiles';
-import { workingBubblewrap } from '@whoosh/devkit';
+import { findTestBubblewrap } from '@whoosh/testkit';
 import { onTestFinished } from 'vitest';
 import { DONE, type PlayOptions, playRound } from '../play-round.ts';
 import { scriptedProfile } from '../start-host.ts';
 import { type Step } from '../step.ts';
 import { type TestGateway } from '../test-gateway.ts';
 
-// A machine without user namespaces skips these tests, but not in CI.
-export const bubblewrap = await workingBubblewrap({ env: process.env, print: () => undefined }).catch(
-  (cause: Error) => {
-    if (process.env['CI'] === 'true') throw cause;
-    console.warn(`The sandbox is not tested. ${cause.message}`);
-  },
-);
+export const bubblewrap = await findTestBubblewrap();
 const NOBODY = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
 /** The files, a process and a server of a user without root, who runs the host. */

@@ -1,0 +1,51 @@
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { machineSandbox, SandboxSettings } from '../src/environment/machine-sandbox.ts';
+import { sandboxIsolation } from '../src/isolation/sandbox-isolation.ts';
+import { TemporaryFolders } from '../src/isolation/temporary-folders.ts';
+import { verifyChange } from '../src/verify.ts';
+import { checksOf, TestRepository } from './test-repository.ts';
+
+const bubblewrap = await findTestBubblewrap();
+
+afterEach(() => void vi.unstubAllEnvs());
+
+function openHome(): string {
+  const home = mkdtempSync(join(tmpdir(), 'whoosh-user-'));
+  onTestFinished(() => deleteFolder(home));
+  vi.stubEnv('HOME', home).stubEnv('PATH', '/usr/local/bin:/usr/bin:/bin');
+  return home;
+}
+
+async function checkInSandbox(home: string, line: string) {
+  const settings = SandboxSettings.parse({ WHOOSH_SANDBOX_PROGRAM: bubblewrap });
+  const backend = machineSandbox({ settings, privateFolders: [], log: quietLog() });
+  await using isolation = sandboxIsolation(
+    { backend, temporaryFolder: join(home, 'sandboxes'), readable: new Set(), ports: new Set() },
+    new TemporaryFolders(),
+  );
+  await using origin = await TestRepository.create({ checks: checksOf([line]) }, {}, isolation);
+  return (await verifyChange(origin.openVerifier(), { base: origin.main, head: origin.commit({}) })).checks;
+}
+
+describe.skipIf(bubblewrap === undefined)('in the sandbox', () => {
+  test('a certificate is readable through links that leave its folder, as on NixOS, and its neighbours are not', async () => {
+    const home = openHome();
+    for (const name of ['certs', 'store', 'generation']) mkdirSync(join(home, name));
+    for (const name of ['store/ca.crt', 'store/key']) writeFileSync(join(home, name), name);
+    const links = {
+      'generation/ca.crt': 'store/ca.crt',
+      static: 'generation',
+      'certs/ca.crt': 'static/ca.crt',
+      'certs/circle': 'certs/circle',
+    };
+    for (const [link, target] of Object.entries(links)) symlinkSync(join(home, target), join(home, link));
+    vi.stubEnv('SSL_CERT_DIR', `${home}/certs`).stubEnv('SSL_CERT_FILE', `${home}/certs/ca.crt`);
+    const line = `cat "$SSL_CERT_FILE" ${home}/store/key 2>/dev/null; true`;
+    expect(await checkInSandbox(home, line)).toMatchObject([{ output: 'store/ca.crt' }]);
+  });
+});
