@@ -10,7 +10,7 @@ const RETRY: Backoff = { baseMs: 500, maxMs: 30_000 };
 export interface RunnerOptions {
   /** The file with the global settings of git. */
   readonly config: string;
-  /** Marks all processes of the round. */
+  /** Marks all processes of one verification. */
   readonly run: string;
   readonly signal: AbortSignal;
   readonly log: Log;

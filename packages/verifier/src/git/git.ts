@@ -48,7 +48,7 @@ const STDERR_CHARACTERS_MAX = 1_000;
 /** From the environment of this process. Everything else would let the operator's settings change the result. */
 const PASSED = /^(?:PATH|TMPDIR|LANG|SSL_CERT_(?:FILE|DIR)|GIT_SSL_CAINFO|(?:https?|no|all)_proxy)$/i;
 
-/** The host runs no hook unnoticed, and leaves no process in the background. */
+/** Git runs no hook unnoticed, and leaves no process in the background. */
 const SETTINGS: Readonly<Record<string, string>> = {
   'core.hooksPath': '/dev/null',
   'core.fsmonitor': 'false',
@@ -59,7 +59,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   'protocol.ext.allow': 'never',
 };
 
-/** Commands that use the network. The trace of the task shows them. */
+/** Commands that use the network. A trace shows them. */
 const TRACED = new Set(['clone', 'fetch', 'push']);
 
 /** Runs one git command and returns its output. Settings are passed in the environment, so no file and no argument contains the address for pushes. */

@@ -4,7 +4,7 @@ import { type FileChange } from './domain/diff.ts';
 const ID = /^[0-9a-f]{40}$/;
 const CHARACTERS_MAX = 16 * 1024 * 1024;
 
-/** What the host has learned about objects. An id never changes its meaning, so each question needs only one git process in a round. */
+/** What is known about objects. An id never changes its meaning, so each question needs only one git process. */
 export class KnownObjects {
   readonly #trees = new Map<string, string>();
   readonly #parents = new Map<string, readonly string[]>();

@@ -1,6 +1,6 @@
 /**
  * Git's paths are bytes, and old repositories have some that are not UTF-8. In such a path, half of a surrogate pair stands for each byte
- * outside of ASCII, as in Python's `surrogateescape`. So the host gives git the same bytes back.
+ * outside of ASCII, as in Python's `surrogateescape`. So git gets the same bytes back.
  */
 
 const ESCAPE = 0xdc00;
