@@ -1,5 +1,4 @@
 export { expectedCall, KNOWN_AGENT_NAMES } from './known-agents.ts';
-export { machineVariables, withoutLogins } from './machine-variables.ts';
 export { missingProgram } from './missing-program.ts';
 export { matchesAny } from './path-patterns.ts';
 export { PROTECTED_FILES } from './protected-files.ts';

@@ -1,5 +1,5 @@
 export { proposedRulesFile } from './file/proposed-rules-file.ts';
-export { misnamedRulesFiles } from './file/misnamed-files.ts';
+export { misnamedRulesFiles, RULES_FILE } from './file/misnamed-files.ts';
 export { readRulesFile, rulesFileNotices } from './file/read-rules-file.ts';
 export { BranchPrefix, type RulesFile } from './file/rules-file.ts';
 export { findUncovered } from './find-uncovered.ts';

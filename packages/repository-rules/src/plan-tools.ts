@@ -24,8 +24,14 @@ export function planTools(
   const chosen = needs.filter(
     (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
   );
-  const guessed = chosen.map(({ reason: _reason, ...tool }): Tool => ({ ...tool, isGuessed: true }));
-  const listed = chosen.map(({ spec, reason }) => `\`${spec}\`${reason === undefined ? '' : ` (${reason})`}`);
+  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, ...tool }): Tool => ({
+    ...tool,
+    isGuessed: true,
+  }));
+  // People would take the version in `spec` for the one that ran, although the machine's can be another.
+  const listed = chosen.map(
+    ({ spec, accepts = spec, reason }) => `\`${accepts}\`${reason === undefined ? '' : ` (${reason})`}`,
+  );
   return {
     tools: [...own, ...guessed],
     recognised:

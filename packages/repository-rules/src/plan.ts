@@ -11,7 +11,7 @@ export interface Tool {
   readonly isGuessed: boolean;
   /** A shell line. When it succeeds, the machine has a fitting program, and nothing is installed. */
   readonly probe?: string;
-  /** It is installed apart from the other tools, which may include another version of it. This variable names its folder, and `PATH` does not. */
+  /** With this variable, the tool is installed apart from the other tools, which may include another version of it. This variable names its folder, and `PATH` does not. */
   readonly homeVariable?: string;
 }
 
@@ -40,7 +40,7 @@ export interface Check extends Command {
 export interface CheckedProject {
   /** Empty for the root. */
   readonly folder: string;
-  /** A file extension of its language, such as `.py`. A Makefile has none, and covers everything below it. */
+  /** A file extension of its language, such as `.py`. A project without one covers everything below it. */
   readonly extension?: string | undefined;
   /** Glob patterns of the projects below the folder that its checks include. */
   readonly members: readonly string[];

@@ -10,7 +10,6 @@ export { buildInstall } from './environment/install/build-install.ts';
 export { machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
 export { toolEnvironment } from './environment/machine.ts';
 export { findProgram, runProgram, shellWord } from './environment/programs.ts';
-export { createPythonLayer } from './environment/python-layer.ts';
 export {
   bareRules,
   type CommitRules,

@@ -79,7 +79,7 @@ test.each(['other-channel::jq', '--file=list', 'https://127.0.0.1/jq.conda'])(
     writeFiles(programs, { micromamba: '#!/bin/sh\necho started; exit 1' });
     vi.stubEnv('PATH', `${programs}:${process.env['PATH']}`);
     expect((await repository.open()).steps).toMatchObject([
-      { status: 'failed', output: `${spec} is no package of conda-forge, such as python=3.12.` },
+      { status: 'failed', output: `${spec} is no package of conda-forge, such as jq=1.7.` },
     ]);
   },
 );

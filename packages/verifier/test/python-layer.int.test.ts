@@ -2,11 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { HOME_LAYERS } from '@whoosh/ecosystems';
 import { quietLog } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cache } from '../src/cache/cache.ts';
 import { findProgram, shellWord } from '../src/environment/programs.ts';
-import { createPythonLayer } from '../src/environment/python-layer.ts';
+import { createHomeLayer } from '../src/environment/home-layer.ts';
 import { noSandbox } from '../src/isolation/isolation.ts';
 
 test('a second home gets a working copy of the layer, unless its repository chooses a version', async () => {
@@ -21,7 +22,8 @@ test('a second home gets a working copy of the layer, unless its repository choo
     mkdirSync(home);
     writeFileSync(join(home, file), '');
     const environment = { PATH: `${folder}:${process.env['PATH']}`, HOME: home };
-    return createPythonLayer(
+    return createHomeLayer(
+      HOME_LAYERS.find(({ program }) => program === 'python3') ?? expect.unreachable(),
       home,
       {
         isolation: noSandbox(),

@@ -1,8 +1,8 @@
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { machineVariables } from '@whoosh/ecosystems';
 import * as z from 'zod';
-import { machineVariables } from '@whoosh/agent-profiles';
 import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
 import { trustProblems } from '@whoosh/beat-signatures';
 import {

@@ -57,6 +57,8 @@ export interface FileFacts {
   readonly rewritten?: readonly string[];
   /** These files decide how the project is built and tested. */
   readonly build?: readonly string[];
+  /** Matches the paths that the usual check runs as tests without being asked. */
+  readonly collected?: RegExp;
   readonly generated?: readonly string[];
   /** Patterns in the syntax of `.gitignore` for what is never source. A name such as `build` or `target` alone can be source. */
   readonly ignored?: readonly string[];

@@ -13,3 +13,10 @@ export async function agentName(address: string): Promise<string> {
   const [name] = await resolver.reverse(address).catch(() => []);
   return name?.split('.', 1)[0] ?? address;
 }
+
+/** The orchestrator ends the name of a Docker service so when it only installs a default branch. No container can choose its name. */
+export const INSTALL_SUFFIX = '-install';
+
+export function isInstallService(name: string): boolean {
+  return name.startsWith('whoosh-agent-') && name.endsWith(INSTALL_SUFFIX);
+}

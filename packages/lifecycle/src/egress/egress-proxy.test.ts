@@ -18,10 +18,18 @@ interface Tunnel {
   readonly socket: Socket;
 }
 
-async function startProxy({ allow = '', mode = 'packages' as EgressMode, networks = LOOPBACK, env = {} }) {
+async function startProxy({
+  allow = '',
+  storage = '',
+  client = 'whoosh-agent-01-1',
+  mode = 'packages' as EgressMode,
+  networks = LOOPBACK,
+  env = {},
+}) {
   const registry = newRegistry('egress');
   const proxy = new EgressProxy({
-    rules: { mode, registries: [], allowed: parseHostList(allow) },
+    rules: { mode, registries: [], storage: parseHostList(storage), allowed: parseHostList(allow) },
+    nameClient: () => Promise.resolve(client),
     addresses: { networks, setting: 'WHOOSH_AGENT_EGRESS_NETWORKS' },
     companyProxy: companyProxyOf(env),
     metrics: new EgressMetrics(registry),
@@ -199,3 +207,17 @@ test("a company's proxy makes the connection, unless the address is internal or 
   expect(await statusWith(strict.port, { NO_PROXY: 'example.com, localhost' })).toBe(201);
   expect(await statusWith(company.port, { networks: [] })).toBe(403);
 });
+
+test.for([
+  ['whoosh-agent-01-1-install', 'packages', 201],
+  ['whoosh-agent-01-1-install', 'none', 403],
+  ['whoosh-agent-01-1', 'packages', 403],
+  ['127.0.0.1', 'packages', 403],
+] as const)(
+  'the container %s asks for general storage with the mode %s, and gets %i',
+  async ([client, mode, status]) => {
+    await using server = await startWebServer();
+    await using proxy = await startProxy({ storage: server.authority, client, mode });
+    expect(await proxy.get(`http://${server.authority}/`)).toMatchObject({ status });
+  },
+);

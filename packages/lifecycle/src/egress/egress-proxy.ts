@@ -5,7 +5,7 @@ import { type Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type AddressPolicy, allowedTarget } from '../allowed-addresses/index.ts';
 import { type Log } from '../telemetry/index.ts';
-import { agentName } from './agent-name.ts';
+import { agentName, isInstallService } from './agent-name.ts';
 import { decideEgress, type EgressRules } from './domain/egress-rules.ts';
 import { type RefusedHost, RefusedHosts } from './domain/refused-hosts.ts';
 import { formatTarget, parseAuthority, parseHttpUrl, type Target } from './domain/target.ts';
@@ -20,6 +20,8 @@ export interface EgressProxyOptions {
   /** Which internal addresses agents may reach through the proxy. */
   readonly addresses: AddressPolicy;
   readonly companyProxy?: CompanyProxy;
+  /** Returns the name of the Docker service with this address. */
+  readonly nameClient?: typeof agentName;
   readonly metrics: EgressMetrics;
   readonly log: Log;
 }
@@ -36,6 +38,7 @@ export class EgressProxy implements AsyncDisposable {
   readonly #server: Server;
   readonly #connections: OpenConnections;
   readonly #refused = new RefusedHosts();
+  readonly #ofInstalls = new WeakSet<Socket>();
 
   constructor(options: EgressProxyOptions) {
     this.#options = options;
@@ -57,7 +60,8 @@ export class EgressProxy implements AsyncDisposable {
   }
 
   /** Serves a connection that a Unix socket of the caller has accepted. The caller closes it at the end. */
-  accept(socket: Socket): void {
+  accept(socket: Socket, { isInstall = false }: { readonly isInstall?: boolean | undefined } = {}): void {
+    if (isInstall) this.#ofInstalls.add(socket);
     this.#server.emit('connection', socket);
   }
 
@@ -78,7 +82,7 @@ export class EgressProxy implements AsyncDisposable {
     // A client may close the connection at any time.
     client.on('error', () => client.destroy());
     try {
-      const upstream = await this.#dial(addressOf(request.socket), parseAuthority(request.url ?? ''));
+      const upstream = await this.#dial(request.socket, parseAuthority(request.url ?? ''));
       if (client.destroyed) return void upstream.destroy();
       client.write('HTTP/1.1 200 Connection Established\r\n\r\n');
       if (head.length > 0) upstream.write(head);
@@ -104,8 +108,8 @@ export class EgressProxy implements AsyncDisposable {
     try {
       if (url.startsWith('/refused')) return this.#listRefused(client, url, response);
       const target = parseHttpUrl(url);
-      const dial: Dial = (to) => this.#dial(client, to);
-      if (target === undefined) await this.#dial(client, undefined);
+      const dial: Dial = (to) => this.#dial(request.socket, to);
+      if (target === undefined) await this.#dial(request.socket, undefined);
       else await forwardHttp(request, response, target, dial);
     } catch (cause) {
       const { status, message } = refusalOf(cause, url);
@@ -127,8 +131,9 @@ export class EgressProxy implements AsyncDisposable {
     );
   }
 
-  async #dial(client: string, target: Target | undefined): Promise<Socket> {
-    const { rules, addresses, companyProxy, metrics, log } = this.#options;
+  async #dial(from: Socket, target: Target | undefined): Promise<Socket> {
+    const { rules, addresses, companyProxy, metrics, log, nameClient = agentName } = this.#options;
+    const client = addressOf(from);
     if (target === undefined) {
       throw new Refusal(
         400,
@@ -137,7 +142,10 @@ export class EgressProxy implements AsyncDisposable {
       );
     }
     const name = formatTarget(target);
-    const decision = decideEgress(rules, target);
+    let decision = decideEgress(rules, target, this.#ofInstalls.has(from));
+    // Docker gives an address to another container later, so the name is never cached.
+    if (!decision.isAllowed && decision.isForInstalls)
+      decision = decideEgress(rules, target, isInstallService(await nameClient(client)));
     const rule = decision.isAllowed ? decision.rule : 'none';
     try {
       if (!decision.isAllowed) throw new Refusal(403, 'refused', decision.reason);
@@ -160,7 +168,7 @@ export class EgressProxy implements AsyncDisposable {
       const isNew = this.#refused.add(client, { target: name, reason: refusal.message }, performance.now());
       if (isNew)
         log.warn(
-          { agent: await agentName(client), target: name, reason: refusal.message },
+          { agent: await nameClient(client), target: name, reason: refusal.message },
           'agent got no outgoing connection',
         );
       throw refusal;

@@ -1,3 +1,4 @@
+export { INSTALL_SUFFIX } from './agent-name.ts';
 export { companyProxyOf } from './company-proxy.ts';
 export { EgressProxy } from './egress-proxy.ts';
 export { EgressMetrics } from './metrics.ts';

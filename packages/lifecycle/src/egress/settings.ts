@@ -5,6 +5,7 @@ import { type EnvOfShape, list, readTextFile } from '../config/index.ts';
 import { EGRESS_MODES, type EgressRules, parseHostList, parseHostRule } from './domain/egress-rules.ts';
 
 const REGISTRIES_FILE = fileURLToPath(new URL('../../../../deploy/package-registries.txt', import.meta.url));
+const STORAGE_FILE = fileURLToPath(new URL('../../../../deploy/package-storage.txt', import.meta.url));
 
 export const egressEnv = {
   /** none, packages (package registries) or open. Agents that run as processes follow it only with WHOOSH_SANDBOX=on. */
@@ -29,6 +30,7 @@ export function proxySettings(env: EnvOfShape<typeof egressEnv>): {
     rules: {
       mode: env.WHOOSH_AGENT_EGRESS,
       registries: parseHostList(readTextFile(REGISTRIES_FILE)),
+      storage: parseHostList(readTextFile(STORAGE_FILE), 'package-storage.txt'),
       allowed: env.WHOOSH_AGENT_EGRESS_ALLOW.flatMap((host) => parseHostRule(host) ?? []),
     },
     addresses: {

@@ -1,6 +1,6 @@
 import { editDistance } from '@whoosh/stdx';
 
-const NAME = '.whoosh.yaml';
+export const RULES_FILE = '.whoosh.yaml';
 const FILES_MAX = 3;
 /** Without its dot or in a folder, such a file can also be another one, such as a workflow or a stack. */
 const OTHER_PLACE =
@@ -15,14 +15,14 @@ export interface MisnamedFile {
 /** The files of a repository that were probably meant to be `.whoosh.yaml`. */
 export function misnamedRulesFiles(paths: readonly string[]): MisnamedFile[] {
   const found = paths.flatMap((path) => {
-    if (path === NAME || path.length > NAME.length * 2) return [];
+    if (path === RULES_FILE || path.length > RULES_FILE.length * 2) return [];
     const name = path
       .toLowerCase()
       .replace(/(?:\.txt|\.ya?ml)$/, '')
       .replace(/\.ya?ml$/, '');
     const isCertain = /\.(?:ya?ml|txt)$/i.test(path)
       ? name.startsWith('.') && editDistance(name, '.whoosh') <= 1
-      : editDistance(path, NAME) <= 1;
+      : editDistance(path, RULES_FILE) <= 1;
     return isCertain || OTHER_PLACE.test(path) ? [{ path, isCertain }] : [];
   });
   return found.slice(0, FILES_MAX);

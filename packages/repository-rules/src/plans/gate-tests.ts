@@ -1,5 +1,6 @@
 /** The gate tests: a command for each criterion. As an artifact, the document also contains the files that the commands run. */
 import { acceptance } from '@whoosh/contracts';
+import { isCollectedAsTest } from '@whoosh/ecosystems';
 import { cleanFile, sha256Hex } from '@whoosh/stdx';
 import { stringify } from 'yaml';
 import * as z from 'zod';
@@ -20,9 +21,6 @@ export interface GateTests {
 }
 
 const PATH = /^(?=.{1,200}$)\w[\w.-]*(\/\w[\w.-]*)*$/;
-/** The usual test runners collect these, and the checks of the repository would fail until the last step. */
-const COLLECTED =
-  /(^|\/)(test_[^/]*\.py|conftest\.py|(test|test-[^/]*|[^/]*[._-](test|spec))\.([cm]?[jt]sx?|py|go|rb))$|(^|\/)(test|__tests__)\/.*\.[cm]?[jt]sx?$/;
 
 const File = z.strictObject({
   tests: listOf(z.strictObject(acceptance.AcceptanceTest.shape), acceptance.TESTS_MAX),
@@ -45,7 +43,8 @@ function fileProblems(paths: readonly string[]): string[] {
     const name = JSON.stringify(path.slice(0, 200));
     if (!PATH.test(path)) return [`${name} is no relative path of letters, digits, "_", "." and "-".`];
     if (paths.some((other) => other.startsWith(`${path}/`))) return [`${name} is a file and a folder.`];
-    return COLLECTED.test(path)
+    // The checks of the repository would run such a file, and fail until the last step.
+    return isCollectedAsTest(path)
       ? [`The test runner of the repository would collect ${name}. Name it without "test" and "spec".`]
       : [];
   });

@@ -260,3 +260,11 @@ test.each([
   const [check] = checksOf({ 'pom.xml': '<modules>' });
   expect(spawnSync('sh', ['-c', `${mvn}; ${check}`], { cwd: folder.path }).status).toBe(exitCode);
 });
+
+test('the members of a pnpm workspace come from its own file', () => {
+  const files = {
+    'package.json': { scripts: { test: 'vitest' } },
+    'pnpm-workspace.yaml': 'packages: [apps/*]',
+  };
+  expect(planOf(files).projects).toMatchObject([{ members: ['apps/*'] }]);
+});

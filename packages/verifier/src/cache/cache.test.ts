@@ -49,7 +49,7 @@ test.each([
   },
 );
 
-test('a lock keeps others waiting, unless its host has ended', async () => {
+test('a lock keeps others waiting, unless its process has ended', async () => {
   using entry = await (await openCache(1)).use('tools', 'a');
   await writeFile(`${entry.folder}.lock`, String(spawnSync('true').pid));
   const first = await entry.lock(signal);

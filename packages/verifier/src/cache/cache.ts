@@ -9,7 +9,7 @@ import { sizeMib } from './size-mib.ts';
 
 export interface CacheOptions {
   readonly folder: string;
-  /** Whether the hosts of other tasks use the same folder. */
+  /** Whether other verifiers use the same folder. */
   readonly isShared: boolean;
   readonly mibMax: number;
   readonly log: Log;
@@ -17,23 +17,23 @@ export interface CacheOptions {
 
 export type CacheKind = 'repository' | 'tools' | 'install';
 
-/** Dispose allows other hosts to delete it. */
+/** Dispose allows other processes to delete it. */
 export interface CacheEntry extends Disposable {
   /** May not exist yet. */
   readonly folder: string;
-  /** Waits until no other host changes this entry. The lock of a killed host expires. */
+  /** Waits until no other process changes this entry. The lock of a killed process expires. */
   lock(signal: AbortSignal): Promise<AsyncDisposable>;
 }
 
 const TOUCH_INTERVAL_MS = 2_000;
 const LOCK_EXPIRES_MS = 30_000;
 const LOCK_POLL_MS = 50;
-/** A restarted host continues its round with the same entries. */
+/** A restarted process continues with the same entries. */
 const IN_USE_MS = 10 * 60_000;
 const KEY_CHARACTERS = 24;
 const ENTRY = /^[a-z]+-[0-9a-f]+$/;
 
-/** Folders that outlive a round. BackgroundProcesses each entry are the time of its last use, its size and its lock. */
+/** Folders that outlive a verifier. Beside each entry are the time of its last use, its size and its lock. */
 export class Cache {
   readonly #options: CacheOptions;
 
@@ -64,7 +64,7 @@ export class Cache {
   }
 
   /** The path of a file that is too small to count towards the limit. Its folder may not exist. */
-  smallFile(kind: 'python', key: string): string {
+  smallFile(kind: 'layer', key: string): string {
     return join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}.json`);
   }
 
@@ -82,7 +82,7 @@ export class Cache {
       let total = entries.reduce((sum, { mib }) => sum + mib, 0);
       for (const { path, mib } of entries.toSorted((one, other) => other.ageMs - one.ageMs)) {
         if (total <= mibMax || (await ageOf(`${path}.used`)) < IN_USE_MS) break;
-        // No host sees half of an entry.
+        // No process sees half of an entry.
         const deleted = `${path}.${randomUUID()}.deleted`;
         await rename(path, deleted);
         await Promise.all(['used', 'size'].map((ending) => rm(`${path}.${ending}`, { force: true })));
@@ -124,7 +124,7 @@ async function tryLock(path: string): Promise<AsyncDisposable | undefined> {
   };
 }
 
-/** The pid of a killed host can belong to another process now. Then the age decides. */
+/** The pid of a killed process can belong to another process now. Then the age decides. */
 async function isAbandoned(path: string): Promise<boolean> {
   const pid = Number(await readFile(path, 'utf8').catch(() => ''));
   try {

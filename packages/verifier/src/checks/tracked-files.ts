@@ -1,30 +1,23 @@
 import { join } from 'node:path';
+import { REWRITTEN_FILES } from '@whoosh/ecosystems';
 import { sha256Hex } from '@whoosh/stdx';
 import { runProgram } from '../environment/programs.ts';
 import { type CheckoutSource, type Workspace } from '../environment/types.ts';
 import { staysInside } from '../isolation/files.ts';
 
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
-const LOCK_FILES = [
-  '*.lock',
-  '*-lock.json',
-  '*-lock.yaml',
-  '*.lockfile',
-  '*npm-shrinkwrap.json',
-  '*go.mod',
-  '*go.sum',
-];
+const LOCK_FILES = REWRITTEN_FILES.map((name) => `:(glob)**/${name}`);
 
 export interface TrackedFiles {
   /** The files that the preparation has changed. Every check sees them, as it would for a developer. */
   readonly prepared: readonly string[];
-  /** These, and the lock files that a check has changed. See `Outcome`. */
+  /** Returns the prepared files, and the lock files that a check has changed. See `Outcome`. */
   readonly readRewritten: () => Promise<Record<string, string>>;
   /** Undoes what a check has changed, and returns the paths. */
   readonly restore: () => Promise<readonly string[]>;
 }
 
-/** Call it after the preparation. */
+/** Records the tracked files as the preparation has left them. */
 export async function rememberTrackedFiles(
   source: CheckoutSource,
   workspace: Workspace,

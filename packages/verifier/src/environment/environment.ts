@@ -23,9 +23,9 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     await using unfinished = new AsyncDisposableStack();
     const services = unfinished.use(await Services.reserve(options, home));
     const request = { checkout, home, label, services: services.values, defaults: services.clientVariables };
-    const place = await equipCheckout(options, tools, request);
-    const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, place);
-    const workspace = unfinished.use(new PreparedWorkspace(options, { place, installer, services }));
+    const tooled = await equipCheckout(options, tools, request);
+    const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, tooled);
+    const workspace = unfinished.use(new PreparedWorkspace(options, { tooled, installer, services }));
     await workspace.prepare(isResumed);
     resources.use(unfinished.move());
     return workspace;

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir, networkInterfaces } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { machineVariables } from '@whoosh/agent-profiles';
+import { certificateFiles, MACHINE, machineVariables } from '@whoosh/ecosystems';
 import { parseNetwork } from '@whoosh/lifecycle/allowed-addresses';
 import {
   companyProxyOf,
@@ -18,7 +18,6 @@ import { FIRST_PROCESS, type SandboxBackend } from '../isolation/backend.ts';
 import { bubblewrap } from '../isolation/bubblewrap/bubblewrap.ts';
 import { type MachineFiles, findMachineFiles } from '../isolation/bubblewrap/machine-files.ts';
 import { noSandbox } from '../isolation/isolation.ts';
-import { SETTINGS_FILES, certificateFiles } from './domain/operator-settings.ts';
 import { toolEnvironment, toolchainFolders } from './machine.ts';
 import { findProgram } from './programs.ts';
 
@@ -26,6 +25,7 @@ import { findProgram } from './programs.ts';
 const CODE = resolve(dirname(FIRST_PROCESS), '../../../../..');
 /** A checkout of WHOOSH also has its settings and its data. */
 const CODE_PARTS = ['services', 'packages', 'chunks', 'node_modules', 'package.json'];
+/** Matches `SSL_CERT_FILE` and `CURL_CA_BUNDLE`. */
 const CERTIFICATES = /^(?:\w*SSL_CERT_(?:FILE|DIR)|\w+_(?:CA_CERTS|CA_BUNDLE|CAINFO|CAFILE|CERT))$/i;
 
 export const SandboxSettings = z.object({ ...sandboxEnv, ...egressEnv });
@@ -77,7 +77,7 @@ function machineFiles({ path: further, programs = [], privateFolders }: MachineS
 }
 
 function certificatesInSettings(): string[] {
-  return SETTINGS_FILES.flatMap(({ path, keep }) => {
+  return MACHINE.settings.flatMap(({ path, keep }) => {
     const file = join(homedir(), path);
     return existsSync(file) ? certificateFiles(keep(readFileSync(file, 'utf8'))) : [];
   });

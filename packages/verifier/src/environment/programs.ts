@@ -24,7 +24,7 @@ interface ProgramOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Runs one of the host's helper programs, such as tar, and returns its output. Rejects when it fails. */
+/** Runs a helper program, such as tar, and returns its output. Rejects when it fails. */
 export async function runProgram(
   program: string,
   args: readonly string[],

@@ -1,10 +1,10 @@
-import { RULES_FILE } from '@whoosh/agent-profiles';
 import {
   type EnvironmentPlan,
   filesToRead,
   misnamedRulesFiles,
   planEnvironment,
   readRulesFile,
+  RULES_FILE,
   type RulesFile,
   rulesFileNotices,
 } from '@whoosh/repository-rules';
@@ -59,7 +59,7 @@ async function findMisnamed(
   return found;
 }
 
-/** Only the limits of a commit, with a plan that runs no command. An invalid file sets none: a question can be about that file. */
+/** Only the limits of a commit, with an environment plan that runs no command. An invalid file sets none: a question can be about that file. */
 export async function bareRules(repository: Repository, commit: string): Promise<CommitRules> {
   const source = await repository.read(commit, RULES_FILE);
   const [file, empty] = [readRulesFile(source), readRulesFile('')];
@@ -84,7 +84,7 @@ export async function planOf(
 }
 
 /**
- * The plan for the checks of a change. It is that of the base, unless the change brings the first tests of a repository.
+ * Returns the environment plan for the checks of a change: that of the base, unless the change brings the first tests of a repository.
  *
  * @param isStep whether the change is a step of a project. It can also bring the first manifest, while the checks are declared already
  */

@@ -17,7 +17,7 @@ export interface CommandContext {
   readonly folder: string;
   readonly isolation: Isolation;
   readonly environment: Variables;
-  /** Marks all processes of the round: `<task>.<attempt>.<role>`. */
+  /** Marks all processes of one caller, which finds them by this value after a crash. */
   readonly run: string;
   readonly signal: AbortSignal;
   readonly mask?: SecretMask | undefined;
@@ -77,7 +77,7 @@ export class Command implements AsyncDisposable {
     });
   }
 
-  /** Waits for the shell. Null at the time limit. Rejects when the round ends. */
+  /** Waits for the shell. Null at the time limit. Rejects when the signal aborts. */
   async wait(timeoutMs: number): Promise<number | null> {
     const ended = new AbortController();
     const limit = wait(timeoutMs, null, { signal: AbortSignal.any([ended.signal, this.#signal]) });
@@ -87,8 +87,8 @@ export class Command implements AsyncDisposable {
     return exitCode;
   }
 
-  /** Kills its process group when the host is killed. Redis and nginx overwrite their environment, so nobody could find them afterwards. */
-  endWithHost(): void {
+  /** Kills its process group when this process is killed. Redis and nginx overwrite their environment, so nobody could find them afterwards. */
+  endWithParent(): void {
     const script = 'read -r line; kill -s KILL -- "-$0"';
     const group = this.#child.pid;
     if (group === undefined) return;
@@ -143,10 +143,10 @@ export class Command implements AsyncDisposable {
 /** Runs a shell line. Ends everything that it started, also servers in the background. */
 export async function runCommand(
   line: string,
-  place: CommandContext,
+  context: CommandContext,
   timeoutMs: number,
 ): Promise<CommandResult> {
-  await using command = new Command(line, place);
+  await using command = new Command(line, context);
   const exitCode = await command.wait(timeoutMs);
   // The output ends only with the last process.
   await command[Symbol.asyncDispose]();

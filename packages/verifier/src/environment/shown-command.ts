@@ -51,7 +51,7 @@ export function withNotes(result: CommandResult, notes: readonly string[]): Comm
     : { ...result, output: [result.output, ...added].join('\n\n').trimStart() };
 }
 
-/** The result of a step that the host has done or refused by itself. */
+/** The result of a step that the verifier has done or refused by itself. */
 export function resultOf(exitCode: number | null, output: string): CommandResult {
   return { exitCode, output, wholeOutput: output };
 }

@@ -1,11 +1,13 @@
+import { existsSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
+import { HOME_LAYERS, MACHINE } from '@whoosh/ecosystems';
 import { fill } from '@whoosh/stdx';
 import { type Isolation } from '../isolation/isolation.ts';
 import { type Variables, workspaceVariables } from './domain/variables.ts';
 import { createHome, writeGitConfig } from './home.ts';
-import { javaTrustStore, toolchainFolders, toolEnvironment } from './machine.ts';
+import { toolchainFolders, toolEnvironment } from './machine.ts';
 import { findProgram } from './programs.ts';
-import { createPythonLayer } from './python-layer.ts';
+import { createHomeLayer } from './home-layer.ts';
 import { type CommandContext } from './run-command.ts';
 import { type Display } from './shown-command.ts';
 import { type Tools } from './tools/tools.ts';
@@ -20,7 +22,7 @@ export interface TooledCheckout {
   readonly isolation: Isolation;
   /** The folder of the tools from conda-forge. */
   readonly prefix: string | undefined;
-  /** Changes when installed packages may no longer fit: with other tools, another Node or another Python. */
+  /** Changes when installed packages may no longer fit: with other tools or another runtime. */
   readonly toolchain: string;
   readonly toolSteps: readonly Step[];
   readonly readableFolders: readonly string[];
@@ -52,18 +54,18 @@ export async function equipCheckout(
   const base: Variables = {
     ...request.defaults,
     ...toolEnvironment(home, isolation),
-    MISE_TRUSTED_CONFIG_PATHS: checkout,
+    ...Object.fromEntries(MACHINE.checkoutVariables.map((name) => [name, checkout])),
     ...Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, fill(value, values)])),
   };
   const display = { transcript, label, isolation };
   const bare = { folder: checkout, environment: base, run, signal, isolation };
   const { prefix, steps, specs, homes } = await tools.provide(bare, display);
   const path = [...(prefix?.path ?? []), base['PATH']].join(':');
-  const python = await createPythonLayer(
-    home,
-    { ...bare, environment: { ...base, PATH: path, HOME: home } },
-    options.cache,
-  );
+  const withoutLayers = { ...bare, environment: { ...base, PATH: path, HOME: home } };
+  const installations = await Promise.all([
+    ...HOME_LAYERS.map((layer) => createHomeLayer(layer, home, withoutLayers, options.cache)),
+    ...MACHINE.bindingPrograms.map((name) => identify(findProgram(name, path))),
+  ]);
   const sources = {
     checkout,
     home,
@@ -72,14 +74,14 @@ export async function equipCheckout(
     plan,
     services,
     git,
-    javaTrustStore: javaTrustStore(),
+    exists: existsSync,
   };
   return {
     checkout,
     home,
     isolation,
     prefix: prefix?.folder,
-    toolchain: JSON.stringify([specs, python, await identify(findProgram('node', path))]),
+    toolchain: JSON.stringify([specs, ...installations]),
     toolSteps: steps,
     readableFolders: [
       ...(prefix === undefined ? [] : [prefix.folder]),

@@ -43,9 +43,9 @@ export interface Step {
 
 export interface RunOptions {
   readonly input?: string;
-  /** They replace those of the workspace. */
+  /** These variables replace those of the workspace. */
   readonly variables?: Readonly<Record<string, string>>;
-  /** It can only lower the limit of the environment. */
+  /** This limit can only lower the limit of the environment. */
   readonly timeoutMs?: number;
 }
 
@@ -53,9 +53,9 @@ export interface RunOptions {
 export interface Workspace extends AsyncDisposable {
   readonly checkout: string;
   readonly isolation: Isolation;
-  /** The whole environment of its commands. The coding agent gets it too. */
+  /** The whole environment of its commands. */
   readonly variables: Readonly<Record<string, string>>;
-  /** Folders outside of the checkout and the home folder that the coding agent may read, such as those of the tools. */
+  /** Folders outside of the checkout and the home folder that its commands read, such as those of the tools. */
   readonly readableFolders: readonly string[];
   /** The steps of the last preparation. A failed step ends it, unless the step was guessed. */
   readonly steps: readonly Step[];
@@ -111,7 +111,7 @@ export interface EnvironmentOptions {
   readonly variables?: Readonly<Record<string, string>>;
   /** The text of git's global configuration in a checkout. */
   readonly gitConfig: string | undefined;
-  /** Marks all processes of the round. */
+  /** Marks all processes that the environment starts. */
   readonly run: string;
   /** The limit of each command. */
   readonly timeoutMs: number;
@@ -125,9 +125,9 @@ export interface Environment extends AsyncDisposable {
   /**
    * Prepares an existing checkout: tools, install, services and setup. A failure is in the steps of the result.
    *
-   * @param place `label` is added to the titles in the transcript. With `isResumed`, a stopped host has prepared these folders before
+   * @param request `label` is added to the titles in the transcript. With `isResumed`, a stopped process has prepared these folders before
    */
-  open(place: {
+  open(request: {
     readonly checkout: string;
     readonly home: string;
     readonly label?: string;

@@ -1,10 +1,12 @@
 import { type Command as SetupCommand } from '@whoosh/repository-rules';
 import { type Isolation } from '../isolation/isolation.ts';
+import { variablesForMocks } from './http-mocks.ts';
 import { type Installer } from './install/installer.ts';
 import { Command, runCommand } from './run-command.ts';
 import { type Services } from './services/services.ts';
 import { endsPreparation, showCommand, stepOf, withCause, withNotes } from './shown-command.ts';
 import { type TooledCheckout } from './tooled-checkout.ts';
+import { withUsedVersions } from './tools/used-versions.ts';
 import {
   type CommandResult,
   type EnvironmentOptions,
@@ -14,7 +16,7 @@ import {
 } from './types.ts';
 
 export interface WorkspaceParts {
-  readonly place: TooledCheckout;
+  readonly tooled: TooledCheckout;
   readonly installer: Installer;
   readonly services: Services;
 }
@@ -29,25 +31,29 @@ export class PreparedWorkspace implements Workspace {
   readonly #parts: WorkspaceParts;
   /** The runs of `setup` whose processes may still live. */
   #background: Command[] = [];
+  /** Install and setup do not get these variables, because the scripts of packages download with the same clients as tests. */
+  #forMocks: Workspace['variables'] = {};
 
   constructor(options: EnvironmentOptions, parts: WorkspaceParts) {
     this.#options = options;
     this.#parts = parts;
     this.isolation = options.isolation;
-    this.checkout = parts.place.checkout;
-    this.variables = parts.place.commands.environment;
-    this.readableFolders = parts.place.readableFolders;
+    this.checkout = parts.tooled.checkout;
+    this.variables = parts.tooled.commands.environment;
+    this.readableFolders = parts.tooled.readableFolders;
   }
 
   async prepare(isResumed: boolean): Promise<void> {
-    const { install, setup } = this.#options.plan;
-    const { place, installer, services } = this.#parts;
-    const steps = [...place.toolSteps];
+    const { install, setup, tools, env } = this.#options.plan;
+    const { tooled, installer, services } = this.#parts;
+    const steps = [...tooled.toolSteps];
     const mayContinue = () => !steps.some(endsPreparation);
     if (install !== undefined && mayContinue()) steps.push(await installer.install(install, isResumed));
-    if (mayContinue()) steps.push(...(await services.start(place)));
+    if (mayContinue()) steps.push(...(await services.start(tooled)));
     if (setup !== undefined && mayContinue()) steps.push(await this.#setUp(setup));
-    this.steps = steps;
+    this.steps = await Promise.all(steps.map((step) => withUsedVersions(step, tools, tooled.commands)));
+    const forMocks = Object.entries(await variablesForMocks(tooled.commands));
+    this.#forMocks = Object.fromEntries(forMocks.filter(([name]) => !Object.hasOwn(env, name)));
   }
 
   refresh(): Promise<void> {
@@ -55,10 +61,10 @@ export class PreparedWorkspace implements Workspace {
   }
 
   run(name: string, line: string, options?: RunOptions): Promise<CommandResult> {
-    const environment = { ...this.variables, ...options?.variables };
-    const place = { ...this.#parts.place.commands, environment, input: options?.input };
+    const environment = { ...this.variables, ...this.#forMocks, ...options?.variables };
+    const context = { ...this.#parts.tooled.commands, environment, input: options?.input };
     const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
-    return this.#show({ name, run: line }, () => runCommand(line, place, timeoutMs));
+    return this.#show({ name, run: line }, () => runCommand(line, context, timeoutMs));
   }
 
   async countBackground(): Promise<number> {
@@ -89,7 +95,7 @@ export class PreparedWorkspace implements Workspace {
   }
 
   async #runSetup(line: string): Promise<CommandResult> {
-    const command = new Command(line, this.#parts.place.commands);
+    const command = new Command(line, this.#parts.tooled.commands);
     this.#background.push(command);
     const exitCode = await command.wait(this.#options.timeoutMs);
     if (exitCode === null) await command[Symbol.asyncDispose]();
@@ -100,10 +106,10 @@ export class PreparedWorkspace implements Workspace {
     described: Pick<Step, 'name' | 'run'>,
     execute: () => Promise<CommandResult>,
   ): Promise<CommandResult> {
-    const { place, services } = this.#parts;
-    return showCommand(place.display, described, async () => {
+    const { tooled, services } = this.#parts;
+    return showCommand(tooled.display, described, async () => {
       const result = await execute();
-      return result.exitCode === 0 ? result : withNotes(result, await services.describeEnded(place));
+      return result.exitCode === 0 ? result : withNotes(result, await services.describeEnded(tooled));
     });
   }
 }

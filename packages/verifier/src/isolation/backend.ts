@@ -15,13 +15,15 @@ export interface SandboxBackend {
 
 export interface OwnFiles {
   readonly writable: readonly string[];
+  /** The sandbox only installs the default branch, so the proxy also lets it reach general storage. */
+  readonly isInstall?: boolean;
   /** Files of the operator's home folder. With them, the sandbox has an otherwise empty folder at its path. */
   readonly login?: readonly { readonly path: string; readonly access: 'read' | 'write' }[] | undefined;
 }
 
 export interface SandboxFiles extends OwnFiles {
   readonly readable: readonly string[];
-  /** Where the host listens for streams. */
+  /** Where the verifier listens for streams. */
   readonly socket: string;
   /** An empty folder that is deleted after the end. */
   readonly folder: string;
@@ -29,16 +31,16 @@ export interface SandboxFiles extends OwnFiles {
 
 /** The first process of a sandbox, with all that it starts. */
 export interface ProcessTree {
-  /** Its input and output are those of the first process. */
+  /** The input and output of this process are those of the first process. */
   readonly child: ChildProcessWithoutNullStreams;
   kill(): void;
   /** Call it after the end of `child`. False when a process may be left. */
   untilEmpty(): Promise<boolean>;
-  /** As a sentence for the people at the issue. */
+  /** As a sentence for people. */
   exceededLimit?(): string | undefined;
 }
 
-/** Also true for the folder itself. */
+/** A folder counts as inside of itself. */
 export function isInside(path: string, folder: string): boolean {
   return `${path}/`.startsWith(folder === '/' ? folder : `${folder}/`);
 }

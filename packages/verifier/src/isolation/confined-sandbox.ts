@@ -15,7 +15,7 @@ import { type ProcessOptions, SandboxedProcess } from './sandboxed-process.ts';
 export const PROXY_PORT = 31_283;
 const FOLDER = { recursive: true, mode: 0o700 } as const;
 
-/** What all sandboxes of a round have. An addition reaches those that start afterwards. */
+/** What all sandboxes of an isolation have. An addition reaches those that start afterwards. */
 export interface Shared {
   readonly backend: SandboxBackend;
   /** Each start gets a new folder in it. */
@@ -27,7 +27,7 @@ export interface Shared {
 
 interface Start {
   readonly running: Promise<RunningSandbox>;
-  /** Also after its temporary files are deleted. */
+  /** Resolves when the sandbox has ended, and its temporary files are deleted. */
   readonly ended: Promise<unknown>;
   readonly readable: number;
 }
@@ -41,7 +41,7 @@ export class ConfinedSandbox implements Sandbox {
   readonly #shared: Shared;
   readonly #own: OwnFiles;
   readonly #ports = new Set<number>();
-  /** Also the real paths. */
+  /** The writable folders, as they are given and as they really are. */
   readonly #folders: readonly string[];
   #start: Start | undefined;
   /** The ports on which the present start listens. */
@@ -99,7 +99,7 @@ export class ConfinedSandbox implements Sandbox {
     await start?.ended;
   }
 
-  /** Also removes read-only folders, which some package managers leave. */
+  /** Removes a path even with read-only folders, which some package managers leave. */
   async #remove(path: string): Promise<void> {
     await this.#call('remove', path).catch(async () => {
       const child = this.spawn({
@@ -151,14 +151,14 @@ export class ConfinedSandbox implements Sandbox {
         running.call(
           'listen',
           PROXY_PORT,
-          running.expect((stream) => proxy.accept(stream)),
+          running.expect((stream) => proxy.accept(stream, { isInstall: this.#own.isInstall })),
         ),
       ...[...ports, ...this.#ports].map((port) => this.#listen(running, port)),
     ]);
     return running;
   }
 
-  /** Another program of the machine can get a port after the host has closed it. */
+  /** Another program of the machine can get a port after the verifier has closed it. */
   async #listen(running: RunningSandbox, port: number): Promise<void> {
     if (this.#shared.backend.proxy === undefined || this.#listening.has(port)) return;
     this.#listening.add(port);

@@ -14,7 +14,7 @@ export class SandboxedProcess extends EventEmitter {
   readonly stdin = new PassThrough();
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
-  /** Its id in the sandbox means another process on the machine. */
+  /** The id of a process in the sandbox means another process on the machine. */
   readonly pid = undefined;
   exitCode: number | null = null;
   readonly #started: Promise<{ sandbox: RunningSandbox; pid: number }>;

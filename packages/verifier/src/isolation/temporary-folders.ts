@@ -1,6 +1,6 @@
 /**
- * The TMPDIR of the agent, of each install and of each run of checks. Programs open Unix sockets there, whose paths have at most 103 bytes
- * on macOS and 107 on Linux, so it cannot lie in the folder of the round. A link would not do: pytest and others resolve it.
+ * The TMPDIR of each workspace, of each install and of each run of checks. Programs open Unix sockets there, whose paths have at most 103 bytes
+ * on macOS and 107 on Linux, so it cannot lie in the work folder. A link would not do: some test runners resolve it.
  */
 import { existsSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { isInside } from './backend.ts';
 
 /** `stableLine` knows this name. */
 const PREFIX = 'whoosh-tmp-';
-/** This file has the path of the round's folder. */
+/** This file has the path of the work folder. */
 const OWNER = 'owner';
 
 /** `/tmp` is the second choice, because many systems keep it in memory. */
@@ -90,18 +90,18 @@ async function createRoot(parent: string, workFolder: string): Promise<string> {
   await using unfinished = new AsyncDisposableStack();
   const { path } = unfinished.use(await fs.mkdtempDisposable(join(await fs.realpath(parent), PREFIX)));
   await fs.writeFile(join(path, OWNER), workFolder, { mode: 0o700 });
-  // This fails on a mount with `noexec`, where `go test` could not run what it builds.
+  // This fails on a mount with `noexec`, where a compiler could not run what it builds.
   await fs.access(join(path, OWNER), fs.constants.X_OK);
   unfinished.move();
   return path;
 }
 
-/** Finds what killed hosts have left: of this round, and of rounds whose folder is deleted. */
+/** Finds what killed processes have left: for this work folder, and for deleted ones. */
 async function findAbandoned(parent: string, workFolder: string): Promise<string[]> {
   const isAbandoned = async (path: string): Promise<boolean> => {
     if ((await fs.lstat(path)).uid !== process.getuid?.()) return false;
     const owner = await fs.readFile(join(path, OWNER), 'utf8');
-    // The file is empty while another host writes it.
+    // The file is empty while another process writes it.
     return owner === workFolder || (owner !== '' && !existsSync(owner));
   };
   const found: string[] = [];

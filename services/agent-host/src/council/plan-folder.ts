@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { dirname, join } from 'node:path';
 import { councils } from '@whoosh/contracts';
+import { isCacheFile } from '@whoosh/ecosystems';
 import {
   type Documents,
   FILE_NAMES,
@@ -15,9 +16,6 @@ import {
 import { decodeFile, encodingOf } from '@whoosh/stdx';
 import { type Files } from '@whoosh/verifier/isolation';
 import { type ArtifactKind, fileOf } from './domain/documents.ts';
-
-/** Running a test leaves these behind. */
-const CACHE = /(^|\/)(__pycache__|\.pytest_cache|node_modules|\.DS_Store)(\/|$)/;
 
 /** Replaces the project plan in a checkout in which no agent has worked. Other files of the folder stay. */
 export async function writePlan(
@@ -76,7 +74,7 @@ async function readTestFiles(
   files: Files,
   root: string,
 ): Promise<{ texts: Record<string, string>; leftOut: string[] }> {
-  const names = (await listFiles(files, root, '')).filter((name) => !CACHE.test(name)).toSorted();
+  const names = (await listFiles(files, root, '')).filter((name) => !isCacheFile(name)).toSorted();
   const texts = new Map<string, string>();
   const leftOut: string[] = [];
   for (const name of names.slice(0, TEST_FILES_MAX)) {

@@ -1,4 +1,5 @@
 /** Fits a diff into a prompt, so that no large file hides another one. */
+import { isWrittenByTool } from '@whoosh/ecosystems';
 import { pathList } from '@whoosh/stdx';
 import { type DiffPart, splitDiff } from '@whoosh/verifier/domain';
 import { limited, marked } from './marked.ts';
@@ -7,8 +8,8 @@ const DIFF_CHARACTERS_MAX = 200_000;
 const LIST_CHARACTERS_MAX = 100_000;
 /** A shorter beginning of a file would show little more than its name. */
 const PART_CHARACTERS_MIN = 1_000;
-const GENERATED_PATH =
-  /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|go\.(?:work\.)?sum|Package\.resolved)$|(?:\.lock(?:file|\.json|\.hcl)?|\.min\.(?:js|css)|\.(?:js|css)\.map|\.snap|\.pb\.(?:go|cc|h)|_pb2\.pyi?)$|(?:^|[/._-])generated[/._-]|(?:^|\/)(?:dist|vendor|node_modules)\//;
+/** Matches `api/generated/client` and `dist/main`. */
+const GENERATED_PATH = /(?:^|[/._-])generated[/._-]|(?:^|\/)(?:dist|vendor)\//;
 
 interface ShownPart extends DiffPart {
   /** How many characters of its text fit. */
@@ -50,7 +51,7 @@ function isCut({ text, shown }: ShownPart): boolean {
 /** Small files stay whole, and the large ones share the rest. Generated files get only what the others leave. */
 function fitParts(diff: string): ShownPart[] {
   const { written = [], generated = [] } = Object.groupBy(splitDiff(diff), ({ path }) =>
-    GENERATED_PATH.test(path) ? 'generated' : 'written',
+    isGenerated(path) ? 'generated' : 'written',
   );
   const sizes = new Map<DiffPart, number>();
   let left = DIFF_CHARACTERS_MAX;
@@ -66,5 +67,5 @@ function fitParts(diff: string): ShownPart[] {
 }
 
 export function isGenerated(path: string): boolean {
-  return GENERATED_PATH.test(path);
+  return isWrittenByTool(path) || GENERATED_PATH.test(path);
 }

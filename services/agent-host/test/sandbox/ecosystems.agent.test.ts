@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'n
 import { createServer } from 'node:http';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { machineVariables } from '@whoosh/agent-profiles';
+import { machineVariables } from '@whoosh/ecosystems';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { DONE, TASK } from '../play-round.ts';

@@ -14,3 +14,8 @@ export function namePattern(names: readonly string[]): RegExp {
   );
   return new RegExp(`(?:^|/)(?:${sources.join('|')})$`);
 }
+
+/** Matches `test.js`, `test-cart.js` and `cart.spec.js`, for the ending `js`. */
+export function testNamePattern(ending: string): RegExp {
+  return new RegExp(String.raw`(^|/)(test|test-[^/]*|[^/]*[._-](test|spec))\.${ending}$`);
+}

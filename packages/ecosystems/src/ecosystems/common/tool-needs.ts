@@ -5,6 +5,8 @@ export interface ToolNeed {
   /** A package of conda-forge. */
   readonly spec: string;
   readonly probe: string;
+  /** What the probe accepts, such as `python >=3.9`, when that is more than `spec`. */
+  readonly accepts?: string;
   /** With this variable, the program is installed apart from the others, and the variable names its folder. */
   readonly homeVariable?: string;
   /** Why this version, as Markdown. */
@@ -36,7 +38,7 @@ const RANGE_CHARACTERS_MAX = 200;
 
 export function anyVersion(program: Program): ToolNeed {
   const { name, version, preferred } = program;
-  return { spec: preferred === undefined ? name : `${name}=${preferred[0]}`, probe: version };
+  return { spec: preferred === undefined ? name : `${name}=${preferred[0]}`, probe: version, accepts: name };
 }
 
 /**
@@ -56,7 +58,12 @@ export function pinnedVersion(program: Program, version: string, file: string): 
   };
 }
 
-/** @param range in the syntax of npm. Any version fits when it is missing or invalid */
+/**
+ * The machine's program fits when its version is in the range. Otherwise the first preferred release line in the range is installed, or the
+ * newest version of a program without such lines, or else the lowest line.
+ *
+ * @param range in the syntax of npm. Any version fits when it is missing or invalid
+ */
 export function versionInRange(program: Program, range: string | undefined, file: string): ToolNeed {
   if (range === undefined || range.length > RANGE_CHARACTERS_MAX || semver.validRange(range) === null) {
     return anyVersion(program);
@@ -71,7 +78,15 @@ export function versionInRange(program: Program, range: string | undefined, file
     preferred === undefined && parsed.test('999.0.0')
       ? `${name}>=${shortVersion(lowest)}`
       : `${name}=${preferred?.find((line) => parsed.test(newestOf(line))) ?? lowestLine}`;
-  return { spec, probe: probeOf(program, parsed), reason: `to fit \`${file}\`` };
+  const ranges = parsed.set.map((all) =>
+    all.map((it) => `${it.operator}${shortVersion(it.semver)}`).join(' '),
+  );
+  return {
+    spec,
+    accepts: `${name} ${ranges.join(' or ')}`,
+    probe: probeOf(program, parsed),
+    reason: `to fit \`${file}\``,
+  };
 }
 
 /** Returns a shell line that prints only the number, such as `3.11.7`, and fails without the program. */

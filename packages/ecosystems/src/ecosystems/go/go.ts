@@ -1,3 +1,4 @@
+import { testNamePattern } from '../common/patterns.ts';
 import { keepLines } from '../common/settings.ts';
 import { GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
@@ -13,6 +14,7 @@ export const go: Ecosystem = {
   files: {
     manifests: ['go.mod'],
     locks: ['go.sum', 'go.work.sum'],
+    collected: testNamePattern('go'),
     dependencies: /go\.mod/,
     rewritten: ['go.mod'],
     generated: ['*.pb.go'],

@@ -1,3 +1,4 @@
+import { anyPattern, testNamePattern } from '../common/patterns.ts';
 import { GITHUB_RELEASES, GITHUB_SOURCES, GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type PartialEcosystem } from '../ecosystem.ts';
 import { BUN, NODEJS } from './versions.ts';
@@ -12,6 +13,7 @@ export const node: PartialEcosystem = {
   source: { ending: /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/, isEmbedded: true },
   files: {
     manifests: ['package.json'],
+    collected: anyPattern([testNamePattern('[cm]?[jt]sx?'), /(^|\/)(test|__tests__)\/.*\.[cm]?[jt]sx?$/]),
     dependencies: /package\.json/,
     build: ['package.json', 'vite.config.*', '.npmrc'],
     generated: ['*.min.js', '*.min.css', '*.js.map', '*.css.map', '*.snap'],

@@ -1,3 +1,4 @@
+import { anyPattern, testNamePattern } from '../common/patterns.ts';
 import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
 import { type HomeLayer, type PartialEcosystem } from '../ecosystem.ts';
 import { PYTHON } from './project.ts';
@@ -24,6 +25,7 @@ export const python: PartialEcosystem = {
   source: { ending: /\.py$/ },
   files: {
     manifests: ['pyproject.toml', 'setup.py', 'setup.cfg', 'Pipfile'],
+    collected: anyPattern([testNamePattern('py'), /(^|\/)(test_[^/]*|conftest)\.py$/]),
     dependencies: /Pipfile|pyproject\.toml|setup\.(?:py|cfg)/,
     build: ['pyproject.toml', 'setup.cfg', 'tox.ini', 'noxfile.py'],
     generated: ['*_pb2.py', '*_pb2.pyi'],

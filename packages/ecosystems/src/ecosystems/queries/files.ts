@@ -60,3 +60,7 @@ export function isWrittenByTool(path: string): boolean {
 export function isCacheFile(path: string): boolean {
   return path.split('/').some((name) => IGNORED_NAME.test(name));
 }
+
+export function isCollectedAsTest(path: string): boolean {
+  return collectFacts((it) => it.files?.collected).some((pattern) => pattern.test(path));
+}

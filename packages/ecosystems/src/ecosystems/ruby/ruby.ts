@@ -1,3 +1,4 @@
+import { testNamePattern } from '../common/patterns.ts';
 import { type PartialEcosystem } from '../ecosystem.ts';
 
 export const ruby: PartialEcosystem = {
@@ -7,6 +8,7 @@ export const ruby: PartialEcosystem = {
   files: {
     manifests: ['Gemfile', '*.gemspec'],
     locks: ['Gemfile.lock'],
+    collected: testNamePattern('rb'),
     dependencies: /Gemfile|[\w.-]*\.gemspec/,
     build: ['Rakefile', '*.rake'],
   },

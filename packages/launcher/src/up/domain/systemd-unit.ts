@@ -1,5 +1,5 @@
 /** The unit with which systemd runs `whoosh up` for one user. */
-import { machineVariables } from '@whoosh/agent-profiles';
+import { machineVariables } from '@whoosh/ecosystems';
 import { type Variables, withValues } from './layers.ts';
 
 /** What WHOOSH itself needs of the shell, beside what it gives to agents. A proxy keeps its password. */

@@ -18,13 +18,15 @@ export interface EgressRules {
   readonly mode: EgressMode;
   /** The package registries. They count only with the mode `packages`. */
   readonly registries: readonly HostRule[];
+  /** General storage to which downloads lead. It counts with the mode `packages`, and only for an install of a default branch. */
+  readonly storage?: readonly HostRule[];
   /** The hosts that the operator has added. They count with every mode. */
   readonly allowed: readonly HostRule[];
 }
 
 export type EgressDecision =
   | { readonly isAllowed: true; /** The rule that allows it. */ readonly rule: string }
-  | { readonly isAllowed: false; readonly reason: string };
+  | { readonly isAllowed: false; readonly reason: string; readonly isForInstalls?: true };
 
 const WEB_PORTS: readonly number[] = [80, 443];
 
@@ -39,23 +41,33 @@ export function parseHostRule(text: string): HostRule | undefined {
 }
 
 /** The hosts in a text with one per line. `#` begins a comment. */
-export function parseHostList(text: string): HostRule[] {
+export function parseHostList(text: string, file: string = 'package-registries.txt'): HostRule[] {
   const lines = text.split('\n').map((line) => line.replace(/#.*/, '').trim());
   return lines.flatMap((line, at) => {
     const rule = line === '' ? [] : parseHostRule(line);
     if (rule !== undefined) return rule;
     throw new Error(
-      `package-registries.txt, line ${at + 1}: write one host, such as example.com, *.example.com or example.com:8081`,
+      `${file}, line ${at + 1}: write one host, such as example.com, *.example.com or example.com:8081`,
     );
   });
 }
 
-export function decideEgress({ mode, registries, allowed }: EgressRules, target: Target): EgressDecision {
-  const rules = mode === 'packages' ? [...allowed, ...registries] : allowed;
+export function decideEgress(
+  { mode, registries, storage = [], allowed }: EgressRules,
+  target: Target,
+  isInstall: boolean = false,
+): EgressDecision {
+  const rules = mode === 'packages' ? [...allowed, ...registries, ...(isInstall ? storage : [])] : allowed;
   const rule = rules.find((candidate) => matches(candidate, target));
   if (rule !== undefined) return { isAllowed: true, rule: rule.text };
   if (mode === 'open') return { isAllowed: true, rule: 'open' };
-  return { isAllowed: false, reason: reasonFor(mode, target) };
+  const isForInstalls = mode === 'packages' && storage.some((candidate) => matches(candidate, target));
+  if (!isForInstalls) return { isAllowed: false, reason: reasonFor(mode, target) };
+  return {
+    isAllowed: false,
+    isForInstalls,
+    reason: `${reasonFor(mode, target)} Without that, only the install of the default branch reaches it.`,
+  };
 }
 
 function matches({ host, isWildcard, port }: HostRule, target: Target): boolean {

@@ -1,14 +1,10 @@
 /** Gives each acceptance test the files that the preparation has left, in the checkout and in the home folder. */
 import { join } from 'node:path';
+import { CACHE_FOLDERS } from '@whoosh/ecosystems';
 import { type FileStatus, type Files } from '../../isolation/files.ts';
 
 /** Dependencies, caches and builds are too large to search after each test, and too slow to make again. So all tests share them. */
-const SHARED = new Set(
-  [
-    '.git .whoosh .cache node_modules .npm .yarn pnpm .pnpm-store .venv site-packages __pycache__ uv',
-    'go .cargo .rustup target .m2 .gradle build',
-  ].flatMap((names) => names.split(' ')),
-);
+const SHARED = new Set(['.git', '.whoosh', ...CACHE_FOLDERS]);
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Known {
@@ -27,7 +23,7 @@ export interface UntrackedFiles {
 }
 
 /**
- * Call it after the preparation.
+ * Records the untracked files as the preparation has left them.
  *
  * @param tracked absolute paths that git restores
  * @param onlyReports for a workspace in which a server of the setup runs. It may need any of these files

@@ -49,6 +49,20 @@ test.each([
     ],
   },
   {
+    name: 'pip, with long lists of versions',
+    cause: 'Requires-Python >=3.12',
+    lines: [
+      `ERROR: Ignored the following versions that require a different python version: ${repeat(40, (at) => `6.${at} Requires-Python >=3.12`).join('; ')}`,
+      `ERROR: Could not find a version that satisfies the requirement Django==6.0 (from versions: ${repeat(900, (at) => `5.${at}`).join(', ')})`,
+      'ERROR: No matching distribution found for Django==6.0',
+    ],
+  },
+  {
+    name: 'Go, without a word for an error',
+    cause: 'requires go >= 1.99',
+    lines: ['go: go.mod requires go >= 1.99 (running go 1.22.2; GOTOOLCHAIN=local)', 'x'.repeat(600)],
+  },
+  {
     name: 'Maven, in one long line',
     cause: 'Could not find artifact a:b:jar:1',
     lines: [

@@ -1,6 +1,6 @@
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 
-/** What Gitea and WHOOSH write into a new repository. */
+/** Matches the first files of a new repository, such as `README.md` and `.gitignore`. */
 const FIRST_FILES = /^(?:\.[^/]+|(?:readme|licen[cs]e|copying)[^/]*|.*\.md)$/i;
 
 /** Whether a commit has nothing yet on which an install or a check could work. */

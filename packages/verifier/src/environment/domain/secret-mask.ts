@@ -7,7 +7,7 @@ export class SecretMask {
   /** No match is longer. */
   readonly matchLengthMax: number;
   readonly #whole: RegExp | undefined;
-  /** Also matches the single lines of a secret. */
+  /** This pattern also matches the single lines of a secret. */
   readonly #lines: RegExp | undefined;
 
   constructor(secrets: readonly string[]) {

@@ -9,7 +9,7 @@ const SOURCES: VariableSources = {
   plan: { env: {}, path: [], secrets: [] },
   services: {},
   git: {},
-  javaTrustStore: '/etc/cacerts',
+  exists: (path) => path.startsWith('/etc/pki/'),
 };
 
 test("the repository's folders come first on PATH, then global installs, the tools and the machine", () => {
@@ -38,10 +38,22 @@ test("Maven and Gradle get the home folder, the proxy and the machine's certific
     plan: { ...SOURCES.plan, env: { MAVEN_OPTS: '-Xmx1g' } },
   });
   expect(GRADLE_OPTS).toMatch(
-    /^-Duser.home=\/w\/home .*-Dhttps.proxyHost=egress -Dhttps.proxyPort=3128 .*trustStore=\/etc\/cacerts$/,
+    /^-Duser.home=\/w\/home .*-Dhttps.proxyHost=egress -Dhttps.proxyPort=3128 .*trustStore=\/etc\/pki\/java\/cacerts$/,
   );
   expect(MAVEN_OPTS).toBe(`${GRADLE_OPTS} -Xmx1g`);
   expect(workspaceVariables({ ...SOURCES, home: '/my home' })['JAVA_TOOL_OPTIONS']).toBe(
     '"-Duser.home=/my home"',
+  );
+});
+
+test.each([
+  ['localhost,127.0.0.1,::1,egress', {}, 'http://egress:3128'],
+  ['localhost', { YARN_HTTPS_PROXY: '' }, ''],
+  ['localhost,.corp.example', {}, undefined],
+  ['nexus', { YARN_NPM_REGISTRY_SERVER: 'https://nexus/' }, undefined],
+])('with the exceptions %s and the variables %j, the proxy of Yarn is %j', (NO_PROXY, env, expected) => {
+  const base = { HTTPS_PROXY: 'http://egress:3128', NO_PROXY };
+  expect(workspaceVariables({ ...SOURCES, base, plan: { ...SOURCES.plan, env } })['YARN_HTTPS_PROXY']).toBe(
+    expected,
   );
 });

@@ -12,13 +12,13 @@ import { keyOfCommit } from './install-key.ts';
 import { saveEntry, takeSnapshot } from './save-entry.ts';
 
 export interface InstallBuild extends ToolingOptions {
-  /** A commit of the default branch. `plan` is its plan. */
+  /** A commit of the default branch. `plan` is its environment plan. */
   readonly commit: string;
   /** By their names. Only the command `install` gets them. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** The key that a task has asked for. Nothing is installed when the files give another one. */
+  /** The key that a workspace has asked for. Nothing is installed when the files give another one. */
   readonly requestedKey?: string | undefined;
-  /** Where to write the entry as one file, for hosts with another cache. */
+  /** Where to write the entry as one file, for verifiers with another cache. */
   readonly archive?: string | undefined;
 }
 
@@ -40,25 +40,25 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
   const folder = await realpath(await mkdtemp(join(options.folder, 'install-')));
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(folder));
-  resources.use(await options.isolation.openSandbox({ writable: [folder] }));
+  resources.use(await options.isolation.openSandbox({ writable: [folder], isInstall: true }));
   const checkout = join(folder, 'checkout');
   const missing = await options.source.checkOut(checkout, commit);
   const request = { checkout, home: join(folder, 'home'), label: 'on the default branch', services: {} };
-  const place = await equipCheckout(options, tools, request);
-  const failed = place.toolSteps.find(endsPreparation);
+  const tooled = await equipCheckout(options, tools, request);
+  const failed = tooled.toolSteps.find(endsPreparation);
   if (failed !== undefined) return { state: 'failed', exitCode: failed.exitCode, output: failed.output };
-  const key = await keyOfCommit({ plan, repositoryKey, place }, commit);
+  const key = await keyOfCommit({ plan, repositoryKey, tooled }, commit);
   if (key !== (options.requestedKey ?? key)) {
     return {
       state: 'unavailable',
-      reason: 'The default branch now has other files or tools than this task has read.',
+      reason: 'The default branch now has other files or tools than at the time of the request.',
     };
   }
   const slot = resources.use(await cache.use('install', key));
   resources.use(await slot.lock(signal));
   const entry =
     (await readEntry(slot.folder)) ??
-    (await install(options, place, { key, folder: slot.folder, run: plan.install.run }));
+    (await install(options, tooled, { key, folder: slot.folder, run: plan.install.run }));
   if ('exitCode' in entry)
     return { state: 'failed', exitCode: entry.exitCode, output: withNotes(entry, missing).output };
   if (archive !== undefined) await packEntry(entry.folder, archive, signal);
@@ -68,18 +68,18 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
 
 async function install(
   { commit, secrets, timeoutMs, report }: InstallBuild,
-  place: TooledCheckout,
+  tooled: TooledCheckout,
   { key, folder, run }: { readonly key: string; readonly folder: string; readonly run: string },
 ): Promise<Entry | CommandResult> {
   report({ state: 'planning', notes: 'installs the dependencies of the default branch' });
   const mask = new SecretMask(Object.values(secrets));
-  const before = await takeSnapshot(place);
-  const commands = { ...place.commands, environment: { ...place.commands.environment, ...secrets }, mask };
+  const before = await takeSnapshot(tooled);
+  const commands = { ...tooled.commands, environment: { ...tooled.commands.environment, ...secrets }, mask };
   let entry: Entry | undefined;
-  const result = await showCommand(place.display, { name: 'install', run }, async () => {
+  const result = await showCommand(tooled.display, { name: 'install', run }, async () => {
     const ended = await runCommand(run, commands, timeoutMs);
     if (ended.exitCode !== 0) return withCause(ended);
-    entry = await saveEntry({ place, before, mask, folder, key, commit });
+    entry = await saveEntry({ tooled, before, mask, folder, key, commit });
     return withNotes(ended, entry.manifest.notices);
   });
   return entry ?? result;

@@ -13,7 +13,7 @@ export type MissingInstall = Exclude<TrustedInstall, { readonly state: 'cached' 
 
 type Branch = NonNullable<EnvironmentOptions['defaultBranch']>;
 
-/** Gets the entry of the default branch, once for all workspaces of a round. It stays in the cache until dispose. */
+/** Gets the entry of the default branch, once for all workspaces of an environment. It stays in the cache until dispose. */
 export class DefaultInstall implements Disposable {
   readonly #options: EnvironmentOptions;
   readonly #tools: Tools;
@@ -25,19 +25,19 @@ export class DefaultInstall implements Disposable {
     this.#tools = tools;
   }
 
-  /** Whether the default branch installs something that a task cannot get by itself. */
+  /** Whether the default branch installs something that a workspace cannot get by itself. */
   get needsSecrets(): boolean {
     const plan = this.#options.defaultBranch?.plan;
     return this.#options.installs !== undefined && plan?.install !== undefined && plan.secrets.length > 0;
   }
 
-  /** Undefined when the default branch has no install that helps this place. */
-  async find(place: TooledCheckout): Promise<Entry | MissingInstall | undefined> {
+  /** Undefined when the default branch has no install that helps this checkout. */
+  async find(tooled: TooledCheckout): Promise<Entry | MissingInstall | undefined> {
     const { defaultBranch: branch, repositoryKey, signal, log } = this.#options;
     if (branch?.plan.install === undefined || (!this.#hasSameTools(branch) && !this.needsSecrets))
       return undefined;
     try {
-      const key = await keyOfCommit({ plan: branch.plan, repositoryKey, place }, branch.commit);
+      const key = await keyOfCommit({ plan: branch.plan, repositoryKey, tooled }, branch.commit);
       const result = this.#results.get(key) ?? this.#obtain(key, branch);
       this.#results.set(key, result);
       return await result;
@@ -74,7 +74,7 @@ export class DefaultInstall implements Disposable {
       await rm(archive);
     }
     const entry = await this.findCached(key);
-    // A host that an operator has started can have another folder than the run.
+    // The process that has run the install can have another cache folder.
     if (entry === undefined && isShared && this.needsSecrets) return await this.#obtain(key, branch, false);
     return entry ?? { state: 'unavailable', reason: 'Its result is not in the cache.' };
   }

@@ -13,12 +13,12 @@ const SUBMODULE_MODE = '160000';
 interface KeySources {
   readonly plan: EnvironmentPlan;
   readonly repositoryKey: string;
-  readonly place: TooledCheckout;
+  readonly tooled: TooledCheckout;
 }
 
 /** The key of an install on the files of a commit. */
 export async function keyOfCommit(sources: KeySources, commit: string): Promise<string> {
-  const listed = await gitList(sources.place, ['ls-tree', '-r', '-z', commit]);
+  const listed = await gitList(sources.tooled, ['ls-tree', '-r', '-z', commit]);
   return await keyOf(
     sources,
     listed.map((line) => line.replace(/ (?:blob|commit) /, ' ')),
@@ -28,16 +28,16 @@ export async function keyOfCommit(sources: KeySources, commit: string): Promise<
 
 /** The key of an install on the tracked files as they are now. Without changes, it is the key of their commit. */
 export async function keyOfCheckout(sources: KeySources): Promise<string> {
-  const { place, plan } = sources;
+  const { tooled, plan } = sources;
   const [listed, modified] = await Promise.all([
-    gitList(place, ['ls-files', '--stage', '-z']),
-    gitList(place, ['ls-files', '--modified', '-z']),
+    gitList(tooled, ['ls-files', '--stage', '-z']),
+    gitList(tooled, ['ls-files', '--modified', '-z']),
   ]);
   const changes: string[] = [];
   for (const path of modified.filter(keyMatcher(plan))) {
     changes.push(
       `${path} ${sha256Hex(
-        await place.isolation.files.read(join(place.checkout, path)).then(
+        await tooled.isolation.files.read(join(tooled.checkout, path)).then(
           (bytes) => bytes.toString('latin1'),
           () => '',
         ),
@@ -65,25 +65,26 @@ export async function git(
   });
 }
 
-export async function gitList(place: TooledCheckout, args: readonly string[]): Promise<string[]> {
-  return (await git(place, args)).split('\0').filter((line) => line !== '' && staysInside(pathOf(line)));
+export async function gitList(tooled: TooledCheckout, args: readonly string[]): Promise<string[]> {
+  return (await git(tooled, args)).split('\0').filter((line) => line !== '' && staysInside(pathOf(line)));
 }
 
 /** @param listed lines of the form `<mode> <object>\t<path>` */
 async function keyOf(
-  { plan, repositoryKey, place }: KeySources,
+  { plan, repositoryKey, tooled }: KeySources,
   listed: readonly string[],
   changes: readonly string[],
 ): Promise<string> {
   const isKey = keyMatcher(plan);
   // The files of a submodule are not listed, so each submodule counts.
   const keyFiles = listed.filter((line) => line.startsWith(SUBMODULE_MODE) || isKey(pathOf(line)));
-  // An install can pass without a submodule that its task may not read.
+  // An install can pass without a submodule that the caller may not read.
   const missing: string[] = [];
   for (const line of keyFiles.filter((each) => each.startsWith(SUBMODULE_MODE)))
-    if (!(await place.isolation.files.exists(join(place.checkout, pathOf(line), '.git')))) missing.push(line);
+    if (!(await tooled.isolation.files.exists(join(tooled.checkout, pathOf(line), '.git'))))
+      missing.push(line);
   const { install, env, path, secrets, image } = plan;
-  const machine = [process.platform, process.arch, image ?? '', place.toolchain];
+  const machine = [process.platform, process.arch, image ?? '', tooled.toolchain];
   const settings = { run: install?.run ?? '', tools: toolSpecs(plan), env, path, secrets };
   return sha256Hex(
     canonicalJson([

@@ -18,8 +18,8 @@ export class Installer {
   readonly #options: EnvironmentOptions;
   /** Without it, nothing comes from the cache. */
   readonly #defaultInstall: DefaultInstall | undefined;
-  readonly #place: TooledCheckout;
-  /** Holds the key of the installed files, for a restarted host. */
+  readonly #tooled: TooledCheckout;
+  /** Holds the key of the installed files, for a restarted process. */
   readonly #keyFile: string;
   /** An install can change its own key files, so the key before it and the key after it both count. */
   #last: { readonly keys: readonly string[]; readonly step: Step } | undefined;
@@ -27,12 +27,12 @@ export class Installer {
   constructor(
     options: EnvironmentOptions,
     defaultInstall: DefaultInstall | undefined,
-    place: TooledCheckout,
+    tooled: TooledCheckout,
   ) {
     this.#options = options;
     this.#defaultInstall = defaultInstall;
-    this.#place = place;
-    this.#keyFile = join(place.home, '.whoosh/installed');
+    this.#tooled = tooled;
+    this.#keyFile = join(tooled.home, '.whoosh/installed');
   }
 
   /** Does nothing when the files of the key are as at the last call. */
@@ -55,12 +55,12 @@ export class Installer {
 
   async #install(described: Pick<Step, 'name' | 'run' | 'isGuessed'>, key: string): Promise<Step> {
     const { report, timeoutMs } = this.#options;
-    const { display, commands, toolchain } = this.#place;
+    const { display, commands, toolchain } = this.#tooled;
     const needsSecrets = this.#defaultInstall?.needsSecrets === true;
     const show = async (execute: () => Promise<CommandResult> | CommandResult) =>
       stepOf(described, await showCommand(display, described, async () => await execute()));
     const cached = await this.#defaultInstall?.findCached(key);
-    const found = cached ?? (await this.#defaultInstall?.find(this.#place));
+    const found = cached ?? (await this.#defaultInstall?.find(this.#tooled));
     report({ state: 'planning', notes: 'installs the dependencies' });
     const notes = this.#options.plan.secrets.length > 0 ? [WITHOUT_SECRETS] : [];
     if (found !== undefined && 'state' in found) {
@@ -87,10 +87,10 @@ export class Installer {
     });
   }
 
-  /** False when it fails. The next task builds a damaged entry again. A checkout that causes the failure does not cost others the entry. */
+  /** False when it fails. The next verifier builds a damaged entry again. A checkout that causes the failure does not cost others the entry. */
   async #restore(entry: Entry, restore: typeof restoreEntry): Promise<boolean> {
     try {
-      await restore(entry, this.#place);
+      await restore(entry, this.#tooled);
       return true;
     } catch (cause) {
       this.#options.signal.throwIfAborted();
@@ -102,7 +102,7 @@ export class Installer {
 
   #key(): Promise<string> {
     const { plan, repositoryKey } = this.#options;
-    return keyOfCheckout({ plan, repositoryKey, place: this.#place });
+    return keyOfCheckout({ plan, repositoryKey, tooled: this.#tooled });
   }
 }
 

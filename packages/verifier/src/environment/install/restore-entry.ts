@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
 import { createReadStream } from 'node:fs';
+import { INSTALLED_IN_HOME, READ_ONLY_IN_HOME } from '@whoosh/ecosystems';
 import { type Files } from '../../isolation/files.ts';
 import { type Move, relocate } from '../domain/relocation.ts';
 import { runProgram } from '../programs.ts';
@@ -8,11 +9,11 @@ import { type TooledCheckout } from '../tooled-checkout.ts';
 import { type Entry, type Side } from './entry.ts';
 import { git, gitList } from './install-key.ts';
 
-/** Copies all files of an entry into a place. Tracked files stay as they are. */
-export async function restoreEntry(entry: Entry, place: TooledCheckout): Promise<void> {
+/** Copies all files of an entry into a checkout and its home folder. Tracked files stay as they are. */
+export async function restoreEntry(entry: Entry, tooled: TooledCheckout): Promise<void> {
   const { manifest } = entry;
-  const { files } = place.isolation;
-  const tracked = await gitList(place, ['ls-files', '--recurse-submodules', '-z']);
+  const { files } = tooled.isolation;
+  const tracked = await gitList(tooled, ['ls-files', '--recurse-submodules', '-z']);
   const { roots } = manifest.checkout;
   // The branch can track a file that the install has made, or a link in place of its folder.
   const rootPaths = new Set(roots.flatMap(withParents));
@@ -21,20 +22,20 @@ export async function restoreEntry(entry: Entry, place: TooledCheckout): Promise
   const keptPaths = new Set(kept.flatMap(withParents));
   const keptSet = new Set(kept);
   for (const root of roots) {
-    if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await files.remove(join(place.checkout, root));
+    if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await files.remove(join(tooled.checkout, root));
   }
-  await restoreSide(entry, place, 'checkout', kept);
-  await restoreSide(entry, place, 'home', []);
+  await restoreSide(entry, tooled, 'checkout', kept);
+  await restoreSide(entry, tooled, 'home', []);
   if (manifest.hooksPath !== undefined) {
-    await git(place, [
+    await git(tooled, [
       'config',
       '--local',
       'core.hooksPath',
-      relocate(manifest.hooksPath, await movesOf(entry, place)),
+      relocate(manifest.hooksPath, await movesOf(entry, tooled)),
     ]);
   }
   // Build tools compare times. What the install has built from another version of a file must look older than this file.
-  const changed = await gitList(place, [
+  const changed = await gitList(tooled, [
     'diff',
     '--name-only',
     '--no-renames',
@@ -44,40 +45,32 @@ export async function restoreEntry(entry: Entry, place: TooledCheckout): Promise
     '--',
   ]).catch(() => tracked);
   const now = Date.now();
-  for (const path of changed) await files.setTime(join(place.checkout, path), now).catch(() => undefined);
+  for (const path of changed) await files.setTime(join(tooled.checkout, path), now).catch(() => undefined);
 }
 
 /** Copies only the downloads of an entry. Its installed packages could hide that the branch has removed one. */
-export async function restoreDownloads(entry: Entry, place: TooledCheckout): Promise<void> {
-  await restoreSide(entry, place, 'home', [
-    '.local/bin',
-    '.local/lib',
-    '.local/gems',
-    '.local/specifications',
-    '.cargo/bin',
-    '.cargo/.crates.toml',
-    '.cargo/.crates2.json',
-    'go/bin',
-  ]);
+export async function restoreDownloads(entry: Entry, tooled: TooledCheckout): Promise<void> {
+  await restoreSide(entry, tooled, 'home', INSTALLED_IN_HOME);
 }
 
 /** @param excluded files and folders that are not copied */
 async function restoreSide(
   entry: Entry,
-  place: TooledCheckout,
+  tooled: TooledCheckout,
   side: Side,
   excluded: readonly string[],
 ): Promise<void> {
   const { roots, texts, links } = entry.manifest[side];
-  const root = place[side];
-  const { files } = place.isolation;
-  const sandbox = place.isolation.sandboxOf(root);
-  const { signal } = place.commands;
-  // A home folder outlives a round, and Go leaves read-only folders in it.
-  if (side === 'home' && roots.includes('go') && (await files.exists(join(root, 'go')))) {
-    await runProgram('chmod', ['-R', 'u+w', join(root, 'go')], { sandbox, signal });
+  const root = tooled[side];
+  const { files } = tooled.isolation;
+  const sandbox = tooled.isolation.sandboxOf(root);
+  const { signal } = tooled.commands;
+  // A home folder can be used again, and some tools leave read-only folders in it.
+  for (const folder of side === 'home' ? READ_ONLY_IN_HOME : []) {
+    if (roots.includes(folder) && (await files.exists(join(root, folder))))
+      await runProgram('chmod', ['-R', 'u+w', join(root, folder)], { sandbox, signal });
   }
-  const list = join(place.home, 'tmp/whoosh-excluded');
+  const list = join(tooled.home, 'tmp/whoosh-excluded');
   await files.write(
     list,
     excluded
@@ -91,7 +84,7 @@ async function restoreSide(
     signal,
   });
   await files.remove(list);
-  const moves = await movesOf(entry, place);
+  const moves = await movesOf(entry, tooled);
   const skipped = new Set(excluded);
   for (const path of texts.filter((one) => !isBelowAny(one, skipped)))
     await rewrite(files, join(root, path), moves);
@@ -127,7 +120,7 @@ function withParents(path: string): string[] {
   return path.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
 }
 
-/** Also true for the path itself. */
+/** A path counts as below itself. */
 function isBelowAny(path: string, folders: ReadonlySet<string>): boolean {
   return folders.size > 0 && withParents(path).some((one) => folders.has(one));
 }

@@ -18,19 +18,19 @@ const PARALLEL_FILES_MAX = 16;
 const NAMED_FILES_MAX = 20;
 const HOOKS = '.git/hooks';
 
-/** The files of a place before an install. */
+/** The files of a checkout and its home folder before an install. */
 export interface Snapshot {
   /** The time of the last change, by the path below each side. */
   readonly files: Readonly<Record<Side, ReadonlyMap<string, number>>>;
   readonly hooksPath: string | undefined;
 }
 
-export async function takeSnapshot(place: TooledCheckout): Promise<Snapshot> {
-  const hooksPath = await readHooksPath(place);
-  await endProcesses(place);
+export async function takeSnapshot(tooled: TooledCheckout): Promise<Snapshot> {
+  const hooksPath = await readHooksPath(tooled);
+  await endProcesses(tooled);
   const times = async (side: Side) => {
-    const paths = await listFiles(place, side);
-    const read = async (path: string) => [path, (await lstat(join(place[side], path))).ctimeMs] as const;
+    const paths = await listFiles(tooled, side);
+    const read = async (path: string) => [path, (await lstat(join(tooled[side], path))).ctimeMs] as const;
     return new Map(await Promise.all(paths.map(read)));
   };
   return {
@@ -40,7 +40,7 @@ export async function takeSnapshot(place: TooledCheckout): Promise<Snapshot> {
 }
 
 export interface Saving {
-  readonly place: TooledCheckout;
+  readonly tooled: TooledCheckout;
   readonly before: Snapshot;
   readonly mask: SecretMask;
   readonly folder: string;
@@ -50,19 +50,19 @@ export interface Saving {
 
 /** Stores what an install has added since the snapshot. A file that contains a secret is left out and named. */
 export async function saveEntry(saving: Saving): Promise<Entry> {
-  const { place, before, mask, folder, key, commit } = saving;
+  const { tooled, before, mask, folder, key, commit } = saving;
   await deleteFolder(folder);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const hooksPath = await readHooksPath(place);
-  await endProcesses(place);
+  const hooksPath = await readHooksPath(tooled);
+  await endProcesses(tooled);
   const leftOut: string[] = [];
   const checkout = await saveSide(saving, 'checkout', leftOut);
   const home = await saveSide(saving, 'home', leftOut);
   const hasHooksPath = hooksPath !== undefined && hooksPath !== before.hooksPath && !mask.isIn(hooksPath);
   const named = leftOut.toSorted().slice(0, NAMED_FILES_MAX).join(', ');
   const more = leftOut.length > NAMED_FILES_MAX ? ` and ${leftOut.length - NAMED_FILES_MAX} more` : '';
-  const notice = `These files of the install contain a secret, so tasks do not get them: ${mask.mask(named)}${more}.`;
-  const { toolchain, prefix } = place;
+  const notice = `These files of the install contain a secret, so they are not cached: ${mask.mask(named)}${more}.`;
+  const { toolchain, prefix } = tooled;
   const notices = leftOut.length === 0 ? [] : [notice];
   const entry = {
     folder,
@@ -73,13 +73,13 @@ export async function saveEntry(saving: Saving): Promise<Entry> {
 }
 
 async function saveSide(
-  { place, before, mask, folder }: Saving,
+  { tooled, before, mask, folder }: Saving,
   side: Side,
   leftOut: string[],
 ): Promise<SideFiles> {
-  const root = place[side];
+  const root = tooled[side];
   const known = before.files[side];
-  const folders = [place.checkout, place.home, ...(place.prefix === undefined ? [] : [place.prefix])];
+  const folders = [tooled.checkout, tooled.home, ...(tooled.prefix === undefined ? [] : [tooled.prefix])];
   const names = folders.flatMap(spellings);
   const saved: SideFiles = { folder: root, roots: [], texts: [], links: [] };
   const kept = new Set<string>();
@@ -101,7 +101,7 @@ async function saveSide(
     }
     kept.add(path);
     if (known.has(dirname(path)) || dirname(path) === '.') saved.roots.push(path);
-    // Go makes its folders read-only. Then nobody can add to them or delete them.
+    // Some tools make their folders read-only. Then nobody can add to them or delete them.
     if (status.isDirectory() && (status.mode & 0o700) !== 0o700) await chmod(file, status.mode | 0o700);
     if (content?.includes(0) === false && names.some((name) => content.includes(name)))
       saved.texts.push(path);
@@ -115,7 +115,7 @@ async function saveSide(
       saved.links.push([path, absolute]);
     }
   };
-  const paths = await listFiles(place, side);
+  const paths = await listFiles(tooled, side);
   const slots = new Semaphore(PARALLEL_FILES_MAX);
   await Promise.all(paths.map((path) => slots.run(() => inspect(path))));
   const list = join(folder, 'files');
@@ -127,24 +127,24 @@ async function saveSide(
       .join(''),
   );
   const args = ['-cf', join(folder, `${side}.tar`), '-C', root, '--no-recursion', '--null', '-T', list];
-  await runProgram('tar', args, { sandbox: UNCONFINED, signal: place.commands.signal });
+  await runProgram('tar', args, { sandbox: UNCONFINED, signal: tooled.commands.signal });
   await rm(list);
   return saved;
 }
 
-/** The host reads these many files itself. It follows no link, and afterwards nothing can put a link in the place of a file. */
-async function endProcesses(place: TooledCheckout): Promise<void> {
-  await place.isolation.sandboxOf(place.checkout).stop();
-  for (const folder of [place.checkout, place.home])
+/** The verifier reads these many files itself. It follows no link, and afterwards nothing can put a link in the place of a file. */
+async function endProcesses(tooled: TooledCheckout): Promise<void> {
+  await tooled.isolation.sandboxOf(tooled.checkout).stop();
+  for (const folder of [tooled.checkout, tooled.home])
     if (!(await lstat(folder)).isDirectory())
       throw new VerifierError(`The install has replaced the folder ${folder}.`);
 }
 
 /** Each folder comes before its content. Sockets, temporary files and git's own files are left out. */
-async function listFiles(place: TooledCheckout, side: Side): Promise<string[]> {
+async function listFiles(tooled: TooledCheckout, side: Side): Promise<string[]> {
   const paths: string[] = [];
   const visit = async (folder: string): Promise<void> => {
-    for (const entry of await readdir(join(place[side], folder), { withFileTypes: true })) {
+    for (const entry of await readdir(join(tooled[side], folder), { withFileTypes: true })) {
       const path = join(folder, entry.name);
       const isSkipped = side === 'home' ? path === 'tmp' : folder === '.git' && path !== HOOKS;
       if (isSkipped || !(entry.isFile() || entry.isDirectory() || entry.isSymbolicLink())) continue;
@@ -165,7 +165,7 @@ async function containsSecret(file: string, mask: SecretMask): Promise<boolean> 
   return false;
 }
 
-async function readHooksPath(place: TooledCheckout): Promise<string | undefined> {
+async function readHooksPath(tooled: TooledCheckout): Promise<string | undefined> {
   // git fails when the setting is missing.
-  return (await git(place, ['config', '--local', 'core.hooksPath']).catch(() => undefined))?.trimEnd();
+  return (await git(tooled, ['config', '--local', 'core.hooksPath']).catch(() => undefined))?.trimEnd();
 }

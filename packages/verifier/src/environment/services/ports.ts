@@ -11,8 +11,8 @@ export interface ReservedPort extends Disposable {
 }
 
 /**
- * A free port that no other host gets. A service opens its port later and may restart, so the host listens on a second port, which stands
- * for the first. The system releases it when the host ends.
+ * A free port that no other process gets. A service opens its port later and may restart, so this process listens on a second port, which stands
+ * for the first. The system releases it when the process ends.
  */
 export async function reservePort(): Promise<ReservedPort> {
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {

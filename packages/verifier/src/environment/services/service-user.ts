@@ -15,8 +15,8 @@ export interface ServiceUser {
 }
 
 /**
- * The user `nobody` when the host is root. It keeps root's access to files, because the work folders and the operator's toolchains are
- * private. Undefined when the host is not root, a sandbox has a user of its own, or the machine cannot do this.
+ * The user `nobody` when this process is root. It keeps root's access to files, because the work folders and the operator's toolchains are
+ * private. Undefined when this process is not root, a sandbox has a user of its own, or the machine cannot do this.
  */
 export async function findServiceUser({
   isolation,

@@ -92,11 +92,11 @@ export class Services implements AsyncDisposable {
   }
 
   /** Starts each service that does not run, with an empty data folder. A failure ends the list. */
-  async start(place: TooledCheckout): Promise<Step[]> {
+  async start(tooled: TooledCheckout): Promise<Step[]> {
     const steps: Step[] = [];
     for (const slot of this.#slots) {
-      const running = (await this.#hasEnded(slot, place)) ? undefined : slot.started?.step;
-      const step = running ?? (await this.#start(slot, place));
+      const running = (await this.#hasEnded(slot, tooled)) ? undefined : slot.started?.step;
+      const step = running ?? (await this.#start(slot, tooled));
       steps.push(step);
       if (step.status === 'failed') break;
     }
@@ -104,10 +104,10 @@ export class Services implements AsyncDisposable {
   }
 
   /** One text for each service that was ready and has ended since. */
-  async describeEnded(place: TooledCheckout): Promise<string[]> {
+  async describeEnded(tooled: TooledCheckout): Promise<string[]> {
     const texts: string[] = [];
     for (const slot of this.#slots) {
-      if (slot.started === undefined || !(await this.#hasEnded(slot, place))) continue;
+      if (slot.started === undefined || !(await this.#hasEnded(slot, tooled))) continue;
       const output = (await slot.started.command.readOutput()).output
         .slice(-ENDED_OUTPUT_CHARACTERS_MAX)
         .toWellFormed();
@@ -125,9 +125,9 @@ export class Services implements AsyncDisposable {
     await Promise.all(this.#slots.map(async ({ started }) => await started?.command.stop()));
   }
 
-  async #start(slot: Slot, place: TooledCheckout): Promise<Step> {
+  async #start(slot: Slot, tooled: TooledCheckout): Promise<Step> {
     const { service, folder } = slot;
-    const { files } = place.isolation.sandboxOf(folder);
+    const { files } = tooled.isolation.sandboxOf(folder);
     this.#options.report({ state: 'planning', notes: `starts the service ${service.name}` });
     await slot.started?.command.stop();
     slot.started = undefined;
@@ -138,18 +138,18 @@ export class Services implements AsyncDisposable {
     if (this.#user !== undefined) await chown(folder, this.#user.uid, this.#user.gid);
     const described = {
       name: `service ${service.name}`,
-      run: this.#fill(service.run, slot, place),
+      run: this.#fill(service.run, slot, tooled),
       isGuessed: false,
     };
     await using failed = new AsyncDisposableStack();
-    const command = failed.use(new Command(described.run, this.#asServiceUser(place.commands)));
-    command.endWithHost();
+    const command = failed.use(new Command(described.run, this.#asServiceUser(tooled.commands)));
+    command.endWithParent();
     void command.exited.then((exitCode) => {
       if (!failed.disposed || slot.started?.command === command) slot.exitCode = exitCode;
     });
     const step = stepOf(
       described,
-      await showCommand(place.display, described, () => this.#untilReady(slot, command, place)),
+      await showCommand(tooled.display, described, () => this.#untilReady(slot, command, tooled)),
     );
     if (step.status === 'failed') return step;
     failed.move();
@@ -157,13 +157,13 @@ export class Services implements AsyncDisposable {
     return step;
   }
 
-  async #untilReady(slot: Slot, command: Command, place: TooledCheckout): Promise<CommandResult> {
+  async #untilReady(slot: Slot, command: Command, tooled: TooledCheckout): Promise<CommandResult> {
     const { signal, timeoutMs } = this.#options;
     const limitMs = Math.min(timeoutMs, READY_TIMEOUT_MS);
     const endMs = performance.now() + limitMs;
     for (;;) {
       const { exitCode } = slot;
-      const asked = await this.#askReady(slot, place);
+      const asked = await this.#askReady(slot, tooled);
       if (asked.exitCode === 0 && !exitCode) return resultOf(0, '');
       const fail = async (code: number | null, reason: string) =>
         withNotes({ ...(await command.readOutput()), exitCode: code }, [
@@ -183,27 +183,27 @@ export class Services implements AsyncDisposable {
     }
   }
 
-  async #askReady(slot: Slot, place: TooledCheckout): Promise<CommandResult> {
+  async #askReady(slot: Slot, tooled: TooledCheckout): Promise<CommandResult> {
     const { ready } = slot.service;
     if (ready === 'port') {
-      const isOpen = await place.isolation.sandboxOf(place.home).accepts(slot.port);
+      const isOpen = await tooled.isolation.sandboxOf(tooled.home).accepts(slot.port);
       return resultOf(isOpen ? 0 : 1, '');
     }
-    return await runCommand(this.#fill(ready, slot, place), place.commands, READY_COMMAND_TIMEOUT_MS);
+    return await runCommand(this.#fill(ready, slot, tooled), tooled.commands, READY_COMMAND_TIMEOUT_MS);
   }
 
-  async #hasEnded(slot: Slot, place: TooledCheckout): Promise<boolean> {
+  async #hasEnded(slot: Slot, tooled: TooledCheckout): Promise<boolean> {
     if (slot.started === undefined || slot.exitCode === undefined) return false;
-    return slot.exitCode !== 0 || (await this.#askReady(slot, place)).exitCode !== 0;
+    return slot.exitCode !== 0 || (await this.#askReady(slot, tooled)).exitCode !== 0;
   }
 
   #fill(line: string, { port, data }: Slot, { checkout, home }: TooledCheckout): string {
     return fillPlaceholders(line, { ...this.values, port: String(port), data, checkout, home });
   }
 
-  #asServiceUser(place: CommandContext): CommandContext {
-    if (this.#user === undefined) return place;
+  #asServiceUser(context: CommandContext): CommandContext {
+    if (this.#user === undefined) return context;
     const { name, launcher } = this.#user;
-    return { ...place, launcher, environment: { ...place.environment, USER: name, LOGNAME: name } };
+    return { ...context, launcher, environment: { ...context.environment, USER: name, LOGNAME: name } };
   }
 }

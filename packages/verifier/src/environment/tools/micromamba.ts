@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { existsSync } from 'node:fs';
+import { activationDefaults } from '@whoosh/ecosystems';
 import * as z from 'zod';
 import { type Files } from '../../isolation/files.ts';
 import { type Activation, type Variables } from '../domain/variables.ts';
@@ -23,7 +24,7 @@ const DOWNLOADS: Readonly<Record<string, { readonly folder: string; readonly sha
 };
 const DOWNLOAD_PROGRAM = join(import.meta.dirname, 'download-micromamba.ts');
 const ADVICE = 'WHOOSH needs micromamba to install tools. An operator can put it on the PATH.';
-/** With CONDA_PREFIX, uv and Poetry would install into the prefix, which other tasks use. */
+/** With CONDA_PREFIX, package managers would install into the prefix, which other checkouts use. */
 const NOT_ACTIVATED =
   /^(?:_\w*|PATH|PWD|OLDPWD|SHLVL|PS1|CI|WHOOSH_\w+|MAMBA_\w+|CONDA_(?!BUILD_|TOOLCHAIN_)\w+)$/;
 
@@ -33,7 +34,7 @@ exec "$_node" -e 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))
 
 type Options = Pick<EnvironmentOptions, 'run' | 'isolation' | 'signal' | 'timeoutMs'>;
 
-/** Installs packages of conda-forge. It gets no variable of a repository or a profile, because all tasks use its results. */
+/** Installs packages of conda-forge. It gets no variable of a repository or a caller, because all checkouts use its results. */
 export class Micromamba {
   readonly #folder: string;
   readonly #options: Options;
@@ -84,9 +85,8 @@ export class Micromamba {
       ([name, value]) => this.#environment[name] !== value && !NOT_ACTIVATED.test(name),
     );
     return {
-      // The GOROOT of the machine belongs to another Go.
       variables: {
-        ...(existsSync(join(prefix, 'bin/go')) && { GOROOT: '' }),
+        ...activationDefaults((path) => existsSync(join(prefix, path))),
         ...Object.fromEntries(changed),
       },
       path: (activated['PATH'] ?? '').split(':').filter((folder) => folder.startsWith(`${prefix}/`)),
@@ -116,14 +116,14 @@ export class Micromamba {
 
   #run(words: readonly string[], variables: Variables = {}): Promise<CommandResult> {
     const { run, isolation, signal, timeoutMs } = this.#options;
-    const place = {
+    const context = {
       folder: this.#folder,
       environment: { ...this.#environment, ...variables },
       run,
       isolation,
       signal,
     };
-    return runCommand(words.map(shellWord).join(' '), place, timeoutMs);
+    return runCommand(words.map(shellWord).join(' '), context, timeoutMs);
   }
 }
 

@@ -15,13 +15,13 @@ export interface Prefix extends Activation {
 type Options = Pick<EnvironmentOptions, 'cache' | 'run' | 'isolation' | 'signal' | 'timeoutMs'>;
 
 const DOWNLOADS = 'downloads';
-/** It is written last, so a prefix without it is unfinished. */
+/** This file is written last, so a prefix without it is unfinished. */
 const ACTIVATION_FILE = 'whoosh-activation.json';
 const StoredActivation = z.object({ variables: z.record(z.string(), z.string()), path: z.array(z.string()) });
 /** A name and a version. Another channel, an address and an option do not match. */
 const SPEC = /^[a-z0-9_][\w.+-]*(?:[ =<>!~][\w.*+,|=<>!~ -]*)?$/i;
 
-/** The prefixes in the cache. Those that this round has used stay there until dispose. */
+/** The prefixes in the cache. Those that this object has used stay there until dispose. */
 export class Prefixes implements Disposable {
   readonly #options: Options;
   readonly #used = new DisposableStack();
@@ -41,7 +41,7 @@ export class Prefixes implements Disposable {
     const isOwn = this.#options.isolation.isConfined;
     const key = isOwn ? `${DOWNLOADS} ${folder}` : DOWNLOADS;
     return await this.#withMicromamba(specs, key, async (micromamba, downloads) => {
-      // Another host may have created it while this one waited for the lock.
+      // Another process may have created it while this one waited for the lock.
       const found = await readPrefix(folder);
       if (found !== undefined) return found;
       await deleteFolder(folder);
@@ -88,8 +88,7 @@ export class Prefixes implements Disposable {
     const invalid = specs.find(
       (spec) => !SPEC.test(spec) || /\.(?:conda|tar\.bz2|ya?ml|txt|lock)$/.test(spec),
     );
-    if (invalid !== undefined)
-      return resultOf(1, `${invalid} is no package of conda-forge, such as python=3.12.`);
+    if (invalid !== undefined) return resultOf(1, `${invalid} is no package of conda-forge, such as jq=1.7.`);
     using downloads = await this.#options.cache.use('tools', key);
     await using _lock = await downloads.lock(this.#options.signal);
     return await work(new Micromamba(downloads.folder, this.#options), downloads.folder);

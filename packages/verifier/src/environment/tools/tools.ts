@@ -1,3 +1,4 @@
+import { activatedToolchain } from '@whoosh/ecosystems';
 import { type Tool } from '@whoosh/repository-rules';
 import { type CommandContext, runCommand } from '../run-command.ts';
 import { type Display, resultOf, showCommand, stepOf } from '../shown-command.ts';
@@ -23,11 +24,11 @@ type Options = Pick<
   'plan' | 'cache' | 'run' | 'isolation' | 'signal' | 'timeoutMs' | 'report'
 >;
 
-/** Installs the tools of a plan that the machine lacks. */
+/** Installs the tools of an environment plan that the machine lacks. */
 export class Tools implements Disposable {
   readonly #options: Options;
   readonly #prefixes: Prefixes;
-  /** By their specs. A round does not repeat a failed attempt for each checkout. */
+  /** The attempts by their specs, so that a failed one is not repeated for each checkout. */
   readonly #attempts = new Map<string, Promise<ProvidedTools>>();
 
   constructor(options: Options) {
@@ -35,30 +36,31 @@ export class Tools implements Disposable {
     this.#prefixes = new Prefixes(options);
   }
 
-  /** @param place where the probes run. Version managers read files of the checkout */
-  async provide(place: CommandContext, display: Display): Promise<AllTools> {
+  /** @param context where the probes run. Version managers read files of the checkout */
+  async provide(context: CommandContext, display: Display): Promise<AllTools> {
     const { tools } = this.#options.plan;
     const together = tools.filter(({ homeVariable }) => homeVariable === undefined);
-    const provided = await this.#provide(together, place, display);
+    const provided = await this.#provide(together, context, display);
     const steps = [...provided.steps];
     const homes: Record<string, string> = {};
     for (const tool of tools) {
       if (tool.homeVariable === undefined) continue;
-      const { prefix, steps: own } = await this.#provide([tool], place, display);
+      const { prefix, steps: own } = await this.#provide([tool], context, display);
       steps.push(...own);
-      if (prefix !== undefined) homes[tool.homeVariable] = prefix.variables['JAVA_HOME'] ?? prefix.folder;
+      if (prefix !== undefined)
+        homes[tool.homeVariable] = activatedToolchain(prefix.variables) ?? prefix.folder;
     }
     return { ...provided, steps, homes };
   }
 
-  async #provide(tools: readonly Tool[], place: CommandContext, display: Display): Promise<ProvidedTools> {
+  async #provide(tools: readonly Tool[], context: CommandContext, display: Display): Promise<ProvidedTools> {
     let provided: ProvidedTools = { prefix: undefined, specs: [], steps: [] };
     let needed: readonly Tool[] = [];
     // A package brings others, such as its own Python, which hide those of the machine. So the probes run again.
     for (;;) {
       const { prefix } = provided;
-      const PATH = [...(prefix?.path ?? []), place.environment['PATH']].join(':');
-      const activated = { ...place, environment: { ...place.environment, ...prefix?.variables, PATH } };
+      const PATH = [...(prefix?.path ?? []), context.environment['PATH']].join(':');
+      const activated = { ...context, environment: { ...context.environment, ...prefix?.variables, PATH } };
       const known = needed;
       const isNeeded = await Promise.all(
         tools.map(async (tool) => known.includes(tool) || (await isMissing(tool, activated))),
@@ -69,8 +71,8 @@ export class Tools implements Disposable {
       const attempt = this.#attempts.get(key) ?? this.#installWhatExists(needed, display);
       this.#attempts.set(key, attempt);
       provided = await attempt;
-      if (provided.prefix !== undefined) place.isolation.share({ readable: [provided.prefix.folder] });
-      await place.isolation.sandboxOf(place.folder).includeShared();
+      if (provided.prefix !== undefined) context.isolation.share({ readable: [provided.prefix.folder] });
+      await context.isolation.sandboxOf(context.folder).includeShared();
     }
   }
 
@@ -121,8 +123,8 @@ export class Tools implements Disposable {
   }
 }
 
-async function isMissing({ probe }: Tool, place: CommandContext): Promise<boolean> {
-  return probe === undefined || (await runCommand(probe, place, PROBE_TIMEOUT_MS)).exitCode !== 0;
+async function isMissing({ probe }: Tool, context: CommandContext): Promise<boolean> {
+  return probe === undefined || (await runCommand(probe, context, PROBE_TIMEOUT_MS)).exitCode !== 0;
 }
 
 function specsOf(tools: readonly Tool[]): string[] {

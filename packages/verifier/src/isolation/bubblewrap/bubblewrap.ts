@@ -12,7 +12,7 @@ import { exceededLimit, type Limits } from './limits.ts';
 import { type MachineFiles } from './machine-files.ts';
 
 const PRLIMIT = '/usr/bin/prlimit';
-const HOST_SOCKET = '/run/whoosh.sock';
+const OUTSIDE_SOCKET = '/run/whoosh.sock';
 const END_POLL_MS = 2;
 const END_TIMEOUT_MS = 30_000;
 
@@ -31,8 +31,8 @@ function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFi
   const args = sandboxArguments([...machine.mounts, ...createMounts(files)], machine.links);
   // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
   const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
-  const command = [...limiter, process.execPath, FIRST_PROCESS, HOST_SOCKET];
-  // Its environment is readable from inside.
+  const command = [...limiter, process.execPath, FIRST_PROCESS, OUTSIDE_SOCKET];
+  // The environment of bubblewrap is readable from inside.
   const child = spawn(program, ['--info-fd', '3', ...args, ...command], {
     env: {},
     cwd: '/',
@@ -76,7 +76,7 @@ function createMounts({ folder, socket, readable, writable, login }: SandboxFile
     ...readable.map((path): Mount => ({ path, access: 'read' })),
     ...etc.map(([name]): Mount => ({ path: `/etc/${name}`, access: 'read', source: join(folder, name) })),
     ...empty.map(([name, path]): Mount => ({ path, access: 'write', source: join(folder, name) })),
-    { path: HOST_SOCKET, access: 'read', source: socket },
+    { path: OUTSIDE_SOCKET, access: 'read', source: socket },
     ...(login ?? []),
     ...writable.map((path): Mount => ({ path, access: 'write' })),
   ];

@@ -7,7 +7,7 @@ export interface Limits {
 }
 
 /**
- * The limit that the processes of a sandbox exceed together, as a sentence for the people at the issue. Mapped files do not count.
+ * The limit that the processes of a sandbox exceed together, as a sentence for people. Mapped files do not count.
  *
  * @param pid of its first process, on the machine
  */

@@ -1,27 +1,24 @@
 /** Finds the files of this machine that programs need, and no others. */
 import { existsSync, globSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { MACHINE } from '@whoosh/ecosystems';
 import { isInside } from '../backend.ts';
 import { type Mount } from './domain/mounts.ts';
 
 const TOP = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/nix/store', '/snap'];
 /** Other files of `/etc` can hold keys and passwords. */
 const IN_ETC =
-  /^(?:alternatives|ld\.so\.\w+|ld-musl.*|localtime|timezone|os-release|debian_version|protocols|services|mime\.types|fonts|chromium(?:\.d)?|java.*|python[\d.]*|perl|php|R|crypto-policies|ca-certificates|terminfo)$/;
+  /^(?:alternatives|ld\.so\.\w+|ld-musl.*|localtime|timezone|os-release|debian_version|protocols|services|mime\.types|fonts|chromium(?:\.d)?|crypto-policies|ca-certificates|terminfo)$/;
 const CERTIFICATES = [
   'ssl/certs',
   'ssl/cert.pem',
   'ssl/ca-bundle.pem',
   'ssl/openssl.cnf',
   'pki/ca-trust',
-  'pki/java',
   'pki/tls/certs',
   'pki/tls/cert.pem',
   'pki/tls/openssl.cnf',
 ];
-const MAVEN = ['maven/m2.conf', 'maven/logging'];
-/** A folder with one of these holds nothing but an installation: of Python, conda, Java, Go, Maven or Homebrew. */
-const SIGNS_OF_INSTALLATION = ['pyvenv.cfg', 'conda-meta', 'lib/modules', 'pkg/tool', 'boot', 'Cellar'];
 
 export interface MachineFiles {
   readonly mounts: readonly Mount[];
@@ -36,10 +33,14 @@ export interface Wanted {
   readonly paths: readonly string[];
   /** The operator's certificates, as files and folders. */
   readonly certificates?: readonly string[];
-  /** Of these folders, a sandbox has only the parts that are wanted. */
+  /** A sandbox has only the wanted parts of these folders. */
   readonly privateFolders: readonly string[];
 }
 
+/**
+ * Starts with the system's folders. Each folder of the PATH, and each wanted or linked program, adds the installation around it. A folder that
+ * contains a private one is never added.
+ */
 export function findMachineFiles({
   path,
   programs,
@@ -50,30 +51,29 @@ export function findMachineFiles({
   const links = new Map(TOP.filter(isLink).map((each) => [each, readlinkSync(each)]));
   const system = [
     ...TOP,
-    ...[...readdirSync('/etc').filter((name) => IN_ETC.test(name)), ...CERTIFICATES, ...MAVEN].map(
-      (name) => `/etc/${name}`,
-    ),
+    ...[
+      ...readdirSync('/etc').filter((name) => IN_ETC.test(name)),
+      ...CERTIFICATES,
+      ...globSync(MACHINE.etc, { cwd: '/etc' }),
+    ].map((name) => `/etc/${name}`),
   ];
   const folders = existing(path).filter((folder) => statSync(folder).isDirectory() && !isInTop(folder));
-  // Installers such as pipx and npm put only a link on the PATH.
+  // Some installers put only a link on the PATH.
   const linked = folders
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
     .filter(isLink);
   const files = existing([...programs, ...linked]).filter((file) => statSync(file).isFile());
   const installed = [
     ...folders.flatMap(installationOf),
-    ...files.flatMap((file) => [
-      file,
-      ...(/\/(?:bin|node_modules\/.*)$/.test(dirname(file)) ? installationOf(dirname(file)) : []),
-    ]),
+    ...files.flatMap((file) => [file, ...(isInInstallation(file) ? installationOf(dirname(file)) : [])]),
   ];
-  // A virtual environment has a link to its Python.
-  const pythons = existing(installed.map((folder) => join(folder, 'bin/python'))).flatMap((file) =>
-    installationOf(dirname(file)),
-  );
+  // One installation can build on another, as a virtual environment does.
+  const underlying = existing(
+    installed.flatMap((folder) => MACHINE.installationLinks.map((link) => join(folder, link))),
+  ).flatMap((file) => installationOf(dirname(file)));
   const hidden = existing(privateFolders);
   const trusted = linkTargets([...CERTIFICATES.map((name) => `/etc/${name}`), ...certificates]);
-  const shown = existing([...installed, ...pythons, ...paths, ...certificates, ...trusted]).filter(
+  const shown = existing([...installed, ...underlying, ...paths, ...certificates, ...trusted]).filter(
     (each) => !hidden.some((folder) => isInside(folder, each)),
   );
   return {
@@ -115,13 +115,22 @@ function isInTop(path: string): boolean {
   return TOP.some((top) => isInside(path, top));
 }
 
-/** `~/.local` and `~/.cargo` also hold private files, so only the folders with programs and libraries count. */
+function isInstallationFolder(name: string): boolean {
+  return MACHINE.installationFolders.includes(name);
+}
+
+function isInInstallation(file: string): boolean {
+  return basename(dirname(file)) === 'bin' || file.split('/').slice(0, -2).some(isInstallationFolder);
+}
+
+/** A folder such as `~/.local` also holds private files, so only the folders with programs and libraries count. */
 function installationOf(folder: string): string[] {
-  const modules = /^.*?\/node_modules(?=\/|$)/.exec(folder)?.[0];
-  if (modules !== undefined) return [modules];
+  const names = folder.split('/');
+  const at = names.findIndex(isInstallationFolder);
+  if (at !== -1) return [names.slice(0, at + 1).join('/')];
   if (basename(folder) !== 'bin') return [folder];
   const prefix = dirname(folder);
-  if (SIGNS_OF_INSTALLATION.some((name) => existsSync(join(prefix, name)))) return [prefix];
+  if (MACHINE.installationSigns.some((name) => existsSync(join(prefix, name)))) return [prefix];
   return ['bin', 'lib', 'lib64', 'libexec', 'include'].map((name) => join(prefix, name));
 }
 

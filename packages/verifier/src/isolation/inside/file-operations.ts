@@ -1,4 +1,4 @@
-/** What the host does with the files of a checkout or a home folder. With a sandbox, this code runs inside. All values fit into JSON, or are bytes. */
+/** What the verifier does with the files of a checkout or a home folder. With a sandbox, this code runs inside. All values fit into JSON, or are bytes. */
 import { constants, type Dirent, type Stats } from 'node:fs';
 import * as fs from 'node:fs/promises';
 

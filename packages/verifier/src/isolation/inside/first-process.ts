@@ -18,7 +18,7 @@ await writeFile('/proc/self/oom_score_adj', '1000').catch(() => undefined);
 
 const exits = new Map<number, Promise<Exit>>();
 
-/** It does not read, because a child process may get it. */
+/** The stream is paused, because a child process may get it. */
 function openStream(key: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path: socketPath, allowHalfOpen: true }).pause().on('error', reject);
@@ -59,7 +59,7 @@ const OPERATIONS: Operations = {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => {
       client.on('error', () => undefined);
       openStream(key).then(
-        (host) => joinSockets(client, host),
+        (outside) => joinSockets(client, outside),
         () => client.destroy(),
       );
     });

@@ -1,6 +1,6 @@
 /**
- * The host writes one request per line to the first process of a sandbox, which writes one reply per line. Streams are connections to a
- * Unix socket of the host, which is its argument. Each begins with a key that the host has named in a request.
+ * The verifier writes one request per line to the first process of a sandbox, which writes one reply per line. Streams are connections to a
+ * Unix socket of the verifier, which is its argument. Each begins with a key that the verifier has named in a request.
  */
 import { type FileOperations } from './file-operations.ts';
 
@@ -28,7 +28,7 @@ export interface Operations extends FileOperations {
   wait(pid: number): Promise<Exit>;
   /** As `kill` does. Returns whether the process or the group exists. */
   signal(pid: number, signal: NodeJS.Signals | 0): Promise<boolean>;
-  /** Passes the connections to this port of the sandbox to the host. */
+  /** Passes the connections to this port of the sandbox to the verifier. */
   listen(port: number, key: string): Promise<void>;
   accepts(port: number): Promise<boolean>;
 }

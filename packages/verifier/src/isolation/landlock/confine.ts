@@ -50,7 +50,7 @@ function maySignal(pid: number): boolean {
 function confine({ readable, writable, command }: Confinement): void {
   if (syscall(CALLS.create, 0n, 0n, ASK_VERSION, 0n) < VERSION_MIN)
     throw new Error('This node needs Linux 6.12 or later, with Landlock turned on.');
-  // When the container lacks memory, the kernel kills a process of a sandbox before the host.
+  // When the container lacks memory, the kernel kills a process of a sandbox before the verifier.
   writeFileSync('/proc/self/oom_score_adj', '1000');
   const handled = BigUint64Array.of(RIGHTS.all, 0n, SIGNALS_AND_ABSTRACT_SOCKETS);
   const ruleset = call('create', handled, BigInt(handled.byteLength));

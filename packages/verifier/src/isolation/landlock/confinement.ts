@@ -5,5 +5,5 @@ export interface Confinement {
   readonly command: readonly [program: string, ...args: string[]];
 }
 
-/** The process that kills all others of a sandbox when the host closes its stream, or ends. It says when it has started and finished. */
+/** The process that kills all others of a sandbox when the verifier closes its stream, or ends. It says when it has started and finished. */
 export const REAPER = { descriptor: 3, started: 'started', finished: 'finished' } as const;

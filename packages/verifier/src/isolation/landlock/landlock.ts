@@ -1,4 +1,4 @@
-/** Keeps the sandboxes of a container from its secrets, its host and each other. It needs no capability and no namespace. */
+/** Keeps the sandboxes of a container from its secrets, the verifier and each other. It needs no capability and no namespace. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, realpathSync } from 'node:fs';
@@ -21,7 +21,7 @@ export async function landlockProblem(): Promise<string | undefined> {
   return child.exitCode === 0 ? undefined : errors.trim();
 }
 
-/** @param workFolder exists, and has all files of the host */
+/** @param workFolder exists, and has all files of the verifier */
 export function landlock(workFolder: string): SandboxBackend {
   const hidden = [SECRETS, realpathSync(workFolder)];
   return {

@@ -62,3 +62,14 @@ test.each([
     );
   },
 );
+
+test.each([
+  ['run', 'install', true],
+  ['run', 'setup', false],
+  ['team', 'install', false],
+] as const)(
+  'the service of a %s with the role %s is named as an install: %s',
+  (ownerKind, role, expected) => {
+    expect(agentService(newSpec({ ownerKind, role }), OPTIONS).Name?.endsWith('-install')).toBe(expected);
+  },
+);

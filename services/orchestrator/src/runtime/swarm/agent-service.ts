@@ -1,5 +1,6 @@
 // This form of import does not load the library.
 import type { ServiceSpec } from 'dockerode';
+import { INSTALL_SUFFIX } from '@whoosh/lifecycle/egress';
 import { type AgentSpec } from '../agent-runtime.ts';
 
 /** Limits and reservations of one agent. */
@@ -55,11 +56,10 @@ const NO_FOREIGN_NAMES = { Nameservers: ['127.0.0.1'], Options: ['timeout:1', 'a
 const DEPLOYMENT_CHARACTERS = 20;
 
 /** The name of the service of one attempt. A service name has at most 63 characters. */
-export function serviceNameOf({
-  deploymentId,
-  generation,
-}: Pick<AgentSpec, 'deploymentId' | 'generation'>): string {
-  return `whoosh-agent-${deploymentId.replaceAll('-', '').slice(0, DEPLOYMENT_CHARACTERS)}-${generation}`;
+export function serviceNameOf({ deploymentId, generation, ownerKind, role }: AgentSpec): string {
+  // The egress proxy opens general storage by this name.
+  const suffix = ownerKind === 'run' && role === 'install' ? INSTALL_SUFFIX : '';
+  return `whoosh-agent-${deploymentId.replaceAll('-', '').slice(0, DEPLOYMENT_CHARACTERS)}-${generation}${suffix}`;
 }
 
 /** Describes the service of one attempt: one container that is never started again, because the reconciler starts the next attempt. */

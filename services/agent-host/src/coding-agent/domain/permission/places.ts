@@ -83,7 +83,7 @@ export function pathProblem(path: string, access: Access, scope: Scope): string 
   const shared = [...SYSTEM, ...programs, ...(scope.readableFolders ?? [])]
     .map((folder) => realPath(folder, disk))
     .filter((folder) => !isWithin(realPath(checkout, disk), folder));
-  // Programs are often links: from the PATH into a package, or from a virtual environment to the installed Python.
+  // Programs are often links: from the PATH into a package, or from a virtual environment to the installed interpreter.
   const link = resolvePath(realPath(path.replace(/[^/]*$/, ''), disk), path.split('/').at(-1) ?? '');
   const isShared = shared.some((folder) => isWithin(real, folder) || isWithin(link, folder));
   return isShared || (access === 'run' && isOwn(link)) ? undefined : `${real} is outside the checkout`;

@@ -1,4 +1,5 @@
 /** What common programs do with their arguments. Any other program is taken to read the paths among them. */
+import { INTERPRETER, takesText } from '@whoosh/ecosystems';
 import { type Access } from './places.ts';
 
 /** `text` is no path, whatever it looks like. `script` is shell code, `code` is in another language. */
@@ -7,7 +8,6 @@ export type Role = Exclude<Access, 'run'> | 'text' | 'script' | 'code';
 const names = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
 export const SHELLS = names('sh bash dash zsh ksh');
-export const INTERPRETER = /^(?:python[\d.]*|node|deno|bun|tsx|ruby|perl|php)$/;
 const WRAPPERS = names('env sudo timeout nice nohup setsid stdbuf time command builtin exec xargs');
 export const PRINTERS = names('echo printf');
 const TEXT_ONLY = names('echo printf tr basename dirname expr seq');
@@ -18,8 +18,7 @@ const TEXT_OPTIONS = names(
   '--message --grep --regexp --title --body --testNamePattern --test-name-pattern --filter --base --delimiter -name -iname -path -regex',
 );
 /** A program and one of its options. */
-const OWN_TEXT_OPTIONS =
-  /^(?:git -(?:[a-z]*m|S|G)|cut -d|sort -t|curl (?:-[Hw]|--header)|(?:pytest|python[\d.]*) -k)$/;
+const OWN_TEXT_OPTIONS = /^(?:git -(?:[a-z]*m|S|G)|cut -d|sort -t|curl (?:-[Hw]|--header))$/;
 const OUTPUT_OPTIONS = names('-o --output --target --target-directory of');
 const LOCAL_HOST = /^(?:localhost|.+\.localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1\])$/i;
 
@@ -59,7 +58,8 @@ function roleAfter(program: string, option: string): Role | undefined {
   if (INTERPRETER.test(program) && /^(?:-[cep]|--eval|--print)$/.test(option)) return 'code';
   if (WITH_PATTERN.has(program))
     return /^(?:-e|--regexp|--expression)$/.test(option) || isAwkValue(program, option) ? 'text' : undefined;
-  if (TEXT_OPTIONS.has(option) || OWN_TEXT_OPTIONS.test(`${program} ${option}`)) return 'text';
+  if (TEXT_OPTIONS.has(option) || takesText(program, option) || OWN_TEXT_OPTIONS.test(`${program} ${option}`))
+    return 'text';
   return OUTPUT_OPTIONS.has(option) ? 'write' : undefined;
 }
 

@@ -1,3 +1,4 @@
+import { INTERPRETER } from '@whoosh/ecosystems';
 import { type Command, forEachChild, parse, type Redirection, type SyntaxNode, type Word } from 'unbash';
 import {
   absolute,
@@ -8,7 +9,7 @@ import {
   realPath,
   type Scope,
 } from './places.ts';
-import { innerCommandAt, INTERPRETER, networkProblem, PRINTERS, readArguments, SHELLS } from './programs.ts';
+import { innerCommandAt, networkProblem, PRINTERS, readArguments, SHELLS } from './programs.ts';
 import { isReader, ONLY_READING } from './readers.ts';
 import { expandBraces, expandWord, type Shell } from './shell-words.ts';
 

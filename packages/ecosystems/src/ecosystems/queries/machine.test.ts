@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SETTINGS_FILES } from './operator-settings.ts';
+import { MACHINE } from './machine.ts';
 
 test.each([
   [
@@ -33,5 +33,5 @@ test.each([
     '<settings><mirrors><mirror/></mirrors></settings>\n',
   ],
 ])('a copy of %s has the mirrors and no credential', (path, text, kept) => {
-  expect(SETTINGS_FILES.find((file) => file.path === path)?.keep(text)).toBe(kept);
+  expect(MACHINE.settings.find((file) => file.path === path)?.keep(text)).toBe(kept);
 });
