@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, test, vi } from 'vitest';
 import { processesWith } from '@whoosh/lifecycle';
+import { describeStepWithOutput } from '../src/checks/domain/preparation.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
 const DOWNLOAD = join(import.meta.dirname, '../src/environment/tools/download-micromamba.ts');
@@ -138,4 +139,26 @@ test('micromamba is downloaded through a proxy, and is unpacked only with the ri
   await download(createHash('sha256').update(ARCHIVE).digest('hex'));
   expect(readFileSync(program, 'utf8')).toBe('program');
   expect(requests).toEqual(['GET', 'GET']);
+});
+
+test('when a tool cannot be installed, or a package needs a newer one, the notice names the version that ran', async () => {
+  const links = Array.from(
+    { length: 30 },
+    (_, at) => `<a href="cart-2.${at}-py3-none-any.whl" data-requires-python="&gt;=3.99">cart</a>`,
+  );
+  await using repository = await TestRepository.create(
+    {
+      tools: [{ spec: 'python=3.99', isGuessed: true }],
+      setup: declared('pip install --no-index --find-links links.html cart'),
+    },
+    { 'links.html': links.join('\n') },
+  );
+  const programs = join(repository.folder, 'programs');
+  writeFiles(programs, { micromamba: '#!/bin/sh\nexit 1' });
+  vi.stubEnv('PATH', `${programs}:${process.env['PATH']}`);
+  const workspace = await repository.open();
+  const ran = `ran with ${(await outputOf(workspace, 'python3 --version')).toLowerCase()}.`;
+  const notices = workspace.steps.map(describeStepWithOutput);
+  expect(notices).toEqual([expect.stringContaining(ran), expect.stringContaining(ran)]);
+  expect(notices[1]).toContain('Requires-Python >=3.99');
 });

@@ -65,8 +65,8 @@ test.each<[Files, string, boolean]>([
 
 test.each<[Files, string]>([
   [{ 'setup.py': '' }, '`python`.'],
-  [{ 'pyproject.toml': '[project]\nrequires-python = ">=3.9"' }, '`python >=3.9` (to fit `pyproject.toml`).'],
-  [engines('^20.19 || >=22.12'), '`nodejs >=20.19 <21 or >=22.12` (to fit `package.json`).'],
+  [{ 'pyproject.toml': '[project]\nrequires-python = ">=3.9"' }, '`python>=3.9` (to fit `pyproject.toml`).'],
+  [engines('^20.19 || >=22.12'), '`nodejs>=20.19 <21 or >=22.12` (to fit `package.json`).'],
 ])('for %j, people read which versions fit, and not the one that would be installed', (files, text) => {
   expect(planOf(files).recognised.at(-1)?.split(': ')[1]).toBe(text);
 });

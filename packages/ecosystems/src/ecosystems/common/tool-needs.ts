@@ -5,7 +5,7 @@ export interface ToolNeed {
   /** A package of conda-forge. */
   readonly spec: string;
   readonly probe: string;
-  /** What the probe accepts, such as `python >=3.9`, when that is more than `spec`. */
+  /** What the probe accepts, such as `python>=3.9`, when that is more than `spec`. */
   readonly accepts?: string;
   /** With this variable, the program is installed apart from the others, and the variable names its folder. */
   readonly homeVariable?: string;
@@ -79,11 +79,11 @@ export function versionInRange(program: Program, range: string | undefined, file
       ? `${name}>=${shortVersion(lowest)}`
       : `${name}=${preferred?.find((line) => parsed.test(newestOf(line))) ?? lowestLine}`;
   const ranges = parsed.set.map((all) =>
-    all.map((it) => `${it.operator}${shortVersion(it.semver)}`).join(' '),
+    all.map((it) => `${it.operator || '='}${shortVersion(it.semver)}`).join(' '),
   );
   return {
     spec,
-    accepts: `${name} ${ranges.join(' or ')}`,
+    accepts: `${name}${ranges.join(' or ')}`,
     probe: probeOf(program, parsed),
     reason: `to fit \`${file}\``,
   };
