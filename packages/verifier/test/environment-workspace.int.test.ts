@@ -160,7 +160,7 @@ test('a server that has overwritten its environment ends when the verifier is ki
   const line = `exec env -i ${NODE} server.cjs ${reserved.port}`;
   const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../src/environment/run-command.ts')};
     const { noSandbox } = await import(${JSON.stringify(import.meta.resolve('@whoosh/verifier/isolation'))});
-    new Command(process.argv[1], { folder: '.', isolation: noSandbox(), environment: {}, run: 'run' }).endWithHost();`;
+    new Command(process.argv[1], { folder: '.', isolation: noSandbox(), environment: {}, run: 'run' }).endWithParent();`;
   const verifier = spawn(process.execPath, ['--input-type=module', '-e', script, line], {
     cwd: checkout,
     stdio: 'inherit',

@@ -61,7 +61,7 @@ export async function saveEntry(saving: Saving): Promise<Entry> {
   const hasHooksPath = hooksPath !== undefined && hooksPath !== before.hooksPath && !mask.isIn(hooksPath);
   const named = leftOut.toSorted().slice(0, NAMED_FILES_MAX).join(', ');
   const more = leftOut.length > NAMED_FILES_MAX ? ` and ${leftOut.length - NAMED_FILES_MAX} more` : '';
-  const notice = `These files of the install contain a secret, so they are not cached: ${mask.mask(named)}${more}.`;
+  const notice = `These files of the install contain a secret, so other checkouts do not get them: ${mask.mask(named)}${more}.`;
   const { toolchain, prefix } = tooled;
   const notices = leftOut.length === 0 ? [] : [notice];
   const entry = {
