@@ -56,7 +56,7 @@ export class Tools implements Disposable {
   async #provide(tools: readonly Tool[], context: CommandContext, display: Display): Promise<ProvidedTools> {
     let provided: ProvidedTools = { prefix: undefined, specs: [], steps: [] };
     let needed: readonly Tool[] = [];
-    // A package brings others, such as its own Python, which hide those of the machine. So the probes run again.
+    // A package brings others, such as its own interpreter, which hide those of the machine. So the probes run again.
     for (;;) {
       const { prefix } = provided;
       const PATH = [...(prefix?.path ?? []), context.environment['PATH']].join(':');
