@@ -4,7 +4,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeRuns } from './judge-runs.ts';
 import { outcomeOf } from './outcome.ts';
-import { checksPrompt } from '../../../../../services/agent-host/src/prompts/checks.ts';
 
 const RUNS = { seed: 20_270_101, numRuns: 3_000 };
 const ERRORS = {
@@ -114,7 +113,7 @@ test('a change gets no blame and no turn for what the base does too, and what is
   fc.assert(
     fc.property(plan, suite, (how, both) => {
       const results = judge(how, both, both);
-      expect(checksPrompt(results)).toBeUndefined();
+      expect(results.filter(({ status }) => status === 'failed')).toEqual([]);
       expect(results.filter((result) => !isPassed(result) && result.cause === undefined)).toEqual([]);
     }),
     RUNS,

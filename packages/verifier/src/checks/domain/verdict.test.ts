@@ -7,7 +7,6 @@ import { describe, expect, test } from 'vitest';
 import { readRecordedOutput } from '../../../test/recorded-output.ts';
 import { LAST_COMMAND_MARK, prepareLine } from './command-line.ts';
 import { type FinishedCheck, outcomeOf } from './outcome.ts';
-import { checksPrompt } from '../../../../../services/agent-host/src/prompts/checks.ts';
 import { checkResult, ignoredFailureNotices } from './verdict.ts';
 
 type Run = Partial<FinishedCheck> & { readonly output: string; readonly report?: string };
@@ -261,12 +260,4 @@ test.each([
   ['a && "', 'a && "'],
 ])('the line %s runs as %s', (line, prepared) => {
   expect(prepareLine(line, runnerRequest('/reports', {})).line).toBe(prepared);
-});
-
-test('the agent gets a turn only for a failed check, with the new tests and both outputs', () => {
-  const base = recorded('jest');
-  expect(checksPrompt([compare(base, base), compare(base, base, ['No tools.'])])).toBeUndefined();
-  const prompt = checksPrompt([compare(recorded('jest', 'new'), base)]);
-  expect(prompt).toMatch(/only with your change:\n<tests-\w+>\na\.test\.js › math › adds\n<\/tests-/);
-  expect(prompt).toMatch(/without your change:\n<output-\w+>\n/);
 });
