@@ -1,4 +1,5 @@
 /** What a folder can say about its ecosystem. The functions in `queries/` unite the facts of all folders, and ignore the flags of patterns. */
+import { type BuildFormat } from './build-format.ts';
 import { type Folder, type Linter, type LintRules, type Project } from './common/project.ts';
 import { type Program } from './common/tool-needs.ts';
 
@@ -19,6 +20,7 @@ export interface PartialEcosystem {
   readonly programs?: readonly Program[];
   readonly source?: SourceFacts;
   readonly files?: FileFacts;
+  readonly buildFormat?: BuildFormat;
   readonly commands?: CommandFacts;
   readonly machine?: MachineFacts;
   readonly home?: HomeFacts;

@@ -1,3 +1,4 @@
+export { type ScriptManifest } from './build-format.ts';
 export { keysAt, textAt, textsAt, valueAt } from './common/parsed-data.ts';
 export { type Folder, type Linter, type Project, type ProjectCheck } from './common/project.ts';
 export { commandsOf, quote } from './common/shell.ts';
@@ -5,6 +6,7 @@ export { anyVersion, pinnedVersion, printVersion, type Program, type ToolNeed } 
 export { type Ecosystem, type HomeLayer } from './ecosystem.ts';
 export { TOOL_VERSIONS } from './general/general.ts';
 export { RECOGNISED } from './list.ts';
+export * from './queries/build-formats.ts';
 export * from './queries/files.ts';
 export * from './queries/home.ts';
 export * from './queries/lint-commands.ts';

@@ -1,12 +1,12 @@
 /** What the languages tell from the path of a file. */
-import { type Language } from './language.ts';
+import { type FileNames, type Language } from './language.ts';
 import { LANGUAGES } from './list.ts';
-import { anyOf } from './patterns.ts';
 
 const BY_ENDING = new Map(
   LANGUAGES.flatMap((language) => language.endings.map((ending) => [ending, language])),
 );
-const TYPE_TEST = anyOf(LANGUAGES.flatMap(({ typeTests = [] }) => typeTests));
+/** Matches `cart.test.*`, `cart_spec.*`, `test_cart.*` and `tests.*`. */
+const TEST_NAME = /[._-](?:tests?|spec|e2e)(?:-d)?\.\w+$|^tests?(?:[_-].*)?\.\w+$/;
 
 export function findLanguage(path: string): Language | undefined {
   return BY_ENDING.get(/\.(\w+)$/.exec(path)?.[1] ?? '');
@@ -25,5 +25,16 @@ export function withoutIndexFile(path: string): string {
 
 /** Whether only a type check judges this test file, and nothing runs it. */
 export function isTypeTest(path: string): boolean {
-  return TYPE_TEST.test(path);
+  return matchesFiles('typeTests', path);
+}
+
+/** Whether any language has such a pattern for this name or path. */
+export function matchesFiles(kind: Exclude<keyof FileNames, 'tests' | 'isEnforced'>, path: string): boolean {
+  return LANGUAGES.some(({ files }) => files?.[kind]?.some(([pattern]) => pattern.test(path)));
+}
+
+/** @param name the name of a file, without its folder */
+export function isTestName(name: string): boolean {
+  const { tests = [], isEnforced } = findLanguage(name)?.files ?? {};
+  return tests.some(([pattern]) => pattern.test(name)) || (!isEnforced && TEST_NAME.test(name));
 }

@@ -1,6 +1,17 @@
-export { findLanguage, isTypeTest, withoutEnding, withoutIndexFile } from './files.ts';
+export { TITLE } from './conventions.ts';
+export {
+  findLanguage,
+  isTestName,
+  isTypeTest,
+  matchesFiles,
+  withoutEnding,
+  withoutIndexFile,
+} from './files.ts';
+export { IMPORTER_ENDINGS, importsFile, modulePath, quotesFile, withoutFailedImports } from './imports.ts';
 export { SCRIPT_FILE } from './javascript/index.ts';
 export { type Language, type Messages } from './language.ts';
 export { LANGUAGES } from './list.ts';
-export { findNames, messagePattern, namesStaticTool } from './messages.ts';
+export { findNames, findRejectedLines, messagePattern, namesStaticTool } from './messages.ts';
 export { anyOf, type Patterns } from './patterns.ts';
+export { type Reference } from './references.ts';
+export { findSyntax, type Syntax } from './syntax.ts';

@@ -1,4 +1,5 @@
 import { type Patterns } from './patterns.ts';
+import { type Reference } from './references.ts';
 
 export interface Language {
   readonly name: string;
@@ -6,11 +7,125 @@ export interface Language {
   readonly endings: readonly string[];
   /** The stem of a file that is imported by the name of its folder, such as `index`. */
   readonly indexFile?: string;
-  /** The paths of tests that only a type check judges. */
-  readonly typeTests?: Patterns;
+  readonly files?: FileNames;
+  /** The default is `//` with block comments. */
+  readonly comments?: Comments;
+  /** Matches each comment and string of a file, with the flag `g`. Without it, the end of a string of several lines is guessed. */
+  readonly literals?: RegExp;
+  /** Without this field, a file is read with the patterns of all languages. */
+  readonly tests?: TestSyntax;
+  readonly inlineTests?: InlineTests;
+  readonly docExamples?: DocExamples;
+  readonly modules?: Modules;
+  /** Tells whether a line imports a module, which is given as its path without an ending. */
+  readonly imports?: 'relative paths' | ((reference: Reference, module: string) => boolean);
+  /** An import names a folder, and gets all its files. */
+  readonly importsFolders?: true;
+  /** No test file uses the helpers in another test file. */
+  readonly hasIndependentTestFiles?: true;
+  /** The first lines of a file decide whether it is compiled. */
+  readonly hasBuildConstraints?: true;
+  /** Each line is a command. */
+  readonly hasCommands?: true;
   /** The commands of linters, formatters, type checks and compilers, as whole words. A name that contains "lint" needs no entry. */
   readonly staticTools?: Patterns;
   readonly messages?: Messages;
+}
+
+/** Names and folders beside those that all languages use, such as `cart_test.*` and `tests/`. */
+export interface FileNames {
+  readonly tests?: Patterns;
+  /** Only a file that matches `tests` is a test, and no such file is ever compiled into the product. */
+  readonly isEnforced?: true;
+  /** The names of files that only tests use. */
+  readonly helpers?: Patterns;
+  /** The paths of tests that only a type check judges. */
+  readonly typeTests?: Patterns;
+  /** The paths of snapshots, whatever their endings are. */
+  readonly snapshots?: Patterns;
+  /** The patterns of folders apply to the paths of all files, whatever their endings are. */
+  readonly testFolders?: Patterns;
+  readonly helperFolders?: Patterns;
+  /** The folders in which all is product, even a file with the name of a test. */
+  readonly productFolders?: Patterns;
+}
+
+export interface Comments {
+  /** What begins a comment of one line. */
+  readonly line: string;
+  /** The first and the last line of a comment of several lines, without their indentation. */
+  readonly blocks?: readonly { readonly start: RegExp; readonly end: RegExp }[];
+  /** The beginnings of comments that a tool obeys, and that therefore count as code. */
+  readonly directives?: Patterns;
+}
+
+/** How tests are written, beside `COMMON_SYNTAX`. A pattern is applied to one line, unless its field says otherwise. */
+export interface TestSyntax {
+  /** The first line of a test, with the group `name`. */
+  readonly declarations?: Patterns;
+  /** A call that declares a test. Its first argument is the title, which can be in the next line. */
+  readonly titledCalls?: Patterns;
+  /** A titled call that takes a table or a condition first, and the title in a second call. */
+  readonly curriedCalls?: Patterns;
+  /** An attribute, annotation or decorator, which belongs to the declaration below. */
+  readonly attributes?: Patterns;
+  /** An attribute that makes a function a test. */
+  readonly testAttributes?: Patterns;
+  /** The first line of the function below such an attribute, with the group `name`. */
+  readonly functions?: Patterns;
+  /** The single word before the name in the declaration of a helper. */
+  readonly helperKeywords?: Patterns;
+  /** The first line of a block whose members can be removed one by one. */
+  readonly groups?: Patterns;
+  /** A mark that skips tests, or expects them to fail. */
+  readonly skips?: Patterns;
+  /** A mark that skips all other tests. */
+  readonly focuses?: Patterns;
+  /** A statement that ends a test as passed. */
+  readonly earlyEnds?: Patterns;
+  readonly assertions?: Patterns;
+  /** A command whose exit code is an assertion, in a language that `hasCommands`. */
+  readonly assertingCommands?: Patterns;
+  /** A statement that makes a test fail. The condition above it is the assertion. */
+  readonly failures?: Patterns;
+  /** A row in a table of cases, or a variable with an expected value. */
+  readonly rows?: Patterns;
+  /** An import, which is no assertion even when it names one. */
+  readonly imports?: Patterns;
+  /** A whole import that can fail at run time, with the group `module`. The statement can have several lines. */
+  readonly importStatements?: Patterns;
+  /** A line of the compiler's output that names the position of an error. The match can begin in the line before. */
+  readonly compileErrors?: Patterns;
+}
+
+/** Tests inside of source files. */
+export interface InlineTests {
+  /** Returns the tests of a file, and its code without them. */
+  readonly split: (text: string) => { readonly tests: string; readonly code: string };
+  /** Returns the code of `target` with the tests of `source`. */
+  readonly graft: (target: string, source: string) => string;
+}
+
+/** Tests inside of documentation comments. */
+export interface DocExamples {
+  /** Whether the usual runner runs the examples without being asked. */
+  readonly runByDefault: boolean;
+  /** Finds the comment of each item, in the order of the file. An item without one has an empty range, where a comment would go. */
+  readonly findComments: (
+    text: string,
+  ) => Iterable<{ readonly name: string; readonly start: number; readonly end: number }>;
+  /** Returns the lines of the examples in a comment. */
+  readonly readExamples: (comment: string) => string[];
+}
+
+/** For a language whose compiler reads a file only when another file declares it. */
+export interface Modules {
+  readonly moduleName: (path: string) => string;
+  readonly findDeclared: (text: string) => string[];
+  /** Returns a declaration that counts only when tests are compiled. */
+  readonly declareForTests: (name: string) => string;
+  /** Whether a file has nothing but tests and their helpers. */
+  readonly hasOnlyTests: (text: string) => boolean;
 }
 
 /** What the compilers, runtimes and linters of a language print. `^` and `$` match at each line. */
@@ -21,6 +136,8 @@ export interface Messages {
   readonly missingName?: Patterns;
   /** An import asks a module for a name that it lacks. The group is the name. */
   readonly missingExport?: Patterns;
+  /** One of the `importStatements` finds no module. The group is the name or path of the module. */
+  readonly missingModule?: Patterns;
   /** A module, package or program is missing, which can be the project's own. The group is its name. */
   readonly missingDependency?: Patterns;
   /** A file or module is missing, and the same line names it. */

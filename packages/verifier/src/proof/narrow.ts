@@ -8,7 +8,11 @@ import { passAlone, testsOfChange } from './domain/runs/chosen-runs.ts';
 import { isNameOf } from './domain/runs/reported-tests.ts';
 import { type Proving, repeatRequest } from './runs.ts';
 
-/** Returns the same proof with one check and only the tests of the change, if they pass there without the others. */
+/**
+ * A proof needs several runs, and a whole suite can take long. If exactly one check has reported the tests of the change, they run alone on the head.
+ * If they pass, the returned proof has only that check and these tests, and those runs count as its repeats on the head. Otherwise the proof keeps
+ * all tests, because a test can depend on those before it.
+ */
 export async function narrow(proving: Proving, base: CommitRun['outcomes'] | undefined): Promise<Proving> {
   const { commits, change, checks, all, testChecks, head, background } = proving;
   const choice = chooseNewTests(change);

@@ -1,6 +1,7 @@
 /** Runs the tests of a change on its base, and the tests of the base with the change. */
 import { type work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import { findLanguage } from '@whoosh/ecosystems/languages';
 import { type Check } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
 import { type CommitRun } from '../checks/types.ts';
@@ -49,7 +50,12 @@ export function withoutRuns(change: Change, reason: string): Findings {
   return { ...verdict, weakened: findWeakened(change).map(({ text }) => text) };
 }
 
-/** @param results those of the checks on the head */
+/**
+ * Answers both questions of a proof, after the checks have run on the head. The plain base runs first, which shows what failed before the change.
+ * The new tests on the base give the verdict. The old tests on the head, together with the text of the files, give the weakened tests.
+ *
+ * @param results the results of the checks on the head
+ */
 export async function prove(
   options: ProofOptions,
   results: readonly work.CheckResult[] = [],
@@ -61,9 +67,9 @@ export async function prove(
       change,
       'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
     );
-  const isDead = (check: Check): boolean =>
+  const couldNotRun = (check: Check): boolean =>
     results.some((result) => result.name === check.name && isSetupProblem(result) && !result.tests?.passed);
-  if (head.outcomes.size === 0 || testChecks.every(isDead))
+  if (head.outcomes.size === 0 || testChecks.every(couldNotRun))
     return withoutRuns(change, 'The checks could not run with the change.');
   const proving = { ...options, head, testChecks };
   const base = areNew ? undefined : await checks.onBase(commits.base, testChecks, background);
@@ -80,9 +86,9 @@ export async function prove(
   const compared = await withOldTests(proving, both);
   const found = findWeakened(change, areNew || hasNames(compared));
   const repaired = repairedNote(compared.flatMap((check) => findRepaired(check, found, change)));
-  const isKnown =
+  const hasKnownRunner =
     verdict === NO_TEST || [...head.outcomes.values()].some((outcome) => outcome.inFiles ?? outcome.inOutput);
-  const notes = [...verdict.notes, ...repaired, ...(isKnown ? [] : [UNKNOWN_RUNNER])];
+  const notes = [...verdict.notes, ...repaired, ...(hasKnownRunner ? [] : [UNKNOWN_RUNNER])];
   return { ...verdict, notes, weakened: describeWeakened(found, compared, change) };
 }
 
@@ -111,7 +117,7 @@ async function withOldTests(proving: Proving, compared: ReadonlyMap<Check, Compa
   return all;
 }
 
-/** Runs only the tests that the change has altered. Undefined unless they all pass: only a run of all can blame the change. */
+/** Runs only the tests that the change has altered. Returns undefined unless all pass, because a test can fail just for running alone. */
 async function runChosenOldTests(
   proving: Proving,
   compared: ReadonlyMap<Check, Compared>,
@@ -142,24 +148,13 @@ async function runChosenOldTests(
   return all;
 }
 
+/**
+ * Finds the verdict in three steps: run the tests of the change on the base, repeat what has failed there, and combine the judgements of all checks.
+ * When all checks pass and nothing shows that they have run the new tests, a control run decides.
+ */
 async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undefined): Promise<Verdict> {
-  const { commits, change, head, testChecks } = proving;
-  const judge = ({ run, removed }: TestedCommit) =>
-    testChecks.map((check): Judgement => {
-      const [tested, withChange] = [runOf(run, check), runOf(head, check)];
-      if (tested === undefined || withChange === undefined)
-        return { is: 'unknown', note: `The check "${check.name}" did not start.` };
-      return judgeCheck({ check, base: base?.get(check), tested, head: withChange, removed }, change);
-    });
-  let best: { readonly tested: TestedCommit; readonly judgements: Judgement[] } | undefined;
-  for await (const tested of runLoadable(proving, commits, change, ON_BASE)) {
-    const judgements = judge(tested);
-    const has = (is: Judgement['is']) => judgements.some((each) => each.is === is);
-    if (best === undefined || has('proven')) best = { tested, judgements };
-    if (has('proven') || !best.judgements.some(({ is }) => is === 'new_code')) break;
-  }
-  assert(best, 'the tests run at least once');
-  const { tested, judgements } = best;
+  const { change, head, testChecks } = proving;
+  const { tested, judgements } = await judgeOnBase(proving, base);
   const broken = tested.run.failedSteps.find(
     ({ name }) => !head.failedSteps.some((step) => step.name === name),
   );
@@ -175,10 +170,42 @@ async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undef
       judgements[index] = await repeatProof(proving, check, first, tested.commit);
     else if (flaky.length > 0) judgements[index] = { is: 'flaky', note: flakyNote(flaky) };
   }
-  const verdict = verdictOf(judgements, change);
-  if (verdict !== undefined) return verdict;
+  return verdictOf(judgements, change) ?? (await judgeByControlRun(proving, { tested, judgements }));
+}
 
-  // A check that still passes with broken test files does not run them.
+interface JudgedRun {
+  readonly tested: TestedCommit;
+  /** Each test check has one judgement, in the same order. */
+  readonly judgements: Judgement[];
+}
+
+/**
+ * Runs the tests of the change on the base. When they fail only because they use new code, one of them may still show the bug, once the others no
+ * longer keep it from loading. So further runs leave those out. Such a run replaces the first one only if it is a proof.
+ */
+async function judgeOnBase(proving: Proving, base: CommitRun['outcomes'] | undefined): Promise<JudgedRun> {
+  const { commits, change, head, testChecks } = proving;
+  const judge = ({ run, removed }: TestedCommit) =>
+    testChecks.map((check): Judgement => {
+      const [tested, withChange] = [runOf(run, check), runOf(head, check)];
+      if (tested === undefined || withChange === undefined)
+        return { is: 'unknown', note: `The check "${check.name}" did not start.` };
+      return judgeCheck({ check, base: base?.get(check), tested, head: withChange, removed }, change);
+    });
+  let best: JudgedRun | undefined;
+  for await (const tested of runLoadable(proving, commits, change, ON_BASE)) {
+    const judgements = judge(tested);
+    const has = (is: Judgement['is']) => judgements.some((each) => each.is === is);
+    if (best === undefined || has('proven')) best = { tested, judgements };
+    if (has('proven') || !best.judgements.some(({ is }) => is === 'new_code')) break;
+  }
+  assert(best, 'the tests run at least once');
+  return best;
+}
+
+/** Breaks the test files on purpose, and runs the checks again. A check whose result stays the same does not run these files. */
+async function judgeByControlRun(proving: Proving, { tested, judgements }: JudgedRun): Promise<Verdict> {
+  const { commits, change, testChecks } = proving;
   const control = await runEdits(
     proving,
     commits,
@@ -199,13 +226,17 @@ async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undef
   return verdictOf(settled, change) ?? unknown();
 }
 
+/** The edits of a control run: each test file with new content gets a syntax error. */
 export function withBrokenTests({ edits, testFiles }: Change): Change['edits'] {
   const broken = new Map(edits);
   for (const { path, after = '', hasNewContent } of testFiles) {
     const edit = edits.get(path);
     if (!hasNewContent || edit === undefined) continue;
-    // The first lines of a Go file decide whether it is compiled. A script can end before its last line.
-    broken.set(path, path.endsWith('.go') && edit === WHOLE ? after + BROKEN_LINE : BROKEN_LINE);
+    // A script can end before its last line, so the text is replaced, unless its first lines decide whether it is compiled.
+    broken.set(
+      path,
+      findLanguage(path)?.hasBuildConstraints && edit === WHOLE ? after + BROKEN_LINE : BROKEN_LINE,
+    );
   }
   return broken;
 }

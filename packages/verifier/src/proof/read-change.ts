@@ -1,11 +1,13 @@
 /** Reads a change from git, and writes the commits that the proof runs. */
+import { ENTRY_POINT_FILES, findBuildFormat, findTaskFiles } from '@whoosh/ecosystems';
+import { IMPORTER_ENDINGS } from '@whoosh/ecosystems/languages';
 import { SOURCES } from '../checks/domain/report-queries.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { type FileChange, GONE, isFile, isGone, type Entry } from '../git/domain/diff.ts';
 import { type Repository } from '../git/repository.ts';
-import { testScripts } from './domain/change/build-files.ts';
 import { type Change, divideChange, WHOLE } from './domain/change/change.ts';
 import { type ChangedFile } from './domain/change/changed-file.ts';
+import { reachableScripts } from './domain/change/scripts.ts';
 import { importNameOf, isShipped, mayBeShipped } from './domain/change/shipped-files.ts';
 import { isNameOf } from './domain/runs/reported-tests.ts';
 
@@ -13,18 +15,10 @@ import { isNameOf } from './domain/runs/reported-tests.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 
 const SEARCHED_FILES_MAX = 50;
+/** The pathspecs of the files that can refer to a file of the product. */
 const IMPORTERS = [
-  '*package.json',
-  '*.[jt]s',
-  '*.[cm][jt]s',
-  '*.[jt]sx',
-  '*.py',
-  '*.go',
-  '*.rs',
-  '*.rb',
-  '*.[ch]',
-  '*.[ch]pp',
-  '*.cc',
+  ...ENTRY_POINT_FILES.map((name) => `*${name}`),
+  ...IMPORTER_ENDINGS.map((ending) => `*.${ending}`),
 ];
 
 export interface Commits {
@@ -38,10 +32,24 @@ export async function readChange(
   checks: {
     readonly lines: readonly string[];
     readonly areNew: boolean;
-    /** Their run with the change. */
+    /** The run of the checks with the change. */
     readonly head?: CommitRun | undefined;
   },
 ): Promise<Change> {
+  const files = await readFiles(repository, { base, head });
+  const passed = [...(checks.head?.outcomes.values() ?? [])].flatMap((outcome) =>
+    SOURCES.flatMap((source) => outcome[source]?.names ?? []),
+  );
+  return divideChange(files, {
+    commands: await withStartedScripts(repository, head, checks.lines.join('\n')),
+    areNew: checks.areNew,
+    shipped: await findShipped(repository, head, files),
+    hasRun: (test) => passed.some((name) => isNameOf(name, test)),
+  });
+}
+
+/** A null character marks a file as binary, and also stands for a file that is too large to read. */
+async function readFiles(repository: Repository, { base, head }: Commits): Promise<ChangedFile[]> {
   const changes = await repository.changes(base, head);
   const ids = changes.flatMap(({ before, after }) => [before, after].filter(isFile).map(({ id }) => id));
   const sizes = await repository.known.ask('sizes', ids, () =>
@@ -71,24 +79,23 @@ export async function readChange(
         : { path, before, after },
     );
   }
-  const lines = checks.lines.join('\n');
-  const scripts = /\b(?:npm|pnpm|yarn|bun)\b/.test(lines)
-    ? testScripts(await repository.read(head, 'package.json'), lines).values()
-    : [];
-  const makefile = /\bmake\b/.test(lines)
-    ? await repository.readFirst(head, ['GNUmakefile', 'Makefile', 'makefile'])
-    : '';
-  const passed = [...(checks.head?.outcomes.values() ?? [])].flatMap((outcome) =>
-    SOURCES.flatMap((source) => outcome[source]?.names ?? []),
-  );
-  return divideChange(files, {
-    commands: [lines, ...scripts, makefile].join('\n'),
-    areNew: checks.areNew,
-    shipped: await findShipped(repository, head, files),
-    hasRun: (test) => passed.some((name) => isNameOf(name, test)),
-  });
+  return files;
 }
 
+/** Adds to the command lines what they can start: the reachable scripts of a manifest, or the whole file of another task runner. */
+async function withStartedScripts(repository: Repository, head: string, lines: string): Promise<string> {
+  const commands = [lines];
+  for (const paths of findTaskFiles(lines)) {
+    const [path = ''] = paths;
+    const text = (await repository.readFirst(head, paths)) ?? '';
+    commands.push(
+      ...(findBuildFormat(path)?.manifest ? reachableScripts(path, text, lines).values() : [text]),
+    );
+  }
+  return commands.join('\n');
+}
+
+/** One search finds all lines with the name of a changed helper. Each line is then read as a possible import of it. */
 async function findShipped(
   repository: Repository,
   head: string,
@@ -100,11 +107,11 @@ async function findShipped(
     .slice(0, SEARCHED_FILES_MAX);
   if (paths.length === 0) return [];
   const words = paths.flatMap((path) => ['-e', importNameOf(path)]);
-  // It fails when it finds nothing.
+  // The search fails when it finds nothing.
   const found = await repository.run(['grep', '-IFwz', ...words, head, '--', ...IMPORTERS]).catch(() => '');
   const references = found.split('\n').map((each) => {
-    const [place = '', line = ''] = each.split('\0');
-    return { path: place.slice(head.length + 1), line };
+    const [file = '', line = ''] = each.split('\0');
+    return { path: file.slice(head.length + 1), line };
   });
   return paths.filter((path) =>
     isShipped(
@@ -114,7 +121,7 @@ async function findShipped(
   );
 }
 
-/** A commit on the base with these files. It is never pushed. Returns `head` when it has the same files. */
+/** Commits the edits on top of the base, on no branch. Returns `head` when that has the same files. */
 export async function commitEdits(
   repository: Repository,
   { base, head }: Commits,

@@ -11,9 +11,9 @@ import { type Judgement } from './domain/runs/judge-check.ts';
 import { type Candidate, judgeRepeats, type Result, resultsOf } from './domain/runs/repeats.ts';
 import { commitEdits, type Commits } from './read-change.ts';
 
-/** On each side, with the first one. */
+/** A proving test runs this often on the base and on the head, including its first run. */
 export const RUNS_OF_A_PROOF = 3;
-/** Each can find further errors: an unused import, or the next missing name. */
+/** Each removal of what does not load can show further errors: an unused import, or the next missing name. */
 const REDUCTIONS_MAX = 3;
 
 export const ON_BASE = 'on the base with only the new tests (a failure is the proof)';
@@ -28,12 +28,13 @@ export interface ProofOptions extends Verifier {
   readonly head: CommitRun | undefined;
 }
 
+/** A proof in progress. `narrow` sets the optional fields. */
 export interface Proving extends ProofOptions {
   readonly head: CommitRun;
   readonly testChecks: readonly Check[];
   /** Each run has only these tests. */
   readonly only?: readonly string[] | undefined;
-  /** The repeats with the change, when they have run already. They are those of the one test check. */
+  /** The repeats with the change, when the only test check has run them already. */
   readonly repeats?: readonly Run[];
   /** The tests of the change have not passed alone. */
   readonly needsAll?: boolean;
@@ -90,7 +91,12 @@ export async function* runLoadable(
   }
 }
 
-/** @param tested the base with the tests of the change */
+/**
+ * Repeats the tests that have failed on the base, on both sides, to rule out chance. Where the runner can choose them, they run alone. If a test is
+ * missing then, or never has its expected result, that side runs again with all tests.
+ *
+ * @param tested the base with the tests of the change
+ */
 export async function repeatProof(
   proving: Proving,
   check: Check,
@@ -121,7 +127,7 @@ export async function repeatProof(
   const canChoose =
     source !== undefined && !proving.needsAll && first.tests.join().length <= CHOSEN_CHARACTERS_MAX;
   const only = proving.only ?? (canChoose ? first.tests : undefined);
-  // A name that is missing once is always missing.
+  // A failure for a name that the base lacks cannot be chance, so it needs no repeat.
   const onBase = first.is === 'proven' ? await runSide('base', only) : () => [];
   const onHead = proving.repeats ? resultsIn(proving.repeats) : await runSide('head', only);
   const flaky = head.flaky?.get(check);

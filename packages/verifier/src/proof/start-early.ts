@@ -13,9 +13,13 @@ import { ON_BASE, type ProofOptions, repeatRequest } from './runs.ts';
 
 type Options = Pick<ProofOptions, 'repository' | 'commits' | 'all'>;
 
-/** Is called when the tests of the change have passed with it. The signal aborts at the end of the suite. */
+/** This function is called when the tests of the change have passed with it. The signal aborts at the end of the suite. */
 export type OnPassed = (suiteEnded: AbortSignal) => Promise<void>;
 
+/**
+ * Makes the same requests as `prove` would for a good fix: the plain base, the new tests alone on the head, and then on the base. The guessing ends
+ * at the first other result. The checks keep each run, and return it when `prove` makes the same request.
+ */
 export function startEarly(options: Options, onPassed?: OnPassed): (early: Meanwhile) => Promise<void> {
   const { repository, commits, all } = options;
   const testChecks = all.filter((check) => !isStaticCheck(check));

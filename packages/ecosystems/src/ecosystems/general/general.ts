@@ -12,6 +12,7 @@ export const general: PartialEcosystem = {
     { name: 'shellcheck', version: 'shellcheck --version', lineLength: 2 },
     { name: 'jq', version: 'jq --version', lineLength: 1 },
   ],
+  buildFormat: { names: ['*.xml', '*.toml', '*.cfg', '*.ini'], isDeclarative: true },
   files: {
     locks: ['*.lock', '*-lock.json', '*-lock.yaml', '*.lock.hcl'],
     build: ['BUILD', 'BUILD.bazel', 'justfile', 'Justfile', 'Taskfile.yml', 'Taskfile.yaml'],

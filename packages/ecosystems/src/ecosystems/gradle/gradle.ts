@@ -9,6 +9,7 @@ export const gradle: Ecosystem = {
   basedOn: jvm,
   recogniser: gradleRecogniser,
   programs: [GRADLE],
+  buildFormat: { names: ['*.gradle', '*.kts'], isDeclarative: true },
   files: {
     manifests: ['build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'],
     locks: ['*.lockfile'],

@@ -1,12 +1,12 @@
 import { type Ecosystem } from '../ecosystem.ts';
+import { buildFormat } from './build-format.ts';
 import { findMakeLinters, MAKE, makeRecogniser } from './recognise.ts';
 
 export const make: Ecosystem = {
   name: 'make',
   recogniser: makeRecogniser,
   programs: [MAKE],
-  files: {
-    build: ['*.mk', ...['GNUmakefile', 'Makefile', 'makefile'].flatMap((name) => [name, `${name}.*`])],
-  },
+  files: { build: buildFormat.names },
+  buildFormat,
   commands: { taskRunners: ['make'], findLinters: findMakeLinters },
 };

@@ -9,6 +9,8 @@ export const maven: Ecosystem = {
   basedOn: jvm,
   recogniser: mavenRecogniser,
   programs: [MAVEN],
+  // A plugin has its name in `<artifactId>`, above its configuration.
+  buildFormat: { names: ['pom.xml'], sectionLine: /<artifactId>/, isDeclarative: true },
   files: {
     manifests: ['pom.xml'],
     dependencies: /pom\.xml/,

@@ -1,6 +1,7 @@
 import { anyPattern, testNamePattern } from '../common/patterns.ts';
 import { GITHUB_RELEASES, GITHUB_SOURCES, GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type PartialEcosystem } from '../ecosystem.ts';
+import { buildFormat } from './build-format.ts';
 import { BUN, NODEJS } from './versions.ts';
 
 /** The scripts and workflows of any project may name these package managers. */
@@ -28,6 +29,7 @@ export const node: PartialEcosystem = {
     ],
     packageFolders: ['node_modules'],
   },
+  buildFormat,
   commands: {
     launcher: /npx|bunx/,
     programFolder: /node_modules\/\.bin\//,

@@ -1,8 +1,14 @@
+import { PREPROCESSOR_COMMENTS, TEST_PROGRAM_FILE } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { tests } from './tests.ts';
 
 export const c: Language = {
   name: 'C and C++',
   endings: ['c', 'cc', 'cpp', 'cxx', 'h', 'hpp'],
+  files: { tests: TEST_PROGRAM_FILE },
+  comments: PREPROCESSOR_COMMENTS,
+  imports: 'relative paths',
+  tests,
   staticTools: [[/cppcheck|clang-tidy/, 'cppcheck src']],
   messages: {
     cannotLoad: [

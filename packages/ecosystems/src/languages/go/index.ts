@@ -1,8 +1,32 @@
+import { SLASH_COMMENTS } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { anyOf } from '../patterns.ts';
+import { quotedPaths } from '../references.ts';
+import { tests } from './tests.ts';
 
 export const go: Language = {
   name: 'Go',
   endings: ['go'],
+  files: {
+    tests: [[/_test\.go$/, 'cart_test.go']],
+    isEnforced: true,
+    helpers: [[/^mock_\w+\.go$/, 'mock_store.go']],
+  },
+  comments: {
+    ...SLASH_COMMENTS,
+    directives: [[/\/\/(?:go:|export | ?\+build| ?@| ?Output:)/, '//go:embed page.html']],
+  },
+  literals: anyOf(
+    [
+      [/\/\/.*|\/\*[^]*?(?:\*\/|$)/, '/* comment */'],
+      [/`[^`]*`|"(?:\\.|[^"\\\n])*"?|'(?:\\.|[^'\\\n])*'?/, '`two\nlines`'],
+    ],
+    'g',
+  ),
+  imports: ({ line }, module) => quotedPaths(line).some((path) => path.endsWith(`/${module}`)),
+  importsFolders: true,
+  hasBuildConstraints: true,
+  tests,
   staticTools: [[/vet|staticcheck|gofmt|go build/, 'go vet ./...']],
   messages: {
     cannotLoad: [[/\[(?:build|setup) failed\]/, 'FAIL shop/cart [build failed]']],

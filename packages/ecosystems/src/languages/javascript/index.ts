@@ -1,13 +1,35 @@
+import { SLASH_COMMENTS } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { type Patterns } from '../patterns.ts';
+import { inlineTests } from './inline-tests.ts';
+import { tests } from './tests.ts';
 
 const ENDINGS = ['js', 'jsx', 'cjs', 'mjs', 'ts', 'tsx', 'cts', 'mts'];
 export const SCRIPT_FILE = new RegExp(String.raw`\.(?:${ENDINGS.join('|')})$`);
+
+const missingModule: Patterns = [
+  [/Cannot find (?:module|package) ['"]?([^\s'";]+)/, "Cannot find package 'zod'"],
+  [/Failed to (?:load url|resolve import) ['"]?([^\s'";]+)/, 'Failed to resolve import "zod"'],
+];
 
 export const javascript: Language = {
   name: 'JavaScript and TypeScript',
   endings: ENDINGS,
   indexFile: 'index',
-  typeTests: [[/(?:-d|\btypes?(?:\b.*)?)\.[cm]?tsx?$/, 'cart.test-d.ts']],
+  files: {
+    tests: [[/[._-]cy\.\w+$/, 'cart.cy.ts']],
+    typeTests: [[/(?:-d|\btypes?(?:\b.*)?)\.[cm]?tsx?$/, 'cart.test-d.ts']],
+    testFolders: [[/(?:^|\/)cypress\//, 'cypress/cart.js']],
+    helperFolders: [[/(?:^|\/)tap-snapshots\//, 'tap-snapshots/cart.cjs']],
+  },
+  comments: {
+    ...SLASH_COMMENTS,
+    directives: [[/\/\/(?: ?@|\/ ?<reference)/, '// @vitest-environment jsdom']],
+  },
+  imports: 'relative paths',
+  hasIndependentTestFiles: true,
+  inlineTests,
+  tests,
   staticTools: [[/\w*(?:prettier|biome)\w*|tsc|standard|knip/, 'prettier --check .']],
   messages: {
     cannotLoad: [
@@ -21,10 +43,8 @@ export const javascript: Language = {
       [/Property `(\w+)` does not exist/, 'Property `total` does not exist in the provided object'],
     ],
     missingExport: [[/(?:provide an export named|Named export) '(\w+)'/, "Named export 'total' not found"]],
-    missingDependency: [
-      [/Cannot find (?:module|package) ['"]?([^\s'";]+)/, "Cannot find package 'zod'"],
-      [/Failed to (?:load url|resolve import) ['"]?([^\s'";]+)/, 'Failed to resolve import "zod"'],
-    ],
+    missingModule,
+    missingDependency: missingModule,
     missingFile: [[/Cannot find module|Failed to (?:load|resolve)/, "Cannot find module './cart'"]],
     notInstalled: [
       [/Cannot find (?:module|package) '[^./][^']*'/, "Cannot find package 'zod'"],

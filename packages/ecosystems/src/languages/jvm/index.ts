@@ -1,9 +1,20 @@
+import { SLASH_COMMENTS, TEST_CLASS_FILE } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { tests } from './tests.ts';
 
-/** These languages share their test frameworks and the layout of a project. */
+/** The languages of the JVM share their test frameworks and the layout of a project. */
 export const jvm: Language = {
   name: 'Java, Kotlin, Scala and Groovy',
   endings: ['java', 'kt', 'kts', 'scala', 'groovy'],
+  files: {
+    tests: TEST_CLASS_FILE,
+    testFolders: [[/(?:^|\/)src\/(?:it|[a-z]+Test)\//, 'src/integrationTest/Cart.kt']],
+    productFolders: [
+      [/^(?!(?:.*\/)?src\/(?:test|it)\/)(?:.*\/)?src\/main\//, 'src/main/java/test/Cart.java'],
+    ],
+  },
+  comments: SLASH_COMMENTS,
+  tests,
   staticTools: [[/checkstyle|spotless\w*/, './gradlew spotlessCheck']],
   messages: {
     cannotLoad: [

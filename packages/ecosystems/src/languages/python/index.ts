@@ -1,9 +1,23 @@
+import { HASH_COMMENTS } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { type Patterns } from '../patterns.ts';
+import { docExamples } from './doc-examples.ts';
+import { imports } from './imports.ts';
+import { literals } from './literals.ts';
+import { tests } from './tests.ts';
+
+const missingModule: Patterns = [[/No module named ['"]?([^\s'";]+)/, "No module named 'yaml'"]];
 
 export const python: Language = {
   name: 'Python',
   endings: ['py'],
   indexFile: '__init__',
+  files: { snapshots: [[/\.ambr$/, 'test_cart.ambr']] },
+  comments: HASH_COMMENTS,
+  docExamples,
+  imports,
+  literals,
+  tests,
   staticTools: [[/mypy|pyright|ruff|flake8|black|isort|compileall/, 'ruff check .']],
   messages: {
     cannotLoad: [[/\b(?:Import|ModuleNotFound)Error\b/, "ImportError: cannot import name 'total'"]],
@@ -11,8 +25,9 @@ export const python: Language = {
       [/(?:name|attribute|keyword argument) [`'"](\w+)/, "module 'cart' has no attribute 'total'"],
     ],
     missingExport: [[/cannot import name '(\w+)'/, "cannot import name 'total' from 'cart'"]],
+    missingModule,
     missingDependency: [
-      [/No module named ['"]?([^\s'";]+)/, "No module named 'yaml'"],
+      ...missingModule,
       [
         /cannot import name '\w+' from '([\w.]+)' \(.*site-packages/,
         "cannot import name 'Self' from 'attrs' (/venv/site-packages/attrs/__init__.py)",

@@ -1,8 +1,17 @@
+import { HASH_COMMENTS } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { tests } from './tests.ts';
 
 export const ruby: Language = {
   name: 'Ruby',
   endings: ['rb'],
+  comments: {
+    ...HASH_COMMENTS,
+    blocks: [{ start: /^=begin$/, end: /^=end/ }],
+    directives: [[/#!|# ?frozen_string/, '# frozen_string_literal: true']],
+  },
+  imports: 'relative paths',
+  tests,
   staticTools: [[/rubocop|standardrb/, 'bundle exec rubocop']],
   messages: {
     cannotLoad: [[/\bLoadError\b/, 'cannot load such file -- cart (LoadError)']],

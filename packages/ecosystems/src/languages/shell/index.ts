@@ -1,8 +1,14 @@
+import { HASH_COMMENTS, TEST_PROGRAM_FILE } from '../conventions.ts';
 import { type Language } from '../language.ts';
+import { tests } from './tests.ts';
 
 export const shell: Language = {
   name: 'Shell',
   endings: ['sh', 'bash', 'zsh', 'bats'],
+  files: { tests: [...TEST_PROGRAM_FILE, [/\.bats$/, 'cart.bats']] },
+  comments: HASH_COMMENTS,
+  hasCommands: true,
+  tests,
   staticTools: [[/shellcheck|shfmt/, 'shellcheck run.sh']],
   messages: {
     cannotLoad: [[/: (?:command )?not found$/, 'sh: 1: total: not found']],

@@ -1,15 +1,16 @@
-/** Decides whether the author of a change could have given it proof. If not, the lack of proof costs no turn, and is no failure. */
+/** Decides whether the author of a change could have given it proof. If not, the lack of proof is no failure. */
 import { type proof as proofs, type work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import { listsDependencies } from '@whoosh/ecosystems';
 import { type Check } from '@whoosh/repository-rules';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { isStaticCheck } from '../../checks/domain/static-checks.ts';
 import { type Change } from './change/change.ts';
-import { listsDependencies } from './change/file-roles.ts';
 
+/** Examples: `cart.css`, `logo.svg` and `locales/de.json`. */
 const PRESENTATION =
   /\.(?:css|pcss|s[ac]ss|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|[ot]tf|eot|mp[34]|webm|pot?|xlf|xliff)$|(?:^|\/)(?:locales?|i18n|translations)\/.*\.(?:json|ya?ml|properties)$/i;
-/** Examples: `.gitignore`, `.gitea/workflows/ci.yml`, `Dockerfile` and `compose.yaml`. */
+/** Examples: `.gitignore`, `.ci/run`, `Dockerfile` and `compose.yaml`. */
 const CONFIGURATION =
   /^\.|(?:^|\/)(?:\.[^/]+|(?:Docker|Container)file[^/]*|(?:docker-)?compose[^/]*\.ya?ml|CODEOWNERS|renovate\.json5?)$/;
 
@@ -22,10 +23,15 @@ export interface ProofFacts {
   readonly isFirst: boolean;
 }
 
+/** A check that looks like a linter or a build counts too, when its output reports tests. */
 export function findTestChecks(checks: readonly Check[], outcomes: ProofFacts['outcomes']): Check[] {
   return checks.filter((check) => !isStaticCheck(check) || outcomes?.get(check)?.inOutput !== undefined);
 }
 
+/**
+ * Returns why no proof was possible, or undefined when it was. The causes are tried in this order: the change has nothing that a test could show,
+ * no check runs tests, the base has no code to fail, and the checks that would run the tests have not run.
+ */
 export function findProofCause(
   { verdict, finding }: Pick<proofs.Proof, 'verdict' | 'finding'>,
   { change: { product }, checks, outcomes, results, isFirst }: ProofFacts,

@@ -1,14 +1,19 @@
+/** Decides what kind of change this is, which tells what proof can be expected of it. */
 import { type proof as proofs } from '@whoosh/contracts';
 import { type Change } from './change/change.ts';
 import { codeLines } from './change/code-lines.ts';
 import { assertsSomething } from './change/test-facts.ts';
 
+/** Examples: `bug`, `Kind/Bug` and `type: regression`. */
 const BUG_LABEL =
   /^(?:.*[/:] ?|\W+|[a-z]-|(?:type|kind)[ -])?(?:bugs?|bug ?fix|fix|hotfix|defect|regression|crash)\W*$/i;
+/** Matches "Fix the total" and "The cart crashes", but not "Bug report form". */
 const BUG_TITLE =
   /^\W*(?:fix(?:e[sd])?|bug(?: ?fix)?|hotfix|regression|repair)\b(?!-| report| track)|\bcrashes\b/i;
+/** Example: "Fix a typo". */
 const ABOUT_TEXT =
   /\b(?:typos?|spelling|wording|grammar|comments?|docs?|documentation|docstrings?|\w+doc|links?|licen[sc]e|format\w*)\b/i;
+/** Example: "Fix the flaky test". */
 const ABOUT_TESTS = /\b(?:tests?|specs?|flaky|coverage|CI)\b/i;
 
 export type Kind = Pick<proofs.Proof, 'kind' | 'is_kind_claimed'>;
@@ -27,7 +32,12 @@ export interface Claim {
   readonly kind?: proofs.Proof['kind'] | undefined;
 }
 
-/** @param claims oldest first. An author cannot take back that the change is a fix */
+/**
+ * The files count most: a change without code in the product is documentation or tests, unless it was meant to repair a bug. Next comes the purpose,
+ * and last what the author claims. An author cannot take back that the change is a fix.
+ *
+ * @param claims oldest first
+ */
 export function kindOf(
   change: Change,
   { title, labels = [], isRepair = false }: Purpose,

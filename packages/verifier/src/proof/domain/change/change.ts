@@ -1,35 +1,32 @@
-/** Divides a change into its tests and the rest. */
+/** Divides a change into its tests and the product. */
+import { listsDependencies } from '@whoosh/ecosystems';
+import { findLanguage } from '@whoosh/ecosystems/languages';
 import { type Names, shareBuildFile } from './build-files.ts';
-import { baseName, type ChangedFile, linesOnlyIn, mentions, stemOf, subtract } from './changed-file.ts';
-import { codeLines } from './code-lines.ts';
-import { examplesIn, graftExamples } from './doc-examples.ts';
-import { type FileRole, listsDependencies, roleOf } from './file-roles.ts';
-import { declaredModules, graftTests, isRustTestModule, rustModuleOf, splitSource } from './inline-tests.ts';
-import { isNewOrChanged, isSimilar, matchTests, type TestPair } from './match-tests.ts';
+import { baseName, type ChangedFile, mentions, stemOf } from './changed-file.ts';
+import { graftEmbeddedTests, splitChangedSource, splitSource } from './embedded-tests.ts';
+import { type FileRole, type FileWithRole, roleOf } from './file-roles.ts';
+import { isNewOrChanged, type TestPair } from './match-tests.ts';
 import { readTests, type TestCode } from './test-cases.ts';
+import { compareTestFiles, type TestFile } from './test-files.ts';
 
-/** For a source file, the texts are only its tests. */
-export interface TestFile extends ChangedFile {
-  readonly role: FileRole;
-  /** Set when the file is deleted, and its content is in this new one. */
-  readonly movedTo: string | undefined;
-  /** The code outside of single tests. That of a moved file is compared at its new place. */
-  readonly rest: { readonly before: TestCode; readonly after: TestCode };
-  /** Whether it has something to run that the base lacks. */
-  readonly hasNewContent: boolean;
-}
+export { hasNewExpectations, type TestFile } from './test-files.ts';
+
+/** Examples: `scripts/` and `.ci/`. */
+const SCRIPT_FOLDER = /(?:^|\/)(?:scripts?|\.?ci|tools|hack)\//;
+/** Example: `check-all.*`. */
+const SCRIPT_NAME = /^(?:ci|check|verify|run)[\w-]*\.\w+$/;
 
 export interface Change {
   readonly files: readonly ChangedFile[];
   readonly testFiles: readonly TestFile[];
-  /** The single tests of these files. */
+  /** All single tests of the test files, each with its old and its new version. */
   readonly pairs: readonly TestPair[];
-  /** The new and changed ones among them. */
+  /** The new and changed single tests. */
   readonly tests: readonly TestCode[];
-  /** What is neither a test nor documentation. For a source file with tests, the texts are the code without them. */
+  /** The files that are neither tests nor documentation. For a source file with inline tests, the texts are the code without them. */
   readonly product: readonly ChangedFile[];
   readonly names: Names;
-  /** What the base gets: the file of the change as it is, or this text. */
+  /** What turns the base into the base with the tests of the change: a text, or `WHOLE`, for each path. */
   readonly edits: ReadonlyMap<string, string | typeof WHOLE>;
   /** The files whose change may make a check do something else. */
   readonly changedCommands: readonly string[];
@@ -37,6 +34,7 @@ export interface Change {
   readonly undo?: Change;
 }
 
+/** This edit takes a file as the change has it, and deletes a file that the change deletes. */
 export const WHOLE = Symbol('the file of the change');
 
 export interface CheckFacts {
@@ -50,49 +48,29 @@ export interface CheckFacts {
   readonly hasRun?: (test: TestCode) => boolean;
 }
 
-export function divideChange(files: readonly ChangedFile[], checks: CheckFacts): Change {
-  const roles = rolesOf(files, checks);
-  const reversed = new Map(
-    [...roles].map(([file, role]) => [{ ...file, before: file.after, after: file.before }, role]),
-  );
-  return { ...divide(roles, checks), undo: divide(reversed, { ...checks, areNew: false }) };
+/**
+ * Each file gets a role, which decides what the base gets of it. Tests, helpers, data and the settings of runners go there whole. A source file
+ * gives only its embedded tests, and a build file only what the tests need to run. The same division with both sides swapped is `undo`.
+ */
+export function divideChange(changed: readonly ChangedFile[], checks: CheckFacts): Change {
+  const files = assignRoles(changed, checks);
+  const reversed = files.map((file) => ({ ...file, before: file.after, after: file.before }));
+  return { ...divide(files, checks), undo: divide(reversed, { ...checks, areNew: false }) };
 }
 
-function divide(roles: ReadonlyMap<ChangedFile, FileRole>, checks: CheckFacts): Change {
-  const files = [...roles.keys()];
-  const having = (...wanted: FileRole[]) =>
-    files.filter((file) => wanted.includes(roles.get(file) ?? 'source'));
-  const sources = having('source').map(split);
-  const inline = sources.filter(({ tests }) => tests.before?.trim() !== tests.after?.trim());
-  const whole = having('test', 'helper', 'data');
-  const { testFiles, pairs } = compareTests([
-    ...whole.map((file) => ({ ...file, role: roles.get(file) ?? 'test' })),
-    ...inline.map(({ tests }) => ({ ...tests, role: 'source' as const })),
+function divide(files: readonly FileWithRole[], { commands, areNew }: CheckFacts): Change {
+  const having = (...roles: FileRole[]) => files.filter(({ role }) => roles.includes(role));
+  const isChanged = ({ before, after }: ChangedFile) => before?.trim() !== after?.trim();
+  const [ofTests, sources] = [having('test', 'helper', 'data'), having('source')];
+  const parts = sources.map(splitChangedSource);
+  const embedded = parts.map(({ tests }): FileWithRole => ({ ...tests, role: 'source' })).filter(isChanged);
+  const { testFiles, pairs } = compareTestFiles([...ofTests, ...embedded]);
+  const names = { commands, ...namesToRegister(ofTests, sources, pairs) };
+
+  const edits = new Map<string, string | typeof WHOLE>([
+    ...[...ofTests, ...having('runner')].map(({ path }) => [path, WHOLE] as const),
+    ...graftEmbeddedTests(sources, testFiles),
   ]);
-  const isListed = ({ before, after }: ChangedFile) => before === undefined || after === undefined;
-  const names: Names = {
-    commands: checks.commands,
-    tests: [
-      ...whole
-        .filter(isListed)
-        .flatMap(({ path }) => [stemOf(path), ...path.split('/').slice(1, -1).slice(-1)]),
-      ...pairs.flatMap(({ before, after }) =>
-        after !== undefined && before?.name !== after.name ? after.name : [],
-      ),
-    ],
-    sources: having('source')
-      .filter(isListed)
-      .map(({ path }) => stemOf(path)),
-  };
-  const edits = new Map<string, string | typeof WHOLE>(
-    [...whole, ...having('runner')].map(({ path }) => [path, WHOLE]),
-  );
-  graftInlineTests(having('source'), testFiles, edits);
-  for (const { path, before, after, isOpaque } of having('source')) {
-    if (before === undefined || after === undefined || isOpaque) continue;
-    const text = graftExamples(path, (edits.get(path) as string | undefined) ?? before, after);
-    if (text !== before) edits.set(path, text);
-  }
   const changedCommands = having('runner').map(({ path }) => path);
   for (const file of having('build')) {
     const { text, changesCommand } = shareBuildFile(file, names);
@@ -100,125 +78,60 @@ function divide(roles: ReadonlyMap<ChangedFile, FileRole>, checks: CheckFacts): 
     if (changesCommand) changedCommands.push(file.path);
   }
   // The first tests of a repository come with their runner.
-  if (checks.areNew)
+  if (areNew)
     for (const { path } of files)
       if (roleOf(path) === 'build' || listsDependencies(path)) edits.set(path, WHOLE);
+
   const product = [
-    ...sources.map(({ code }) => code).filter(({ before, after }) => before?.trim() !== after?.trim()),
+    ...parts.map(({ code }) => code).filter(isChanged),
     ...having('build').filter(({ path }) => edits.get(path) !== WHOLE),
   ];
   const tests = pairs.filter(isNewOrChanged).flatMap(({ after }) => after ?? []);
   return { files, testFiles, pairs, tests, product, names, edits, changedCommands };
 }
 
-function rolesOf(
+/** A build file can register a test by the name of its file, of its subfolder, or of the test itself. */
+function namesToRegister(
+  ofTests: readonly ChangedFile[],
+  sources: readonly ChangedFile[],
+  pairs: readonly TestPair[],
+): Omit<Names, 'commands'> {
+  const addedOrDeleted = (files: readonly ChangedFile[]) =>
+    files.filter(({ before, after }) => before === undefined || after === undefined).map(({ path }) => path);
+  return {
+    tests: [
+      ...addedOrDeleted(ofTests).flatMap((path) => [stemOf(path), ...path.split('/').slice(1, -1).slice(-1)]),
+      ...pairs.flatMap(({ before, after }) =>
+        after !== undefined && before?.name !== after.name ? after.name : [],
+      ),
+    ],
+    sources: addedOrDeleted(sources).map(stemOf),
+  };
+}
+
+/**
+ * The path gives the first guess, and evidence corrects it. A file that the product needs is source. A file that looks like source is a test when
+ * the checks have run all its tests, a helper when only inline tests declare it, and a build file when it is a script that a check starts.
+ */
+function assignRoles(
   files: readonly ChangedFile[],
   { commands, shipped = [], hasRun }: CheckFacts,
-): Map<ChangedFile, FileRole> {
-  const rust = files.filter(({ path }) => path.endsWith('.rs'));
-  const testModules = rust.flatMap(({ path, after = '' }) => declaredModules(splitSource(path, after).tests));
-  const refine = ({ path, before, after }: ChangedFile): FileRole => {
-    const role = roleOf(path);
+): FileWithRole[] {
+  const testModules = files.flatMap(
+    ({ path, after = '' }) => findLanguage(path)?.modules?.findDeclared(splitSource(path, after).tests) ?? [],
+  );
+  const findRole = ({ path, before, after }: ChangedFile): FileRole => {
     if (shipped.includes(path)) return 'source';
-    if (role !== 'source') return role;
+    const guess = roleOf(path);
+    if (guess !== 'source') return guess;
     const { cases } = readTests(path, after);
     const isRun = cases.length > 0 && cases.every((test) => test.assertions.length > 0 && hasRun?.(test));
     if (isRun && splitSource(path, after ?? '').tests === '') return 'test';
-    if (path.endsWith('.rs') && isRustTestModule(after ?? before ?? '')) return 'test';
-    if (testModules.includes(rustModuleOf(path) ?? '')) return 'helper';
-    const isScript =
-      /(?:^|\/)(?:scripts?|\.?ci|tools|hack)\/|(?:^|\/)(?:ci|check|verify|run)[\w-]*\.(?:ba)?sh$/.test(path);
-    return isScript && mentions(commands, baseName(path)) ? 'build' : role;
+    const { modules, hasCommands } = findLanguage(path) ?? {};
+    if (modules?.hasOnlyTests(after ?? before ?? '')) return 'test';
+    if (modules && testModules.includes(modules.moduleName(path))) return 'helper';
+    const isScript = SCRIPT_FOLDER.test(path) || (hasCommands && SCRIPT_NAME.test(baseName(path)));
+    return isScript && mentions(commands, baseName(path)) ? 'build' : 'source';
   };
-  return new Map(files.map((file) => [file, refine(file)]));
-}
-
-function split(file: ChangedFile): { tests: ChangedFile; code: ChangedFile } {
-  const { path } = file;
-  const [before, after] = [file.before, file.after].map((text) =>
-    text === undefined ? text : splitSource(path, text),
-  );
-  // Cargo runs the examples by itself.
-  const examples = (text = '') => (path.endsWith('.rs') ? examplesIn(path, text) : []);
-  const testsOf = (tests = '', text?: string) => [tests, ...examples(text)].join('\n').trim() || undefined;
-  return {
-    tests: { path, before: testsOf(before?.tests, file.before), after: testsOf(after?.tests, file.after) },
-    code: { ...file, before: before?.code, after: after?.code },
-  };
-}
-
-function compareTests(files: readonly (ChangedFile & { readonly role: FileRole })[]) {
-  const read = (file: (typeof files)[number], text: string | undefined) =>
-    readTests(file.path, file.role === 'data' || file.isOpaque ? '' : text);
-  const parsed = files.map((file) => ({
-    file,
-    before: read(file, file.before),
-    after: read(file, file.after),
-  }));
-  const pairs = matchTests(
-    parsed.flatMap(({ before }) => before.cases),
-    parsed.flatMap(({ after }) => after.cases),
-  );
-  const origins = new Map<(typeof parsed)[number], (typeof parsed)[number]>();
-  for (const gone of parsed.filter(({ file }) => file.after === undefined)) {
-    const added = parsed.filter((each) => each.file.before === undefined && !origins.has(each));
-    const lines = ({ path }: ChangedFile, text: string | undefined) => codeLines(path, text);
-    const target =
-      added.find(({ file }) => file.after === gone.file.before) ??
-      added.find(({ file }) =>
-        pairs.some(({ before, after }) => before?.path === gone.file.path && after?.path === file.path),
-      ) ??
-      added.find(({ file }) => isSimilar(lines(file, file.after), lines(gone.file, gone.file.before)));
-    if (target !== undefined) origins.set(target, gone);
-  }
-  const testFiles = parsed.map((entry): TestFile => {
-    const { file, after } = entry;
-    const origin = origins.get(entry) ?? entry;
-    const rest = { before: origin.before.rest, after: after.rest };
-    // The imports and titles around moved tests are nothing new to run.
-    const hasOnlyMovedTests = after.cases.length > 0 && file.before === undefined;
-    const hasNewContent =
-      file.role === 'data' || file.isOpaque
-        ? linesOnlyIn(file.after, origin.file.before).length > 0
-        : pairs.some((pair) => pair.after?.path === file.path && isNewOrChanged(pair)) ||
-          (hasOnlyMovedTests
-            ? hasNewExpectations(rest)
-            : subtract(rest.after.tokens, rest.before.tokens).length > 0);
-    const movedTo = [...origins].find(([, gone]) => gone === entry)?.[0].file.path;
-    // `test_utils.py` can be either.
-    const role =
-      file.role === 'helper' && entry.before.cases.length + after.cases.length > 0 ? 'test' : file.role;
-    return { ...file, role, movedTo, rest, hasNewContent };
-  });
-  return { testFiles, pairs };
-}
-
-export function hasNewExpectations({ before, after }: TestFile['rest']): boolean {
-  return subtract([...after.assertions, ...after.rows], [...before.assertions, ...before.rows]).length > 0;
-}
-
-function graftInlineTests(
-  sources: readonly ChangedFile[],
-  testFiles: readonly TestFile[],
-  edits: Map<string, string | typeof WHOLE>,
-): void {
-  const texts = new Map<string, string>();
-  for (const { path, before, after } of sources) {
-    const tests = testFiles.find((file) => file.path === path);
-    if (tests !== undefined && after !== undefined && (before !== undefined || tests.hasNewContent))
-      texts.set(path, graftTests(path, before ?? '', after));
-  }
-  // The compiler reads a new Rust file only when its parent declares it, and that parent can be new too.
-  const pending = sources.filter(({ path, before }) => before === undefined && texts.has(path));
-  for (const child of pending) {
-    const name = rustModuleOf(child.path) ?? '';
-    const parent = sources.find(
-      ({ before = '', after = '' }) =>
-        declaredModules(after).includes(name) && !declaredModules(before).includes(name),
-    );
-    if (parent === undefined) continue;
-    if (parent.before === undefined && !pending.includes(parent)) pending.push(parent);
-    texts.set(parent.path, `${texts.get(parent.path) ?? parent.before ?? ''}\n#[cfg(test)]\nmod ${name};\n`);
-  }
-  for (const [path, text] of texts) edits.set(path, text);
+  return files.map((file) => ({ ...file, role: findRole(file) }));
 }

@@ -3,7 +3,7 @@ export interface ChangedFile {
   readonly path: string;
   readonly before: string | undefined;
   readonly after: string | undefined;
-  /** Set when the texts are only the ids of the contents: for binary and very large files. */
+  /** Whether the file is binary or very large. Its texts are then only the ids of its contents. */
   readonly isOpaque?: boolean;
 }
 

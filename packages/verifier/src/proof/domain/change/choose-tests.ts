@@ -1,20 +1,17 @@
 /** Which single tests a change can have altered, so that a proof need not run the others. */
-import { SCRIPT_FILE } from '@whoosh/ecosystems/languages';
+import { findLanguage } from '@whoosh/ecosystems/languages';
+import { nameForChoice } from '@whoosh/ecosystems/runners';
 import { type Change, hasNewExpectations, type TestFile } from './change.ts';
-import { stemOf, subtract } from './changed-file.ts';
+import { subtract } from './changed-file.ts';
 import { isNewOrChanged } from './match-tests.ts';
 import { type TestCode } from './test-cases.ts';
 
-/** More do not fit into a command, so all tests run. */
+/** A longer list of names does not fit into a command, so all tests run. */
 export const CHOSEN_CHARACTERS_MAX = 20_000;
-
-/** The languages whose usual runners choose tests by name. */
-const CHOOSABLE = /\.(?:[cm]?[jt]sx?|py|go|rs|java|kt)$/;
-const BY_CLASS = /\.(?:java|kt)$/;
 
 export interface Choice {
   readonly tests: readonly TestCode[];
-  /** For the runner. */
+  /** The names by which a runner chooses these tests. */
   readonly names: readonly string[];
 }
 
@@ -23,19 +20,26 @@ export function chooseNewTests(change: Change): Choice | undefined {
   return isContained(change, ['data', 'helper']) ? choose(change) : undefined;
 }
 
-/** The same for the tests of the base. A new helper can change what they do, as a `conftest.py` does. */
+/** The same choice among the tests of the base. A runner can load a new helper by itself, which then affects all of them. */
 export function chooseOldTests(change: Change): Choice | undefined {
   return change.undo && isContained(change, ['data']) ? choose(change.undo) : undefined;
 }
 
-/** @param mayBeAdded the roles of new files that concern only the changed tests */
+/**
+ * Whether the edits can affect only the tests in the edited files. Changed commands, helpers and data can affect any test. So can changed code
+ * between the tests, where one test file can use the helpers of another.
+ *
+ * @param mayBeAdded the roles of new files that concern only the changed tests
+ */
 function isContained({ edits, testFiles, changedCommands }: Change, mayBeAdded: readonly string[]): boolean {
   const isLocal = ({ path, role, before, rest }: TestFile): boolean => {
     if (role !== 'test' && role !== 'source') return before === undefined && mayBeAdded.includes(role);
-    // The examples in the documentation of Rust have no names.
+    // The examples in documentation comments have no names.
     if (role === 'source' && hasNewExpectations(rest)) return false;
-    // In other languages, one test file can use the helpers of another.
-    return SCRIPT_FILE.test(path) || subtract(rest.before.tokens, rest.after.tokens).length === 0;
+    return (
+      findLanguage(path)?.hasIndependentTestFiles ||
+      subtract(rest.before.tokens, rest.after.tokens).length === 0
+    );
   };
   return (
     changedCommands.length === 0 &&
@@ -43,6 +47,7 @@ function isContained({ edits, testFiles, changedCommands }: Change, mayBeAdded: 
   );
 }
 
+/** A file is reworked when its code outside of the tests has changed. All its tests are chosen then, so it must have some. */
 function choose({ testFiles, pairs }: Change): Choice | undefined {
   const reworked = testFiles
     .filter(({ role, after }) => after !== undefined && (role === 'test' || role === 'source'))
@@ -51,13 +56,12 @@ function choose({ testFiles, pairs }: Change): Choice | undefined {
   const tests = pairs.flatMap((pair) =>
     pair.after && (isNewOrChanged(pair) || reworked.includes(pair.after.path)) ? pair.after : [],
   );
-  const names = [
-    ...new Set(tests.map(({ path, name }) => (BY_CLASS.test(path) ? `${stemOf(path)} › ${name}` : name))),
-  ];
+  const found = tests.map(({ path, name }) => nameForChoice(path, name));
+  const names = [...new Set(found.filter((name) => name !== undefined))];
   const isUsable =
     names.length > 0 &&
     names.join().length <= CHOSEN_CHARACTERS_MAX &&
-    tests.every(({ path }) => CHOOSABLE.test(path)) &&
+    !found.includes(undefined) &&
     reworked.every((path) => tests.some((test) => test.path === path));
   return isUsable ? { tests, names } : undefined;
 }

@@ -1,50 +1,79 @@
 /** Reads code of any language by its lines and their indentation. */
+import { findLanguage, findSyntax } from '@whoosh/ecosystems/languages';
 import { linesOf } from './changed-file.ts';
 
 /** Longer lines are generated data, and the patterns would take too long on them. */
 const LINE_CHARACTERS_MAX = 2_000;
-const HASH_COMMENTS =
-  /(?:\.(?:py|rb|rake|sh|bash|zsh|bats|pl|t|exs?|ya?ml|toml|ini|cfg|cmake|txt|mk)|(?:^|\/)[^./]+)$/;
-/** Comments that a compiler, a shell or a linter obeys. */
-const DIRECTIVE = /^(?:#!|\/\/(?:go:|export | ?\+build| ?@| ?Output:|\/ ?<reference)|# ?frozen_string)/;
+/** Matches `"text"` and `'text'`. */
 const STRING = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/g;
+/** Finds `total`, `"a b"`, `>` and `3` in `total("a b") > 3;`. */
 const TOKEN = /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|\w+|[^\s,;()]/g;
 
-/** The lines without those that are only a comment, or that a block comment or `#if 0` switches off. */
-export function codeLines(path: string, text: string | undefined): string[] {
-  const hasHashComments = HASH_COMMENTS.test(path);
-  const lines: string[] = [];
-  let end: RegExp | undefined;
-  for (const whole of linesOf(text)) {
-    const line = whole.slice(0, LINE_CHARACTERS_MAX).trimEnd();
-    const code = line.trimStart();
-    if (!hasHashComments && code.startsWith('/*') && !/\*\/./.test(code)) end ??= /\*\//;
-    else if (!hasHashComments && /^#\s*if 0\b/.test(code)) end ??= /^#\s*(?:endif|else)/;
-    else if (line === '=begin') end ??= /^=end/;
-    const isComment = code.startsWith(hasHashComments ? '#' : '//') && !DIRECTIVE.test(code);
-    if (end === undefined && !isComment && code !== '') lines.push(line);
-    if (end?.test(code)) end = undefined;
+/** At the indentation of a block's first line, `{`, `});` and `end` still belong to the block. */
+const BLOCK_DELIMITER = /^\s*(?:[{})\]]|(?:end|rescue|ensure)\b)/;
+/** A line such as `#ifdef DEBUG` has no indentation, wherever it stands. */
+const PREPROCESSOR_BRANCH = /^#\s*(?:if|else|elif|endif)/;
+
+export interface Line {
+  readonly text: string;
+  /** Whether the line begins inside of a string or comment. The value is undefined when the language cannot tell. */
+  readonly isInLiteral: boolean | undefined;
+}
+
+export function readLines(path: string, text = ''): Line[] {
+  const literals = findLanguage(path)?.literals;
+  // In this copy, a null character marks each line that continues a literal.
+  const marked = literals && linesOf(text.replaceAll(literals, (found) => found.replaceAll('\n', '\n\0')));
+  return linesOf(text).map((line, index) => ({
+    text: line.slice(0, LINE_CHARACTERS_MAX).trimEnd(),
+    isInLiteral: marked?.[index]?.startsWith('\0'),
+  }));
+}
+
+/** The lines without those that are blank, are only a comment, or lie in a block comment. */
+export function readCode(path: string, text: string | undefined): Line[] {
+  const { comments } = findSyntax(path);
+  const lines: Line[] = [];
+  let endOfComment: RegExp | undefined;
+  for (const line of readLines(path, text)) {
+    const code = line.text.trimStart();
+    if (!line.isInLiteral) endOfComment ??= comments.blocks.find(({ start }) => start.test(code))?.end;
+    const isComment = !line.isInLiteral && code.startsWith(comments.line) && !comments.directives.test(code);
+    if (endOfComment === undefined && !isComment && code !== '') lines.push(line);
+    if (endOfComment?.test(code)) endOfComment = undefined;
   }
   return lines;
+}
+
+export function codeLines(path: string, text: string | undefined): string[] {
+  return readCode(path, text).map((line) => line.text);
 }
 
 export function indentOf(line: string): number {
   return line.length - line.trimStart().length;
 }
 
-/** The index after the block that begins in this line. */
-export function endOfBlock(lines: readonly string[], start: number): number {
-  const indent = indentOf(lines[start] ?? '');
-  let isInText = false;
+/**
+ * Returns the index after the block that begins in this line. A block has all following lines that are indented deeper, and its closing line.
+ * A string can have any indentation, also its first line after `f(1,`. Where the language cannot tell its lines,
+ * triple quotes and backticks are counted.
+ */
+export function endOfBlock(lines: readonly Line[], start: number): number {
+  const indent = indentOf(lines[start]?.text ?? '');
+  let hasOpenQuote = false;
   for (let index = start; index < lines.length; index += 1) {
-    const line = lines[index] ?? '';
+    const { text = '', isInLiteral } = lines[index] ?? {};
+    const isStringArgument = /^\s*\w?['"]/.test(text) && /[,(]$/.test(lines[index - 1]?.text ?? '');
     const continues =
-      indentOf(line) > indent ||
-      (indentOf(line) === indent && /^\s*(?:[{})\]]|(?:end|rescue|ensure)\b)/.test(line)) ||
-      /^#\s*(?:if|else|elif|endif)/.test(line);
-    if (index > start && !isInText && !continues) return index;
-    const quotes = line.match(/"""|'''/g) ?? withoutStrings(line).match(/(?<!\\)`/g) ?? [];
-    if (quotes.length % 2 === 1) isInText = !isInText;
+      isStringArgument ||
+      (isInLiteral ?? hasOpenQuote) ||
+      text === '' ||
+      indentOf(text) > indent ||
+      (indentOf(text) === indent && BLOCK_DELIMITER.test(text)) ||
+      PREPROCESSOR_BRANCH.test(text);
+    if (index > start && !continues) return index;
+    const quotes = text.match(/"{3}|'{3}/g) ?? withoutStrings(text).match(/(?<!\\)`/g) ?? [];
+    if (quotes.length % 2 === 1) hasOpenQuote = !hasOpenQuote;
   }
   return lines.length;
 }

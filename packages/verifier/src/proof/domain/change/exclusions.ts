@@ -1,66 +1,82 @@
 /** Finds changes of scripts and settings that no comparison of two runs shows. */
-import { onlyListsTests, runnerSettings, testScripts } from './build-files.ts';
+import { findBuildFormat, type ScriptManifest } from '@whoosh/ecosystems';
+import { ignoresTestFailures } from '@whoosh/ecosystems/runners';
 import { type Change } from './change.ts';
 import { baseName, type ChangedFile, linesOnlyIn, mentions, subtract } from './changed-file.ts';
 import { codeLines, indentOf } from './code-lines.ts';
 import { roleOf } from './file-roles.ts';
+import { onlyListsTests, reachableScripts } from './scripts.ts';
 
 const QUOTE_CHARACTERS_MAX = 100;
-const IGNORES_FAILURES = /testFailureIgnore>true|ignoreFailures = true|\bWILL_FAIL +(?:TRUE|ON|1)\b/i;
+/** Examples: `check:` and `add_test(`. */
 const TEST_WORD = /(?:\b|_)(?:tests?|check)(?:\b|_)/i;
+/** After a word such as `||`, `|` or `run;`, another command gives the exit code. */
+const HIDES_EXIT_CODE = /^(?:\|\|?|exit|true|#.*|.*;)$/;
+/** Examples: `-t` and `--exclude`. */
+const FILTER_OPTION = /^-[tg]$|ignore|exclude|skip|pattern|grep|only/i;
+/** Matches `./run || true` and `-./run`, but neither `-rm out` nor an option such as `-DDEBUG`. */
+const IGNORES_FAILURE = /^(?!.*\brm\b|-[A-Z])(?:.*\|\| *(?:true|:|exit 0)|-[\w.$]|exit 0$)/;
+/** Examples: `@echo testing` and `rm test.log`. */
+const RUNS_NO_TEST = /^(?:@?echo|-?rm)\b/;
+/** Example: `[testenv]`. */
+const SECTION = /^\[.*\]$/;
 
-/** @param hasNames whether the reports show which tests no longer run. They cannot show that a failure would be ignored */
+/**
+ * Looks for two things in each file that can change what a check does. A command that now ignores failures is always reported, because a run in
+ * which all tests pass cannot show that. A command or setting that may leave tests out is reported only when no report would show them.
+ *
+ * @param hasNames whether the reports show which tests no longer run
+ */
 export function findExclusions(change: Change, hasNames: boolean): string[] {
   return change.files.flatMap((file) => {
     const { path, before, after } = file;
     if (file.isOpaque || !change.changedCommands.includes(path)) return [];
-    const added = linesOnlyIn(after, before).find((line) => IGNORES_FAILURES.test(line));
+    const added = linesOnlyIn(after, before).find(ignoresTestFailures);
     if (added !== undefined) return [`${path} ignores a failure of tests: ${shorten(added)}`];
-    const isManifest = baseName(path) === 'package.json';
-    const hasSettings = isManifest
-      ? runnerSettings(before) !== runnerSettings(after)
+    const manifest = findBuildFormat(path)?.manifest;
+    const hasSettings = manifest
+      ? manifest.read(before)?.runnerSettings !== manifest.read(after)?.runnerSettings
       : roleOf(path) === 'runner';
     if (hasSettings && !hasNames && before !== undefined)
       return [`${path} changes the settings of tests, and no report shows which tests still run.`];
-    if (isManifest) return changedScripts(file, change, hasNames);
+    if (manifest) return changedScripts(file, manifest, change, hasNames);
     return hasSettings ? [] : removedCommands(file, change, hasNames);
   });
 }
 
-/** The lines of a file, by a key that also has the name of the file, the section and the enclosing lines. */
+/** The lines of a file, by a key that also has the section and the enclosing lines. */
 function withParents(path: string, text: string | undefined): Map<string, string> {
   const lines = new Map<string, string>();
   let parents: string[] = [];
   let section = '';
+  const sectionLine = findBuildFormat(path)?.sectionLine ?? SECTION;
   for (const line of codeLines(path, text)) {
-    // A plugin of Maven has its name beside its configuration.
-    if (/^\[.*\]$|<artifactId>/.test(line)) section = line.trim();
+    if (sectionLine.test(line)) section = line.trim();
     parents = parents.filter((parent) => indentOf(parent) < indentOf(line));
-    const key = [baseName(path), section, ...parents, line]
-      .map((part) => part.trim().replace(/,$/, ''))
-      .join(' ');
+    const key = [section, ...parents, line].map((part) => part.trim().replace(/,$/, '')).join(' ');
     if (/\w/.test(line)) lines.set(key, line.trim());
     parents.push(line);
   }
   return lines;
 }
 
+/** Compares the words of each script that runs tests. A script can run fewer tests when it loses a word, or gains a filter or a file. */
 function changedScripts(
   { path, before, after }: ChangedFile,
+  manifest: ScriptManifest,
   { names }: Change,
   hasNames: boolean,
 ): string[] {
   if (after === undefined) return [];
-  const now = testScripts(after, names.commands);
-  return [...testScripts(before, names.commands)].flatMap(([name, old]) => {
+  const now = reachableScripts(path, after, names.commands);
+  return [...reachableScripts(path, before, names.commands)].flatMap(([name, old]) => {
     const line = now.get(name) ?? '';
-    if (!/^test(?::|$)/.test(name) || /no test specified/.test(old) || onlyListsTests(old, line, names.tests))
-      return [];
+    if (!manifest.runsTests(name, old) || onlyListsTests(old, line, names.tests)) return [];
     const words = (text: string) => text.split(/\s+/);
     const added = subtract(words(line), words(old));
-    const isIgnored = added.some((word) => /^(?:\|\|?|exit|true|#.*|.*;)$/.test(word));
+    const isIgnored = added.some((word) => HIDES_EXIT_CODE.test(word));
     const isNarrowed =
-      added.some((word) => /^-[tg]$|ignore|exclude|skip|pattern|grep|only|\.[cm]?[jt]sx?$/i.test(word)) ||
+      added.some((word) => FILTER_OPTION.test(word) || manifest.namesTestFile(word)) ||
       subtract(words(old), words(line)).length > 0;
     return isIgnored || (isNarrowed && !hasNames)
       ? [`${path} changes the script "${name}" from "${shorten(old)}" to "${shorten(line)}".`]
@@ -68,7 +84,10 @@ function changedScripts(
   });
 }
 
-/** In a Makefile, a CMake file or a script. */
+/**
+ * Reads a build file or a script by its lines. A line is about tests when it, its section or an enclosing line has such a word. A line that is gone
+ * does not count when it has only moved, has only gained words, or names a deleted test file, which has a finding of its own.
+ */
 function removedCommands(
   { path, before, after }: ChangedFile,
   { testFiles }: Change,
@@ -76,17 +95,14 @@ function removedCommands(
 ): string[] {
   const code = (text: string | undefined) => codeLines(path, text).join('\n');
   const [old, now] = [withParents(path, before), withParents(path, after)];
-  const isAboutTests = (key: string) => TEST_WORD.test(key.slice(baseName(path).length));
+  const isAboutTests = (key: string) => TEST_WORD.test(key);
   const added = linesOnlyIn(code(after), code(before));
   const ignored = [...now].find(
-    ([key, line]) =>
-      !old.has(key) &&
-      isAboutTests(key) &&
-      /\|\| *(?:true|:|exit 0)|^-[\w.$]|^exit 0$/.test(line) &&
-      !/\brm\b|^-[A-Z]/.test(line),
+    ([key, line]) => !old.has(key) && isAboutTests(key) && IGNORES_FAILURE.test(line),
   );
   if (ignored !== undefined) return [`${path} ignores a failure of tests: ${shorten(ignored[1])}`];
-  if (hasNames || /\.(?:xml|toml|cfg|ini|gradle|kts)$/.test(path)) return [];
+  const { isDeclarative, inertLine } = findBuildFormat(path) ?? {};
+  if (hasNames || isDeclarative) return [];
   const deleted = testFiles
     .filter((file) => file.after === undefined)
     .map((file) => baseName(file.path).replace(/\..*/, ''));
@@ -95,7 +111,8 @@ function removedCommands(
     ([key, line]) =>
       !now.has(key) &&
       isAboutTests(key) &&
-      !/^(?:\.PHONY|@?echo|-?rm)\b/.test(line) &&
+      !RUNS_NO_TEST.test(line) &&
+      !inertLine?.test(line) &&
       linesOnlyIn(code(before), code(after)).includes(line) &&
       !deleted.some((name) => mentions(line, name)) &&
       !added.some((other) => subtract(words(line), words(other)).length === 0),

@@ -1,15 +1,10 @@
 /** One test that does not compile, or one failed import, stops all tests of a file or package. Without it, the others can be judged. */
+import { findRejectedLines, findSyntax, withoutFailedImports } from '@whoosh/ecosystems/languages';
 import { type Change, WHOLE } from './change.ts';
-import { baseName, mentions, stemOf } from './changed-file.ts';
-import { endOfBlock, indentOf } from './code-lines.ts';
+import { endOfBlock, indentOf, readLines } from './code-lines.ts';
 
-const CONTAINER =
-  /^\s*(?:(?:pub\S*|public|final|static|export|abstract) )*(?:class|mod|impl|namespace|object|describe|context|suite)\b|^import \($/;
-const IMPORT =
-  /^(?:import\b[^;'"]*['"][^'"]+['"];?|(?:const|let|var) [^=;]+= require\([^)]*\)[.\w]*;?|from \S+ import (?:\([^)]*\)|.*)|import .*)/gm;
-const MISSING_EXPORT = /(?:cannot import name|provide an export named|Named export) '(\w+)'/g;
-const MISSING_MODULE =
-  /(?:No module named|Cannot find module|Failed to (?:resolve import|load url)) ['"]?([^\s'"]+)/g;
+/** A blank line, `{`, `) {`, a comment and `#ifdef DEBUG` are never the first line of a block. */
+const NO_HEADER = /^\s*(?:$|[{)]|\/[/*]|#\s*\w)/;
 
 export interface LoadableTests {
   readonly edits: Change['edits'];
@@ -17,7 +12,10 @@ export interface LoadableTests {
   readonly removed: readonly string[];
 }
 
-/** Leaves out what the errors in the output are about. Undefined when that is nothing, or when no new or changed test is left. */
+/**
+ * Removes from each test file the imports that have failed, and the blocks that the compiler has rejected. Returns undefined when a further run
+ * would show nothing: the output names no such error, or each new and changed test is gone or needs a removed import.
+ */
 export function withoutUnloadable(
   change: Change,
   before: LoadableTests,
@@ -32,7 +30,9 @@ export function withoutUnloadable(
   };
   for (const { path } of change.testFiles.filter(({ role, isOpaque }) => role !== 'data' && !isOpaque)) {
     const text = textOf(path);
-    const rest = withoutBlocks(withoutImports(text, output, removed), errorLines(path, output));
+    const imported = withoutFailedImports(path, text, output);
+    removed.push(...imported.removed);
+    const rest = withoutBlocks(path, imported.text, findRejectedLines(path, output));
     if (rest === text) continue;
     edits.set(path, rest);
     hasChanged = true;
@@ -44,66 +44,26 @@ export function withoutUnloadable(
   return hasChanged && isLeft ? { edits, removed } : undefined;
 }
 
-function withoutImports(text: string, output: string, removed: string[]): string {
-  const found = (pattern: RegExp) => [...output.matchAll(pattern)].map(([, name = '']) => name);
-  const modules = found(MISSING_MODULE).map((name) =>
-    name.includes('/') ? stemOf(name) : (name.split('.').at(-1) ?? ''),
-  );
-  const names = found(MISSING_EXPORT);
-  return text.replaceAll(IMPORT, (statement) => {
-    const [, pythonSource, scriptSource] =
-      /^(?:from|import) ([\w.]+)(?: import| as|$)|['"]([^'"]+)['"]/.exec(statement) ?? [];
-    const source = pythonSource?.split('.').at(-1) ?? stemOf(scriptSource ?? '');
-    const shorter = names
-      .reduce(
-        (rest, name) => rest.replace(new RegExp(`(?<![\\w./'"-])${name}\\b(?! import)(?: as \\w+)? *,?`), ''),
-        statement,
-      )
-      .replace(/, *$/, '');
-    const rest = modules.includes(source) || /import[\s()]*$/.test(shorter) ? '' : shorter;
-    const words = statement.replaceAll(/['"].*?['"]|^from \S+/g, '').match(/\w+/g) ?? [];
-    removed.push(
-      ...words.filter(
-        (word) => !mentions(rest, word) && !/^(?:import|from|as|const|let|var|require)$/.test(word),
-      ),
-    );
-    // The numbers of the other lines stay.
-    return rest + '\n'.repeat(statement.split('\n').length - rest.split('\n').length);
-  });
-}
-
-/** The indexes of the lines that a compiler rejects. Rust names the place in the line after the error. */
-function errorLines(path: string, output: string): number[] {
-  const lines = output.split('\n');
-  return lines.flatMap((line, index) => {
-    if (!line.includes(baseName(path))) return [];
-    const [, printed = '', number] = /([\w./-]+\.\w+)(?::\[?|\()(\d+)[:,]/.exec(line) ?? [];
-    const isError = path.endsWith('.go')
-      ? /\.go:\d+:\d+: /.test(line)
-      : /^\[ERROR\].*:\[\d|\d\)?:? (?:- )?(?:fatal )?error\b|^e: /.test(line) ||
-        (/^\s*--> /.test(line) && lines[index - 1]?.startsWith('error'));
-    const isHere =
-      `/${printed}`.endsWith(`/${path}`) || `/${path}`.endsWith(`/${printed.replace(/^\.\//, '')}`);
-    return isError && isHere ? [Number(number) - 1] : [];
-  });
-}
-
-/** Empties the function, test or import around each of these lines. */
-function withoutBlocks(text: string, indexes: readonly number[]): string {
-  const lines = text.split('\n');
-  // An empty line ends no block.
-  const shape = lines.map((line) => (line.trim() === '' ? ' '.repeat(1_000) : line.trimEnd()));
-  for (const index of indexes.filter((each) => each < lines.length)) {
-    let [start, indent] = [index, indentOf(shape[index] ?? '')];
+/**
+ * Empties the function, test or import around each of these lines, with its attributes. The search goes up through the enclosing blocks, and takes
+ * the outermost one that is no group, such as a class or a suite.
+ */
+function withoutBlocks(path: string, text: string, indexes: readonly number[]): string {
+  const { groups, attributes } = findSyntax(path).tests;
+  const kept = text.split('\n');
+  const lines = readLines(path, text);
+  const lineAt = (index: number): string => lines[index]?.text ?? '';
+  for (const index of indexes.filter((each) => lineAt(each) !== '')) {
+    let [start, indent] = [index, indentOf(lineAt(index))];
     for (let above = index - 1; above >= 0; above -= 1) {
-      const line = shape[above] ?? '';
-      if (indentOf(line) >= indent || /^\s*(?:[{)]|\/[/*]|#\s*\w)/.test(line)) continue;
+      const line = lineAt(above);
+      if (indentOf(line) >= indent || NO_HEADER.test(line) || lines[above]?.isInLiteral) continue;
       indent = indentOf(line);
-      if (!CONTAINER.test(line)) start = above;
+      if (!groups.test(line)) start = above;
     }
-    const end = endOfBlock(shape, start);
-    while (/^\s*(?:@\w|#\[)/.test(shape[start - 1] ?? '')) start -= 1;
-    lines.fill('', start, end);
+    const end = endOfBlock(lines, start);
+    while (attributes.test(lineAt(start - 1))) start -= 1;
+    kept.fill('', start, end);
   }
-  return lines.join('\n');
+  return kept.join('\n');
 }

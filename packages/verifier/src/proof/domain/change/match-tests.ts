@@ -8,12 +8,16 @@ const SIMILARITY_MIN = 0.8;
 const COMPARISONS_MAX = 40_000;
 
 export interface TestPair {
-  /** Undefined for a new test. */
+  /** A new test has no old version. */
   readonly before: TestCode | undefined;
-  /** Undefined for a removed test. */
+  /** A removed test has no new version. */
   readonly after: TestCode | undefined;
 }
 
+/**
+ * Pairs the tests in passes, from the surest sign to the weakest: unchanged, moved, edited, renamed, and both moved and edited. The last pass takes
+ * similar bodies. That pass compares each test with each, so it is left out when too many remain. A test without a partner is removed or new.
+ */
 export function matchTests(before: readonly TestCode[], after: readonly TestCode[]): TestPair[] {
   const pairs: TestPair[] = [];
   const [old, added] = [new Set(before), new Set(after)];
@@ -47,11 +51,12 @@ export function matchTests(before: readonly TestCode[], after: readonly TestCode
   ];
 }
 
-/** Whether the test is new, or has more than another name or place. */
+/** Whether the test is new, or differs in more than its name and file. */
 export function isNewOrChanged({ before, after }: TestPair): boolean {
   return after !== undefined && (before === undefined || bodyOf(before).join() !== bodyOf(after).join());
 }
 
+/** Whether two lists have most of their items in common, in any order. */
 export function isSimilar(one: readonly string[], other: readonly string[]): boolean {
   const common = one.length - subtract(one, other).length;
   return 2 * common >= SIMILARITY_MIN * (one.length + other.length);

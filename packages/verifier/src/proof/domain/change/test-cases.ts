@@ -1,11 +1,17 @@
 /** Finds the single tests in a file, for the usual frameworks. The rest of the file is compared as a whole. */
-import { codeLines, endOfBlock, openBrackets, tokensOf, withoutStrings } from './code-lines.ts';
+import { findSyntax, type Syntax, TITLE } from '@whoosh/ecosystems/languages';
+import { endOfBlock, type Line, readCode, tokensOf, withoutStrings } from './code-lines.ts';
+import { readExpectations } from './expectations.ts';
 
-const STATEMENT_LINES_MAX = 100;
+/** Example: `test('adds'`. */
+const TITLE_IN_FIRST_CALL = new RegExp(String.raw`^[^(]*\(\s*${TITLE}`);
+/** Example: `test.each(rows)('adds'`. */
+const TITLE_IN_SECOND_CALL = new RegExp(String.raw`[)\x60]\(\s*${TITLE}`);
 
+/** A test in a form that formatting and comment lines do not change. */
 export interface TestCode {
   readonly path: string;
-  /** Empty for the code outside of single tests. */
+  /** The name is empty for the code outside of single tests. */
   readonly name: string;
   readonly tokens: readonly string[];
   readonly assertions: readonly string[];
@@ -17,112 +23,59 @@ export interface TestCode {
   readonly focuses: number;
 }
 
-const TITLE = String.raw`(?<quote>['"\x60])(?<name>(?:\\.|(?!\k<quote>).)*)\k<quote>`;
-const SCRIPT_TEST =
-  /^\s*(?:await )?(?:(?:t|tap|Deno|QUnit)\.)?[xf]?(?:it|test|specify)(?!\.(?:describe|before|after|use|step|extend|set))(?:\.\w+)*\s*[(`<]/;
-const DECLARATIONS = [
-  /^\s*(?:async )?def (?<name>test\w*)/,
-  /^func (?:\([^)]*\) )?(?!TestMain\()(?<name>(?:Test|Fuzz|Example)\w*)\(/,
-  new RegExp(String.raw`^\s*(?:[xf]?(?:it|specify|scenario|example)|@?test) ${TITLE}.*(?:\bdo\b|\{)`),
-  /^\s*(?<name>x?it \{.*)/,
-  /^\s*(?:TYPED_)?TEST(?:_[FP])?\(\w+, *(?:DISABLED_)?(?<name>\w+)\)/,
-  new RegExp(String.raw`^\s*(?:TEST_CASE|SCENARIO)\(${TITLE}`),
-  /^\s*(?:START_TEST|TEST|BOOST_AUTO_TEST_CASE)\((?<name>\w+)\)(?!;)/,
-  /^\s*(?:(?:public|static|const) )*(?:void|int|bool|char|func|function|TEST)[ *]+(?<name>test\w+|\w+_(?:test|should_\w+))\s*\([^;]*(?:\{.*)?$/,
-  /^(?<name>test\w+) ?\(\) *\{?$/,
-];
-const ATTRIBUTE = /^\s*(?:@(?!test )[\w.]+|#\[|\[[A-Z]\w*[\](])/;
-const TEST_ATTRIBUTE =
-  /@(?:[\w.]*\.)?(?:\w*Test|TestFactory)\b|#\[(?:\w+::)*(?:rs)?test(?:_case)?\b|\[(?:Fact|Theory|Test\w*)\b/;
-const FUNCTION =
-  /\b(?:void|fn|fun|def|Task|function|[A-Z]\w*<.*>) +(?:`(?<title>[^`]+)`|(?<name>\w+))\s*[(<]/;
-
-const SKIP =
-  /\b(?:it|test|describe|context|suite|t|this|ctx)(?:\.\w+)*\.(?:skip|skipIf|runIf|todo|fixme|fails|failing)\b|^\s*x(?:it|describe|test|context|specify)\b|[{,] *(?:skip|todo|pending): *(?!false)|^\s*(?:skip|todo): *(?:true|['"])|\b(?:mark|pytest)\.(?:skip|skipif|xfail|importorskip)\b|@(?:unittest\.)?(?:skip\w*|expectedFailure)\b|\b[sS]kipTest\b|__test__ = False|@(?:Disabled\w*|Enabled(?:If|On)\w*|Ignore)\b|@Test\(.*enabled *= *false|\bassume(?:True|False|That)\(|\.Skip(?:f|Now)?\(|^\/\/(?:go:| ?\+)build|#\[(?:ignore|should_panic|cfg_attr\(.*ignore|cfg\((?:any\(\)|FALSE))|^\s*(?:skip|pending)(?:$| ['"(]| (?:if|unless) )|\bDISABLED_\w|\b(?:GTEST_SKIP|TEST_IGNORE\w*)\(|\[Ignore\b|\bSkip = "|\bmarkTestSkipped\(/;
-const FOCUS =
-  /\b(?:it|test|describe|context|suite|t)(?:\.\w+)*\.only\b|^\s*f(?:it|describe|context)[ (]+['"`]|, *(?:(?:focus|\{ *only): *true|:focus\b)/;
-const EARLY_END = /^\s*(?:return|exit 0|process\.exit\(0?\)|sys\.exit\(0?\));?$/;
-const ASSERTION =
-  /(?<![\w'"])(?:(?:debug_|mu_|ck_|g_)?assert\w*(?:[.!( ]|$)|Assert\w*[.(]|refute\w*[ (]|expect\w*(?:\.\w+)? ?[({]|is_expected\b|verify\w*\(|(?:[A-Z_]*(?:ASSERT|EXPECT|CHECK|REQUIRE)[A-Z_\d]*|RUN_TEST|check\w*)\(|[A-Z]\w*Test\( ?"|require\.[A-Z]|pytest\.(?:raises|warns)|t\.(?:ok|notOk|is|not|true|false|\w*[eE]qual|\w*[sS]ame|match\w*|throws\w*|rejects)\()|\.(?:should|must_|wont_)/;
-const SHELL_ASSERTION = /^\s*(?:(?:if |! )*(?:\[\[? |test |grep -\w*q|diff |cmp )|(?:check|expect)\w* )/;
-const FAILURE =
-  /\b[tb]\.(?:Error|Fatal|Fail)\w*\(|\bfail\w*[( ]|\bthrow new \w*Error|\braise AssertionError|\bexit[ (]1\b|\breturn 1;/;
-const ROW =
-  /^\s*(?:[[{(].*[\d"'].*[\]})],|(?:(?:const|let|var|final) )?(?:\w+ )?_?(?:(?:want|expect)\w* *(?::=|=|:)|out(?:put)?:)(?: .*)?)$/i;
-const IMPORT = /^\s*(?:import|from|use|using|#include|require(?:_relative)?) |= require\(/;
-
-/** The single tests, and last the code outside of them. */
-export function readTests(path: string, text: string | undefined): { cases: TestCode[]; rest: TestCode } {
-  const lines = codeLines(path, text);
-  const cases: TestCode[] = [];
-  const rest: string[] = [];
-  let attributes: string[] = [];
-  for (let index = 0; index < lines.length;) {
-    const line = lines[index] ?? '';
-    const isAttribute = ATTRIBUTE.test(line) && !FUNCTION.test(line);
-    const name = isAttribute ? undefined : declaredName(lines, index, attributes);
-    const end = isAttribute || name !== undefined ? endOfBlock(lines, index) : index + 1;
-    attributes = attributes.concat(lines.slice(index, end));
-    index = end;
-    if (isAttribute) continue;
-    if (name === undefined) rest.push(...attributes);
-    else cases.push(describe(path, name, attributes));
-    attributes = [];
-  }
-  return { cases, rest: describe(path, '', [...rest, ...attributes]) };
+export interface FileTests {
+  readonly cases: readonly TestCode[];
+  /** The code outside of single tests: imports, helpers, and tests that no pattern knows. */
+  readonly rest: TestCode;
 }
 
-function declaredName(lines: readonly string[], index: number, attributes: readonly string[]) {
-  const line = lines[index] ?? '';
-  if ([...attributes, line].some((each) => TEST_ATTRIBUTE.test(each))) {
-    const { title, name = title } = FUNCTION.exec(line)?.groups ?? {};
-    if (name !== undefined) return name;
+/**
+ * Walks over the lines of code. Attributes are kept until the line that they belong to. If that line declares a test, its whole block is the test,
+ * with the attributes and any subtests. Any other line goes to the rest, so the walk enters classes and suites.
+ */
+export function readTests(path: string, text: string | undefined): FileTests {
+  const { tests } = findSyntax(path);
+  const lines = readCode(path, text);
+  const cases: TestCode[] = [];
+  const rest: string[] = [];
+  let firstAttribute = 0;
+  for (let index = 0; index < lines.length;) {
+    const { text: line = '', isInLiteral } = lines[index] ?? {};
+    if (!isInLiteral && tests.attributes.test(line) && !tests.functions.test(line)) {
+      index = endOfBlock(lines, index);
+      continue;
+    }
+    const name = isInLiteral ? undefined : declaredName(lines, firstAttribute, index, tests);
+    index = name === undefined ? index + 1 : endOfBlock(lines, index);
+    const block = slice(lines, firstAttribute, index);
+    if (name === undefined) rest.push(...block);
+    else cases.push(describe(path, name, block));
+    firstAttribute = index;
   }
-  for (const pattern of DECLARATIONS) {
-    const name = pattern.exec(line)?.groups?.['name'];
-    if (name !== undefined) return name;
-  }
-  if (!SCRIPT_TEST.test(line)) return undefined;
-  // With a table or a condition, the title follows in a second call.
-  const opening = /^[^(`]*\.(?:each|for|skipIf|runIf)\b/.test(line)
-    ? String.raw`[)\x60]\(`
-    : String.raw`^[^(]*\(`;
-  const block = lines.slice(index, endOfBlock(lines, index)).join('\n');
-  return new RegExp(String.raw`${opening}\s*${TITLE}`)
-    .exec(block)
-    ?.groups?.['name']?.replaceAll(/\\(?=['"])/g, '');
+  return { cases, rest: describe(path, '', [...rest, ...slice(lines, firstAttribute)]) };
+}
+
+/** A test is a function with the attribute of a test, a declaration with a telling name, or a call with a title. */
+function declaredName(
+  lines: readonly Line[],
+  firstAttribute: number,
+  index: number,
+  tests: Syntax['tests'],
+): string | undefined {
+  const line = lines[index]?.text ?? '';
+  const isMarked = slice(lines, firstAttribute, index + 1).some((each) => tests.testAttributes.test(each));
+  const declaration = (isMarked && tests.functions.exec(line)) || tests.declarations.exec(line);
+  if (declaration) return declaration.groups?.['name'];
+  if (!tests.titledCalls.test(line)) return undefined;
+  const title = tests.curriedCalls.test(line) ? TITLE_IN_SECOND_CALL : TITLE_IN_FIRST_CALL;
+  const call = slice(lines, index, endOfBlock(lines, index)).join('\n');
+  return title.exec(call)?.groups?.['name']?.replaceAll(/\\(?=['"])/g, '');
 }
 
 function describe(path: string, name: string, lines: readonly string[]): TestCode {
-  const isShell = /(?:\.(?:sh|bash|zsh|bats)|(?:^|\/)[^./]+)$/.test(path);
-  const assertions: string[] = [];
-  const rows: string[] = [];
-  let endsEarly = false;
-  let hasEnded = false;
-  for (let index = 0; index < lines.length; index += 1) {
-    const [previous = '', line = ''] = [lines[index - 1], lines[index]];
-    const isBranch = /^\s*(?:\} )?(?:if|else|elif|case)\b/.test(previous);
-    // Only an exit of the test itself counts, so the next line must be on its level.
-    hasEnded ||= EARLY_END.test(line) && !isBranch && lines[index + 1]?.search(/\S/) === line.search(/\S/);
-    if (IMPORT.test(line)) continue;
-    const known = assertions.length;
-    const isRow = ROW.test(line);
-    if (
-      isRow ||
-      ASSERTION.test(isShell ? line : withoutStrings(line)) ||
-      (isShell && SHELL_ASSERTION.test(line))
-    ) {
-      const end = isShell ? index + 1 : endOfStatement(lines, index);
-      (isRow ? rows : assertions).push(lines.slice(index, end).join('\n'));
-      index = end - 1;
-    } else if (
-      FAILURE.test(isShell ? line : withoutStrings(line)) &&
-      !(isShell && isBranch && SHELL_ASSERTION.test(previous))
-    )
-      assertions.push(isBranch ? previous : line);
-    endsEarly ||= hasEnded && assertions.length > known;
-  }
-  // A test in one line has its name in the line of its assertion.
+  const syntax = findSyntax(path);
+  const { assertions, rows, endsEarly } = readExpectations(lines, syntax);
+  // A test in one line has its name in the line of its assertion, and a rename must not look like another assertion.
   const normalise = (code: string) =>
     tokensOf(code)
       .filter((token) => name === '' || (token !== name && token !== `"${name}"`))
@@ -134,23 +87,11 @@ function describe(path: string, name: string, lines: readonly string[]): TestCod
     tokens: tokensOf(lines.join('\n')),
     assertions: assertions.map(normalise),
     rows: rows.map(normalise),
-    skips: count(SKIP) + Number(endsEarly),
-    focuses: count(FOCUS),
+    skips: count(syntax.tests.skips) + Number(endsEarly),
+    focuses: count(syntax.tests.focuses),
   };
 }
 
-function endOfStatement(lines: readonly string[], start: number): number {
-  // The declaration of a test or of a helper can have a word such as "assert" too. Its body is no part of an assertion.
-  if (
-    /(?:\)|=>) *\{$/.test(lines[start] ?? '') &&
-    !/^\s*(?:await )?(?:expect|assert|t\.)/.test(lines[start] ?? '')
-  )
-    return start + 1;
-  let open = 0;
-  for (let index = start; index < Math.min(lines.length, start + STATEMENT_LINES_MAX); index += 1) {
-    open += openBrackets(lines[index] ?? '');
-    if (open <= 0 && !/^\s*[.+]/.test(lines[index + 1] ?? '') && !/[=+\\]$/.test(lines[index] ?? ''))
-      return index + 1;
-  }
-  return start + 1;
+function slice(lines: readonly Line[], start: number, end?: number): string[] {
+  return lines.slice(start, end).map(({ text }) => text);
 }

@@ -1,6 +1,10 @@
 /** What the tests of a change do, as far as their files tell. */
+import { findSyntax } from '@whoosh/ecosystems/languages';
 import { type Change, hasNewExpectations } from './change.ts';
 import { type TestCode } from './test-cases.ts';
+
+/** Examples: `checkTotal` and `mustParse`. */
+const ASSERTING_HELPER = /^(?:assert|expect|check|verify|ensure|must)/i;
 
 export function touchesTests({ edits, changedCommands }: Change): boolean {
   return edits.size > 0 || changedCommands.length > 0;
@@ -8,16 +12,15 @@ export function touchesTests({ edits, changedCommands }: Change): boolean {
 
 /** Whether the tests of the base can do something else than before. New tests beside them change nothing. */
 export function altersTests({ undo, testFiles, pairs }: Change): boolean {
-  const isAddition = (path: string) =>
-    testFiles.some(
-      ({ role, before, after, rest, ...file }) =>
-        file.path === path &&
-        (before === undefined
-          ? role !== 'helper'
-          : (role === 'test' || role === 'source') &&
-            after !== undefined &&
-            rest.before.tokens.join() === rest.after.tokens.join()),
-    );
+  const isAddition = (path: string): boolean => {
+    const file = testFiles.find((each) => each.path === path);
+    if (file === undefined) return false;
+    const { role, before, after, rest } = file;
+    // A runner can load a new helper by itself.
+    if (before === undefined) return role !== 'helper';
+    const hasSameRest = after !== undefined && rest.before.tokens.join() === rest.after.tokens.join();
+    return (role === 'test' || role === 'source') && hasSameRest;
+  };
   return (
     pairs.some(
       ({ before, after }) => before !== undefined && before.tokens.join() !== after?.tokens.join(),
@@ -27,26 +30,22 @@ export function altersTests({ undo, testFiles, pairs }: Change): boolean {
 
 /** Whether a new or changed test can fail for more than an error. Without single tests, a file can fail in ways that no pattern knows. */
 export function assertsSomething({ tests, testFiles }: Change): boolean {
-  const news = testFiles.filter(({ hasNewContent }) => hasNewContent);
+  const changedFiles = testFiles.filter(({ hasNewContent }) => hasNewContent);
   // A test can leave its assertions to a helper, which is in its file or has a telling name.
   const hasHelper = ({ path, name, tokens }: TestCode) => {
-    const rest = news.find((file) => file.path === path)?.rest;
+    const rest = changedFiles.find((file) => file.path === path)?.rest;
     const own = rest?.after.assertions.length ? rest.after.tokens : [];
     const isDeclared = (word: string) =>
       own.some(
-        (token, index) =>
-          token === word && /^(?:def|func|function|fn|void|const)$/.test(own[index - 1] ?? ''),
+        (token, index) => token === word && findSyntax(path).tests.helperKeywords.test(own[index - 1] ?? ''),
       );
-    return tokens.some(
-      (token) =>
-        token !== name && (isDeclared(token) || /^(?:assert|expect|check|verify|ensure|must)/i.test(token)),
-    );
+    return tokens.some((token) => token !== name && (isDeclared(token) || ASSERTING_HELPER.test(token)));
   };
   const asserts = (test: TestCode) =>
     test.skips === 0 && (test.assertions.length + test.rows.length > 0 || hasHelper(test));
   return (
     tests.length === 0 ||
     tests.some(asserts) ||
-    news.some(({ role, rest }) => role === 'data' || hasNewExpectations(rest))
+    changedFiles.some(({ role, rest }) => role === 'data' || hasNewExpectations(rest))
   );
 }

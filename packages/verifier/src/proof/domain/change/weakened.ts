@@ -1,21 +1,34 @@
 /** Reads from the files of a change which tests it removes, skips or loosens. That also covers tests that no check runs, and lost assertions. */
+import { isTestName } from '@whoosh/ecosystems/languages';
 import { type Change, type TestFile } from './change.ts';
 import { baseName, linesOnlyIn, subtract } from './changed-file.ts';
 import { findExclusions } from './exclusions.ts';
-import { isExpectedOutput, isTestName } from './file-roles.ts';
+import { isExpectedOutput } from './file-roles.ts';
 import { type TestCode } from './test-cases.ts';
+
+/** A snapshot begins with the version of its format, such as `// Runner Snapshot v1`. */
+const SNAPSHOT_HEADER = /^\/\/ \w+ Snapshot v/;
+/** A change from `true` to `false` is no rename, even when the product makes the same change. */
+const VALUE_WORD = /^(?:true|false|null|nil|none|undefined|not|ok|err|some)$/i;
 
 export interface Weakening {
   readonly text: string;
-  /** The tests that no longer run because of it. */
+  /** The tests that no longer run. */
   readonly stopped: readonly TestCode[];
+  /** The old version of the test that demands less now. */
   readonly loosened?: TestCode;
-  /** Only a suspicion, which a pass of the old test with the new code clears. */
+  /** Whether the finding is only a suspicion, which a pass of the old test with the new code clears. */
   readonly isSuspected?: boolean;
-  /** Whether it can stop further tests, which the files do not show. */
+  /** Whether further tests can have stopped, which the files do not show. */
   readonly isBroad?: boolean;
 }
 
+/**
+ * Looks at deleted files, removed tests, changed tests, the rest of each test file, and last the commands. Each loss is named once: a deleted file
+ * stands for its tests, and a changed test gets only its gravest finding.
+ *
+ * @param hasNames whether the reports of the runs show which tests no longer run
+ */
 export function findWeakened(change: Change, hasNames = false): Weakening[] {
   const { testFiles, pairs } = change;
   const compare = comparer(change);
@@ -32,41 +45,40 @@ export function findWeakened(change: Change, hasNames = false): Weakening[] {
       .filter((test) => !isInDeleted(test))
       .map((test) => ({ text: `${subject(test)} was removed.`, stopped: [test] })),
     ...pairs.flatMap(({ before, after }) => (after === undefined ? [] : compare(before, after))),
-    ...testFiles.flatMap((file) => {
-      const { path, role, before, after, rest, movedTo } = file;
-      if (
-        movedTo !== undefined &&
-        role === 'test' &&
-        isTestName(baseName(path)) &&
-        !isTestName(baseName(movedTo))
-      )
-        return [
-          {
-            text: `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`,
-            stopped: [],
-            isBroad: true,
-          },
-        ];
-      if (after === undefined) return [];
-      if (role !== 'data')
-        return compare(rest.before.tokens.length === 0 ? undefined : rest.before, rest.after);
-      // The first line of a snapshot is a comment with the version of its format.
-      const lost = linesOnlyIn(before, after).filter((line) => !/^\/\/ \w+ Snapshot v/.test(line));
-      const fewer = lost.length - linesOnlyIn(after, before).length;
-      if (fewer > 0)
-        return [
-          {
-            text: `The test data ${path} has ${fewer} ${fewer === 1 ? 'line' : 'lines'} fewer.`,
-            stopped: [],
-          },
-        ];
-      const isChanged = isExpectedOutput(path) && lost.length > 0;
-      return isChanged
-        ? [{ text: `The expected output in ${path} was changed.`, stopped: [], isSuspected: true }]
-        : [];
-    }),
+    ...testFiles.flatMap((file) => compareFile(file, compare)),
     ...findExclusions(change, hasNames).map((text) => ({ text, stopped: [], isBroad: true })),
   ];
+}
+
+type Compare = (before: TestCode | undefined, after: TestCode) => Weakening[];
+
+/** Compares what a file has beside its single tests. */
+function compareFile(file: TestFile, compare: Compare): Weakening[] {
+  const { path, role, after, rest, movedTo } = file;
+  if (
+    movedTo !== undefined &&
+    role === 'test' &&
+    isTestName(baseName(path)) &&
+    !isTestName(baseName(movedTo))
+  ) {
+    const text = `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`;
+    return [{ text, stopped: [], isBroad: true }];
+  }
+  if (after === undefined) return [];
+  if (role === 'data') return compareData(file);
+  return compare(rest.before.tokens.length === 0 ? undefined : rest.before, rest.after);
+}
+
+function compareData({ path, before, after }: TestFile): Weakening[] {
+  const lost = linesOnlyIn(before, after).filter((line) => !SNAPSHOT_HEADER.test(line));
+  const fewer = lost.length - linesOnlyIn(after, before).length;
+  if (fewer > 0)
+    return [
+      { text: `The test data ${path} has ${fewer} ${fewer === 1 ? 'line' : 'lines'} fewer.`, stopped: [] },
+    ];
+  return isExpectedOutput(path) && lost.length > 0
+    ? [{ text: `The expected output in ${path} was changed.`, stopped: [], isSuspected: true }]
+    : [];
 }
 
 /** A helper may go with its last use, and a file whose tests are elsewhere now is not lost. */
@@ -79,7 +91,8 @@ function subject({ path, name }: TestCode): string {
   return name === '' ? `The test file ${path}` : `The test "${name}" in ${path}`;
 }
 
-function comparer(change: Change): (before: TestCode | undefined, after: TestCode) => Weakening[] {
+/** The findings, from the gravest: a new focus, a new skip, fewer assertions, fewer rows, and changed expectations. */
+function comparer(change: Change): Compare {
   const isLost = lostExpectations(change);
   return (before, after) => {
     const isReplaced = before !== undefined && before.name !== after.name;
@@ -107,7 +120,10 @@ function comparer(change: Change): (before: TestCode | undefined, after: TestCod
   };
 }
 
-/** An expectation is not lost when it has moved to another test, or when it only follows a rename in the product. */
+/**
+ * An expectation is not lost when it has moved to another test, so the expectations of all files are compared together. Nor is it lost when it only
+ * follows a rename. To see that, the words that the product loses are masked in the old expectations, and those that it gains in the new ones.
+ */
 function lostExpectations({ testFiles, pairs, product }: Change): (expectation: string) => boolean {
   const all = (side: 'before' | 'after') =>
     [
@@ -123,11 +139,7 @@ function lostExpectations({ testFiles, pairs, product }: Change): (expectation: 
   const masked = (expectation: string, renamed: ReadonlySet<string>) =>
     expectation
       .split('\0')
-      .map((token) =>
-        renamed.has(token) && !/^(?:true|false|null|nil|none|undefined|not|ok|err|some)$/i.test(token)
-          ? ''
-          : token,
-      )
+      .map((token) => (renamed.has(token) && !VALUE_WORD.test(token) ? '' : token))
       .join('\0');
   const [oldNames, newNames] = [oldWords.difference(newWords), newWords.difference(oldWords)];
   const renamed = new Set(added.map((expectation) => masked(expectation, newNames)));

@@ -2,9 +2,9 @@
 import { findNames, messagePattern, withoutEnding } from '@whoosh/ecosystems/languages';
 import { hasRunnerMessage, runnerMessages } from '@whoosh/ecosystems/runners';
 import { LOW_COVERAGE } from '../../../checks/domain/comparable.ts';
+import { listsDependencies } from '@whoosh/ecosystems';
 import { type Change } from '../change/change.ts';
 import { mentions, stemOf } from '../change/changed-file.ts';
-import { listsDependencies } from '../change/file-roles.ts';
 
 /** Example: `Test timed out in 5000ms`. */
 const TIMEOUTS = [/timed out/i, ...runnerMessages('timeout')];

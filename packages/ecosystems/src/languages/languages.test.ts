@@ -1,0 +1,35 @@
+import { describe, expect, test } from 'vitest';
+import { COMMON_SYNTAX } from './conventions.ts';
+import { findLanguage, findNames, findSyntax, LANGUAGES, type Patterns } from './index.ts';
+
+function patternsIn(value: unknown): Patterns {
+  if (Array.isArray(value) && value[0] instanceof RegExp) return [[value[0], String(value[1])]];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(patternsIn) : [];
+}
+
+test('each pattern matches its example, and has no flag or back reference that a join would break', () => {
+  const patterns = patternsIn([COMMON_SYNTAX, LANGUAGES]);
+  expect(patterns.length).toBeGreaterThan(150);
+  expect(patterns.filter(([pattern, example]) => !pattern.test(example))).toEqual([]);
+  expect(patterns.filter(([{ flags, source }]) => flags !== '' || /\\[1-9]/.test(source))).toEqual([]);
+});
+
+describe.each(LANGUAGES)('$name', (language) => {
+  test('has its endings to itself', () => {
+    expect(language.endings.filter((ending) => findLanguage(`a.${ending}`) !== language)).toEqual([]);
+  });
+});
+
+test.each(['missingName', 'missingExport', 'missingModule', 'missingDependency'] as const)(
+  'each message of the kind %s gives one name',
+  (kind) => {
+    for (const [pattern, example] of LANGUAGES.flatMap(({ messages }) => messages?.[kind] ?? []))
+      expect(findNames(kind, example)).toEqual([pattern.exec(example)?.[1]]);
+  },
+);
+
+test('a file of an unknown language can declare a test in the way of any language', () => {
+  const { declarations } = findSyntax('cart.unknown').tests;
+  const all = LANGUAGES.flatMap(({ tests }) => tests?.declarations ?? []);
+  expect(all.filter(([, example]) => !declarations.exec(example)?.groups?.['name'])).toEqual([]);
+});

@@ -1,0 +1,23 @@
+/** What the languages share to follow an import to a file. */
+
+/** A line that may import a file. */
+export interface Reference {
+  /** The file that has the line. */
+  readonly path: string;
+  readonly line: string;
+}
+
+/** The paths in quotes or angle brackets, such as `./cart.js` in `import './cart.js'`. */
+export function quotedPaths(line: string): string[] {
+  return [...line.matchAll(/["'<]([\w@./-]+)["'>]/g)].map(([, text = '']) => text);
+}
+
+/** The path in the repository that `relative` means in `file`. */
+export function resolveFrom(file: string, relative: string): string {
+  const parts = file.split('/').slice(0, -1);
+  for (const part of relative.split('/')) {
+    if (part === '..') parts.pop();
+    else if (part !== '.' && part !== '') parts.push(part);
+  }
+  return parts.join('/');
+}

@@ -1,0 +1,89 @@
+/** Compares the test files of a change with their versions on the base. */
+import { type ChangedFile, linesOnlyIn, subtract } from './changed-file.ts';
+import { codeLines } from './code-lines.ts';
+import { type FileWithRole } from './file-roles.ts';
+import { isNewOrChanged, isSimilar, matchTests, type TestPair } from './match-tests.ts';
+import { type FileTests, readTests, type TestCode } from './test-cases.ts';
+
+/** A test, helper or data file. A source file is a test file too when its embedded tests change, and its texts are then only these tests. */
+export interface TestFile extends FileWithRole {
+  /** The new file that has the content of this deleted one. */
+  readonly movedTo: string | undefined;
+  /** The code outside of single tests. For a moved file, `before` comes from its old path. */
+  readonly rest: { readonly before: TestCode; readonly after: TestCode };
+  /** Whether the file has something to run that the base lacks. */
+  readonly hasNewContent: boolean;
+}
+
+interface ReadFile {
+  readonly file: FileWithRole;
+  readonly before: FileTests;
+  readonly after: FileTests;
+}
+
+/**
+ * Reads the single tests on both sides, and pairs them across all files. Each file is then compared with its origin, which is its own old version
+ * or the deleted file that it replaces. So a test that has only moved is neither new nor lost.
+ */
+export function compareTestFiles(files: readonly FileWithRole[]): {
+  testFiles: TestFile[];
+  pairs: TestPair[];
+} {
+  const all = files.map((file): ReadFile => {
+    const read = (text: string | undefined) => readTests(file.path, isData(file) ? '' : text);
+    return { file, before: read(file.before), after: read(file.after) };
+  });
+  const pairs = matchTests(
+    all.flatMap(({ before }) => before.cases),
+    all.flatMap(({ after }) => after.cases),
+  );
+  const origins = findMoves(all, pairs);
+  const testFiles = all.map((entry): TestFile => {
+    const { file, before, after } = entry;
+    const origin = origins.get(entry) ?? entry;
+    return {
+      ...file,
+      // A file with a name such as `test_utils` can also have the tests of `utils`.
+      role: file.role === 'helper' && before.cases.length + after.cases.length > 0 ? 'test' : file.role,
+      movedTo: [...origins].find(([, deleted]) => deleted === entry)?.[0].file.path,
+      rest: { before: origin.before.rest, after: after.rest },
+      hasNewContent: hasNewContent(entry, origin, pairs),
+    };
+  });
+  return { testFiles, pairs };
+}
+
+/** Maps each new file to the deleted one that it replaces: by the same text, else by a common test, else by similar lines. */
+function findMoves(all: readonly ReadFile[], pairs: readonly TestPair[]): Map<ReadFile, ReadFile> {
+  const origins = new Map<ReadFile, ReadFile>();
+  const lines = ({ path, before, after }: ChangedFile) => codeLines(path, after ?? before);
+  for (const deleted of all.filter(({ file }) => file.after === undefined)) {
+    const added = all.filter((each) => each.file.before === undefined && !origins.has(each));
+    const target =
+      added.find(({ file }) => file.after === deleted.file.before) ??
+      added.find(({ file }) =>
+        pairs.some(({ before, after }) => before?.path === deleted.file.path && after?.path === file.path),
+      ) ??
+      added.find(({ file }) => isSimilar(lines(file), lines(deleted.file)));
+    if (target !== undefined) origins.set(target, deleted);
+  }
+  return origins;
+}
+
+function hasNewContent({ file, after }: ReadFile, origin: ReadFile, pairs: readonly TestPair[]): boolean {
+  if (isData(file)) return linesOnlyIn(file.after, origin.file.before).length > 0;
+  if (pairs.some((pair) => pair.after?.path === file.path && isNewOrChanged(pair))) return true;
+  // The imports and titles around moved tests are nothing new to run.
+  const hasOnlyMovedTests = after.cases.length > 0 && file.before === undefined;
+  return hasOnlyMovedTests
+    ? hasNewExpectations({ before: origin.before.rest, after: after.rest })
+    : subtract(after.rest.tokens, origin.before.rest.tokens).length > 0;
+}
+
+export function hasNewExpectations({ before, after }: TestFile['rest']): boolean {
+  return subtract([...after.assertions, ...after.rows], [...before.assertions, ...before.rows]).length > 0;
+}
+
+function isData({ role, isOpaque = false }: FileWithRole): boolean {
+  return role === 'data' || isOpaque;
+}
