@@ -20,13 +20,13 @@ export interface Language {
   /** Tells whether a line imports a module, which is given as its path without an ending. */
   readonly imports?: 'relative paths' | ((reference: Reference, module: string) => boolean);
   /** An import names a folder, and gets all its files. */
-  readonly importsFolders?: true;
+  readonly importsFolders?: boolean;
   /** No test file uses the helpers in another test file. */
-  readonly hasIndependentTestFiles?: true;
+  readonly hasIndependentTestFiles?: boolean;
   /** The first lines of a file decide whether it is compiled. */
-  readonly hasBuildConstraints?: true;
+  readonly hasBuildConstraints?: boolean;
   /** Each line is a command. */
-  readonly hasCommands?: true;
+  readonly hasCommands?: boolean;
   /** The commands of linters, formatters, type checks and compilers, as whole words. A name that contains "lint" needs no entry. */
   readonly staticTools?: Patterns;
   readonly messages?: Messages;
@@ -36,7 +36,7 @@ export interface Language {
 export interface FileNames {
   readonly tests?: Patterns;
   /** Only a file that matches `tests` is a test, and no such file is ever compiled into the product. */
-  readonly isEnforced?: true;
+  readonly isEnforced?: boolean;
   /** The names of files that only tests use. */
   readonly helpers?: Patterns;
   /** The paths of tests that only a type check judges. */
