@@ -9,7 +9,7 @@ const Manifest = z.looseObject({ scripts: z.record(z.string(), z.string()).optio
 export const buildFormat: BuildFormat = {
   names: ['package.json'],
   taskFiles: ['package.json'],
-  // Examples: `"main": "index.js"` and `"./testing": "./src/testing.js"`.
+  // Examples: `"main": "index.js"` and `"./mocks": "./src/mocks.js"`.
   entryPointLine: /^\s*(?:\{.*)?"(?:main|module|browser|bin|import|require|default|node|\.[^"]*)": *"/,
   manifest: {
     read(text) {
