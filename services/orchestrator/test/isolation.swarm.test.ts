@@ -16,6 +16,8 @@ import { newSpec, untilRunning } from './runtime-contract.ts';
 const IMAGE = process.env['WHOOSH_AGENT_IMAGE'] ?? 'whoosh-agent:0.1.0';
 const AGENT_ID = 'qa-lead-1';
 const SLOW = { timeoutMs: 150_000 };
+/** In the containers of this test, this name of general storage leads to the test's own server. */
+const STORAGE = 'storage.googleapis.com';
 const WEB_PORT = 8000;
 const DATABASE_PORT = 5432;
 
@@ -56,8 +58,12 @@ beforeAll(async () => {
     [outside],
     [
       '-e',
-      `for (const port of [${WEB_PORT}, ${DATABASE_PORT}]) require('node:http').createServer((_, to) => to.end('reached')).listen(port)`,
+      `for (const port of [80, ${WEB_PORT}, ${DATABASE_PORT}]) require('node:http').createServer((_, to) => to.end('reached')).listen(port)`,
     ],
+  );
+  serverAddress = await run(
+    containers.get('server') ?? '',
+    `console.log(require('node:os').networkInterfaces().eth0[0].address)`,
   );
   await start(
     'backbeat-nats',
@@ -103,10 +109,11 @@ beforeAll(async () => {
   const ref = await untilRunning(runtime, spec);
   resources.defer(() => runtime.remove(ref));
   agent = await containerOf(ref);
-  serverAddress = await run(
-    containers.get('server') ?? '',
-    `console.log(require('node:os').networkInterfaces().eth0[0].address)`,
-  );
+  const install = newSpec({ image: IMAGE, ownerKind: 'run', role: 'install' });
+  await runtime.deploy(install);
+  const installRef = await untilRunning(runtime, install);
+  resources.defer(() => runtime.remove(installRef));
+  containers.set('install', await containerOf(installRef));
 });
 
 afterAll(() => resources.disposeAsync());
@@ -171,14 +178,20 @@ test('an agent gets no answer about names outside of its network', async () => {
   expect(HostConfig.Dns).toEqual(['127.0.0.1']);
 });
 
-test('the proxy connects an agent to the hosts of the list only, and names the setting', async () => {
+test('the proxy connects an agent to the hosts of the list only, an install also to storage, and names the setting', async () => {
   const get = (url: string) => `
     const { HTTP_PROXY } = process.env;
     const { hostname: host, port } = new URL(HTTP_PROXY);
     require('node:http').get({ host, port, path: '${url}' }, async (answer) =>
       print([answer.statusCode, await require('node:stream/consumers').text(answer)]));`;
   expect(await runJson(get(`http://server:${WEB_PORT}/`))).toEqual([200, 'reached']);
-  for (const target of [`server:${DATABASE_PORT}`, `${serverAddress}:${WEB_PORT}`, 'other.test:80']) {
+  expect(await runJson(get(`http://${STORAGE}/`), containers.get('install'))).toEqual([200, 'reached']);
+  for (const target of [
+    `server:${DATABASE_PORT}`,
+    `${serverAddress}:${WEB_PORT}`,
+    'other.test:80',
+    STORAGE,
+  ]) {
     const [status, text] = (await runJson(get(`http://${target}/`))) as [number, string];
     expect([target, status]).toEqual([target, 403]);
     expect(text).toContain('WHOOSH_AGENT_EGRESS_ALLOW');
@@ -233,6 +246,7 @@ async function start(
           Command: ['node', ...args],
           Env: Object.entries(environment).map(([key, value]) => `${key}=${value}`),
           Init: true,
+          Hosts: serverAddress === '' ? [] : [`${serverAddress} ${STORAGE}`],
           HealthCheck: { Test: ['NONE'] },
         },
       },
