@@ -27,6 +27,7 @@ export {
   countNonTests,
   hasExitedEarly,
   hasRunnerMessage,
+  putTitlesFirst,
   readOutput,
   readReportFiles,
   REPORT_FILES,

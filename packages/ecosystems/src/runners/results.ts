@@ -64,6 +64,10 @@ export function shortenOutput(output: string): string {
   return RUNNERS.reduce((text, { shorten }) => shorten?.(text) ?? text, output);
 }
 
+export function putTitlesFirst(output: string): string {
+  return RUNNERS.reduce((text, runner) => runner.putTitlesFirst?.(text) ?? text, output);
+}
+
 /** Code under test can end its process with the exit code 0, and some runners do not notice it. */
 export function hasExitedEarly(run: PrintedRun): boolean {
   return RUNNERS.some((runner) => runner.hasExitedEarly?.(run));

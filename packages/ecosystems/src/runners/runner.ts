@@ -27,6 +27,8 @@ export interface Runner {
   readonly reportFiles?: readonly string[];
   /** Removes from an output what only our options have added. Any other output stays as it is. */
   readonly shorten?: (output: string) => string;
+  /** The error of a test is searched below its title. A runner that prints them the other way round swaps them here. */
+  readonly putTitlesFirst?: (output: string) => string;
   /** Whether code under test has ended the runner with the exit code 0, and no report shows that. */
   readonly hasExitedEarly?: (run: PrintedRun) => boolean;
   /** Returns how many of the passed tests of a report are no tests. */

@@ -7,6 +7,7 @@ import {
   mayRunTests,
   numbering,
   printedScripts,
+  putTitlesFirst,
   readOutput,
   readReportFiles,
   shortenOutput,
@@ -138,7 +139,7 @@ export function countTests({ inFiles, inOutput }: Outcome): work.CheckResult['te
 export function textOf({ wholeOutput, reports }: FinishedCheck): string {
   const failures = readReportFiles(reports)?.failures ?? [];
   const texts = failures.map(({ name, message, detail }) => `${name}\n${message ?? detail ?? ''}`);
-  return splitLines(withoutControls([wholeOutput, ...texts].join('\n'))).join('\n');
+  return splitLines(withoutControls([putTitlesFirst(wholeOutput), ...texts].join('\n'))).join('\n');
 }
 
 /** Shortens an outcome that is too large to store. */
