@@ -26,21 +26,36 @@ const native = {
 /** Starting a program copies the page tables of the worker, so a worker that starts many keeps its space for new objects small. */
 const startingPrograms = { ...native, execArgv: ['--max-semi-space-size=8'] };
 
-/** Much of a run is waiting, so three files at a time fill two cores. Projects that run together need the same number. */
-const WORKERS_WITH_SERVERS = 3;
+/** A whole WHOOSH, a coding agent or a test runner keeps a core busy, so three such files fill two cores. These projects run together. */
+const busyFiles = { ...startingPrograms, maxWorkers: 3 };
 
-/** The tests of the agent host start thousands of programs. A worker grows with each file, and then each start costs five times as much. */
-class AgentHostFirst extends BaseSequencer {
+/**
+ * Most service tests wait for beats, leases and time limits, so it takes five files to fill two cores. They run after the busy files. Whole
+ * crash matrices and runs on a real Gitea are busy too.
+ */
+const waitingFiles = {
+  ...startingPrograms,
+  maxWorkers: ['quick', 'slow'].includes(process.env['TEST_SUITE'] ?? '') ? 5 : busyFiles.maxWorkers,
+  sequence: { groupOrder: 1 },
+};
+
+/**
+ * End-to-end files are the longest, so shorter ones fill the time at their end. The tests of the agent host start thousands of programs. A
+ * worker grows with each file, and then each start costs five times as much.
+ */
+class DearFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification) => (moduleId.includes('/agent-host/') ? 0 : 1);
-    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project);
-    return [...byProject.values()].flatMap((own) => own.toSorted((a, b) => rank(a) - rank(b)));
+    const rank = ({ moduleId, project }: TestSpecification) => {
+      if (project.name === 'e2e') return 0;
+      return project.name === 'integration' && moduleId.includes('/agent-host/') ? 1 : 2;
+    };
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
   }
 }
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: AgentHostFirst },
+    sequence: { sequencer: DearFilesFirst },
     projects: [
       {
         test: {
@@ -73,7 +88,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          ...startingPrograms,
+          ...waitingFiles,
           tags: [{ name: 'gitea', description: 'Needs the real Gitea instead of the in-memory forge' }],
           ...suiteFiles(
             '.int.test.ts',
@@ -84,31 +99,28 @@ export default defineConfig({
           setupFiles,
           testTimeout: 120_000,
           hookTimeout: 120_000,
-          maxWorkers: WORKERS_WITH_SERVERS,
           isolate: false,
         },
       },
       {
         test: {
           name: 'verifier',
-          ...startingPrograms,
+          ...busyFiles,
           include: [VERIFIER_TESTS],
           exclude,
           setupFiles,
           testTimeout: 120_000,
-          maxWorkers: WORKERS_WITH_SERVERS,
           isolate: false,
         },
       },
       {
         test: {
           name: 'agents',
-          ...startingPrograms,
+          ...busyFiles,
           include: ['{packages,services}/*/test/**/*.agent.test.ts'],
           exclude,
           setupFiles,
           testTimeout: 600_000,
-          maxWorkers: WORKERS_WITH_SERVERS,
         },
       },
       {
@@ -174,13 +186,12 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          ...startingPrograms,
+          ...busyFiles,
           ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
           globalSetup,
           setupFiles,
           testTimeout: 240_000,
           hookTimeout: 240_000,
-          maxWorkers: WORKERS_WITH_SERVERS,
           isolate: false,
         },
       },

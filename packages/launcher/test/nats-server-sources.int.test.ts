@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { copyFile, mkdir, readFile } from 'node:fs/promises';
+import { copyFile, mkdir } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { findNatsServer, natsServerBinary } from '../src/index.ts';
 import { releaseArchive } from '../src/servers/nats/sources/release-archive.ts';
@@ -13,14 +14,15 @@ import { temporaryDirectory } from './temporary-directory.ts';
 
 const VERSION = '2.15.2';
 const NAME = `nats-server-v${VERSION}-here`;
+const ARCHIVE_BYTES_MAX = 256 * 2 ** 20;
 
 /** A mirror that serves the machine's real nats-server in the form of the authors' archive. */
 async function startMirror(directory: string, answer: 'serve' | 'hang' = 'serve') {
   await mkdir(join(directory, NAME));
   await copyFile(await natsServerBinary(), join(directory, NAME, 'nats-server'));
-  const file = join(directory, 'archive.tar.gz');
-  execFileSync('tar', ['-czf', file, '-C', directory, NAME]);
-  const archive = await readFile(file);
+  const files = execFileSync('tar', ['-cf', '-', '-C', directory, NAME], { maxBuffer: ARCHIVE_BYTES_MAX });
+  // Compressing the program would take seconds.
+  const archive = gzipSync(files, { level: 0 });
   const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
     requested.push(url);
