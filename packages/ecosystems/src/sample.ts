@@ -11,4 +11,6 @@ export interface Sample {
   readonly testName: string;
   /** The command that runs the tests, as WHOOSH recognises it or as the `.whoosh.yaml` in `base` declares it. */
   readonly check: string;
+  /** The tests are plain programs, so only the exit code shows their result. */
+  readonly hasNoRunner?: boolean;
 }

@@ -16,7 +16,7 @@ import { type Commits, readChange } from './proof/read-change.ts';
 import { startEarly } from './proof/start-early.ts';
 import { newFailures } from './reproduction/domain/failures.ts';
 
-const NO_BACKGROUND: BackgroundProcesses = {
+export const NO_BACKGROUND: BackgroundProcesses = {
   countBackground: () => Promise.resolve(0),
   stopBackground: () => Promise.resolve(),
 };

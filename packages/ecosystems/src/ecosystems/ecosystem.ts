@@ -66,6 +66,8 @@ export interface FileFacts {
   readonly ignored?: readonly string[];
   /** The exact names of the folders with installed dependencies. */
   readonly packageFolders?: readonly string[];
+  /** Whether an import of this name means the project itself. `before` has the changed files as the base has them, by their paths. */
+  readonly isOwnModule?: (name: string, before: ReadonlyMap<string, string>) => boolean;
   /** The exact names of large folders with caches and builds, in a checkout or a home folder. */
   readonly cacheFolders?: readonly string[];
 }

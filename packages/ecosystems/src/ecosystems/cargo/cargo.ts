@@ -1,6 +1,7 @@
 import { keepLines } from '../common/settings.ts';
 import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
+import { isOwnCrate } from './own-crate.ts';
 import { cargoRecogniser, RUST } from './recognise.ts';
 
 export const cargo: Ecosystem = {
@@ -11,6 +12,7 @@ export const cargo: Ecosystem = {
   files: {
     manifests: ['Cargo.toml'],
     locks: ['Cargo.lock'],
+    isOwnModule: isOwnCrate,
     dependencies: /Cargo\.toml/,
     build: ['Cargo.toml'],
     ignored: [

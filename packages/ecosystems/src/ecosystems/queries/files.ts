@@ -47,6 +47,10 @@ export function isBuildFile(path: string): boolean {
   return BUILD.test(path);
 }
 
+export function isOwnModule(name: string, before: ReadonlyMap<string, string>): boolean {
+  return collectFacts((it) => it.files?.isOwnModule?.(name, before)).includes(true);
+}
+
 export function isPackageFolder(name: string): boolean {
   return PACKAGE_FOLDERS.includes(name);
 }

@@ -1,4 +1,5 @@
 /** Reads from commands and outputs why a check fails. */
+import { isOwnModule, isPackageFolder } from '@whoosh/ecosystems';
 import { findNames, messagePattern, withoutEnding } from '@whoosh/ecosystems/languages';
 import { hasRunnerMessage, runnerMessages } from '@whoosh/ecosystems/runners';
 import { LOW_COVERAGE } from '../../../checks/domain/comparable.ts';
@@ -44,13 +45,10 @@ export function findMissingDependency(output: string, { files }: Change): string
   if (!files.some(({ path }) => listsDependencies(path))) return undefined;
   const paths = files
     .map(({ path }) => path)
-    .filter((path) => !/(?:^|\/)(?:vendor|node_modules)\//.test(path));
-  const manifests = files.filter(({ path }) => path.endsWith('Cargo.toml'));
+    .filter((path) => !path.split('/').some((folder) => folder === 'vendor' || isPackageFolder(folder)));
+  const onBase = new Map(files.map(({ path, before = '' }) => [path, before]));
   const isOwn = (name: string): boolean => {
     const last = withoutEnding(name).split(/[./]/).at(-1) ?? '';
-    const isCrate = manifests.some(({ before = '' }) =>
-      before.replaceAll('-', '_').includes(`name = "${name}"`),
-    );
     // A file may have the name of the package that it wraps, so a bare name must be at the top of the sources.
     const isFile = (path: string) =>
       /[./]/.test(name)
@@ -58,7 +56,8 @@ export function findMissingDependency(output: string, { files }: Change): string
         : [path, path.replace(/^(?:src|lib)\//, '')].some(
             (each) => stemOf(each.split('/')[0] ?? '') === name,
           );
-    return /^(?:\.|@\/|~\/|(?:crate|super|self)$)/.test(name) || isCrate || paths.some(isFile);
+    // Examples: `./cart`, and the aliases `@/cart` and `~/cart`.
+    return /^(?:\.|[@~]\/)/.test(name) || isOwnModule(name, onBase) || paths.some(isFile);
   };
   const ofRunners = runnerMessages('missingDependency').flatMap((pattern) =>
     [...output.matchAll(new RegExp(pattern, 'g'))].map(([, name = '']) => name),

@@ -1,4 +1,4 @@
-/** Ordinary repositories work in the sandbox, with their real tools and registries. `make test` takes npm, as it takes pi among the agents. */
+/** A round in the sandbox can use a service, a browser and a git server. `make test` takes only the git server. */
 import { execFileSync } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,102 +15,17 @@ import { serve } from './test-network.ts';
 import { bubblewrap } from './user-machine.ts';
 
 const ROUND_MS_MAX = 9 * 60_000;
-const nodeProject = (more: object, version = '7.0.0') => ({
-  '.gitignore': 'node_modules\n',
-  'package.json': JSON.stringify({
-    scripts: { test: 'node --test' },
-    dependencies: { 'is-number': version },
-    ...more,
-  }),
-  'a.test.js': `require('node:test')('one', () => require('assert')(require('is-number')(1)));\n`,
-});
-const PYTEST = {
-  '.gitignore': '.venv\n__pycache__\n',
-  'tests/test_a.py': 'import six\n\ndef test_one():\n    assert six.PY3\n',
-};
-const PYPROJECT =
-  '[project]\nname = "a"\nversion = "1"\nrequires-python = ">=3.11"\ndependencies = ["six", "pytest"]\n';
-const JUNIT = {
-  '.gitignore': 'target\nbuild\n.gradle\n',
-  'src/test/java/ATest.java': 'public class ATest { @org.junit.Test public void one() {} }\n',
-};
-const C_PROGRAM = { '.gitignore': 'build\na\n', 'a.c': 'int main(void) { return 0; }\n' };
-
 const CHROMIUM = `${process.env['CHROMIUM_BIN'] ?? 'chromium-headless-shell'} --no-sandbox --disable-gpu --disable-background-networking --disable-component-update`;
 
 interface Repository {
   files: Record<string, string>;
   /** What the agent runs. */
-  turn?: string;
+  turn: string;
   check: RegExp;
   screenshots?: string[];
 }
 
-/** Most have a dependency from their registry. */
 const REPOSITORIES: Record<string, Repository> = {
-  npm: { files: nodeProject({}), check: /npm/ },
-  pnpm: { files: nodeProject({ packageManager: 'pnpm@10.18.0' }), check: /pnpm/ },
-  yarn: { files: nodeProject({ packageManager: 'yarn@1.22.22' }), check: /yarn/ },
-  pip: { files: { ...PYTEST, 'requirements.txt': 'six\npytest\n' }, check: /pytest/ },
-  uv: {
-    files: {
-      ...PYTEST,
-      'pyproject.toml': '[project]\nname = "a"\nversion = "1"\nrequires-python = ">=3.11"\n',
-      'tests/requirements.txt': 'six\npytest\n',
-      'uv.lock':
-        'version = 1\nrequires-python = ">=3.11"\n\n[[package]]\nname = "a"\nversion = "1"\nsource = { virtual = "." }\n',
-    },
-    turn: `grep -q '^uv =' .venv/pyvenv.cfg`,
-    check: /pytest/,
-  },
-  Poetry: {
-    files: { ...PYTEST, 'pyproject.toml': `${PYPROJECT}[tool.poetry]\npackage-mode = false\n` },
-    turn: 'poetry run pytest',
-    check: /pytest/,
-  },
-  Go: {
-    files: {
-      'go.mod': 'module a\n\ngo 1.21\n\nrequire github.com/google/uuid v1.6.0\n',
-      'a_test.go':
-        'package a\n\nimport (\n\t"testing"\n\n\t"github.com/google/uuid"\n)\n\nfunc TestOne(t *testing.T) { uuid.New() }\n',
-    },
-    turn: 'go mod tidy',
-    check: /go test/,
-  },
-  Cargo: {
-    files: {
-      '.gitignore': 'target\nCargo.lock\n',
-      'Cargo.toml':
-        '[package]\nname = "a"\nversion = "1.0.0"\nedition = "2021"\n\n[dependencies]\nitoa = "1"\n',
-      'src/lib.rs': '#[test]\nfn one() {\n    assert_eq!(itoa::Buffer::new().format(1), "1");\n}\n',
-    },
-    check: /cargo test/,
-  },
-  Maven: {
-    files: {
-      ...JUNIT,
-      'pom.xml': `<project><modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>a</artifactId><version>1</version>
-<properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target></properties>
-<dependencies><dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version></dependency></dependencies></project>\n`,
-    },
-    check: /mvn/,
-  },
-  Gradle: {
-    files: {
-      ...JUNIT,
-      'build.gradle': `plugins { id 'java' }\nrepositories { mavenCentral() }\ndependencies { testImplementation 'junit:junit:4.13.2' }\n`,
-    },
-    check: /gradle/,
-  },
-  CMake: {
-    files: {
-      ...C_PROGRAM,
-      'CMakeLists.txt':
-        'cmake_minimum_required(VERSION 3.20)\nproject(a C)\nenable_testing()\nadd_executable(a a.c)\nadd_test(NAME one COMMAND a)\n',
-    },
-    check: /ctest/,
-  },
-  make: { files: { ...C_PROGRAM, Makefile: 'test: a\n\t./a\n' }, check: /make/ },
   'a PostgreSQL service': {
     files: {
       '.whoosh.yaml': `tools: [postgresql=17]
@@ -135,7 +50,7 @@ ${CHROMIUM} --screenshot="$TMPDIR/screenshots/page.png" http://127.0.0.1:8000/`,
   },
 };
 
-async function play(files: Record<string, string>, turn = ':', env: Record<string, string> = {}) {
+async function play(files: Record<string, string>, turn: string, env: Record<string, string> = {}) {
   await using gateway = await TestGateway.start(TASK, files);
   const scripted = scriptedProfile([{ run: `${turn} && echo new > new.txt`, says: DONE }]);
   // On a machine with a package cache, the registries have an internal address.
@@ -158,8 +73,7 @@ async function play(files: Record<string, string>, turn = ':', env: Record<strin
   return await until(() => gateway.results[0], { timeoutMs: ROUND_MS_MAX, describe: () => host.log() });
 }
 
-const isSample = process.env['TEST_SUITE'] === 'quick';
-const chosen = Object.entries(REPOSITORIES).filter(([name]) => !isSample || name === 'npm');
+const chosen = process.env['TEST_SUITE'] === 'quick' ? [] : Object.entries(REPOSITORIES);
 
 test.each(chosen)('%s passes its check', async (_, { files, turn, check, screenshots = [] }) => {
   const result = await play(files, turn);
@@ -188,7 +102,12 @@ test('npm installs a dependency from an allowed git server', async () => {
     }),
   );
   const files = {
-    ...nodeProject({}, `git+http://127.0.0.1:${port}/a.git`),
+    '.gitignore': 'node_modules\n',
+    'package.json': JSON.stringify({
+      scripts: { test: 'node --test' },
+      dependencies: { 'is-number': `git+http://127.0.0.1:${port}/a.git` },
+    }),
+    'a.test.js': `require('node:test')('one', () => require('assert')(require('is-number')(1)));\n`,
     // Otherwise git would take this address for the loopback of the sandbox.
     '.whoosh.yaml': 'env: {NO_PROXY: none, no_proxy: none}\n',
   };

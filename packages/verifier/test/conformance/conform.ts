@@ -1,0 +1,112 @@
+/** What every ecosystem and runner must achieve with its samples, with real tools and with their recordings. */
+import assert from 'node:assert';
+import { isReportedAs, runnerRequest, withRunnerOptions } from '@whoosh/ecosystems/runners';
+import { expect, vi } from 'vitest';
+import { createChecks } from '../../src/checks/checks.ts';
+import { namedFailures } from '../../src/checks/domain/report-queries.ts';
+import { checkResult } from '../../src/checks/domain/verdict.ts';
+import { type CommitRun } from '../../src/checks/types.ts';
+import { readCommitRules } from '../../src/environment/read-plan.ts';
+import { type Environment } from '../../src/environment/types.ts';
+import { type Isolation } from '../../src/isolation/isolation.ts';
+import { NO_BACKGROUND, type VerifierOptions, verifyChange } from '../../src/verify.ts';
+import { TestRepository } from '../test-repository.ts';
+import { type FoundSample } from './samples.ts';
+
+export type OpenEnvironment = (options: VerifierOptions) => Environment;
+
+export async function expectConformance(
+  sample: FoundSample,
+  openEnvironment: OpenEnvironment,
+  isolation?: Isolation,
+): Promise<void> {
+  await using origin = await TestRepository.create({}, sample.base, isolation);
+  const [base, tested, head] = [origin.main, origin.commit(sample.test), origin.commit(sample.fix)];
+  const { repository } = origin.options();
+  const rules = await readCommitRules(repository, base);
+  if (typeof rules === 'string') assert.fail(rules);
+  const all = rules.plan.checks;
+  const [check] = all;
+  expect(
+    all.map(({ run }) => run),
+    'the recognised command',
+  ).toEqual([sample.check]);
+  assert(check);
+  expectKnownCommand(sample);
+
+  const options = origin.options({ plan: rules.plan });
+  await using environment = openEnvironment(options);
+  await using checks = createChecks({ ...options, environment, folder: `${options.folder}/checks` });
+  const runOn = vi.spyOn(checks, 'runOn');
+  const evidence = await verifyChange(
+    { repository, checks, all, background: NO_BACKGROUND },
+    { base, head, proof: { title: 'Fix it' } },
+  );
+  expect(evidence.run?.failedSteps, 'the failed steps').toEqual([]);
+  expect(
+    evidence.checks.filter(({ status }) => status !== 'passed'),
+    'the checks that have not passed',
+  ).toEqual([]);
+  expect(evidence.proof?.verdict, `the proof: ${evidence.proof?.note}`).toBe('proven');
+  expect(evidence.proof).toMatchObject({ tests: [expect.stringContaining(sample.testName)], weakened: [] });
+  expectNamedTests(sample, evidence.run);
+  expectRepeats(
+    sample,
+    runOn.mock.settledResults.map(({ value }) => value as CommitRun),
+  );
+
+  const unfixed = (await checks.runOn({ commit: tested, checks: all }, NO_BACKGROUND)).outcomes.get(check);
+  const before = (await checks.onBase(base, all, NO_BACKGROUND)).outcomes.get(check);
+  assert(unfixed);
+  expect(
+    checkResult(check, unfixed, [], { outcome: before, missing: [] }),
+    'the test without the fix',
+  ).toMatchObject({
+    status: 'failed',
+    note: 'It passes on the base commit.',
+    ...(sample.runner && {
+      new_failures: expect.arrayContaining([expect.stringContaining(sample.testName)]),
+    }),
+  });
+}
+
+function expectKnownCommand({ runner, hasNoRunner, check, testName }: FoundSample): void {
+  expect(runner !== undefined, `whether a runner knows ${check}`).toBe(!hasNoRunner);
+  if (runner?.choice === undefined || runner.options === undefined || runner.variables || runner.preload)
+    return;
+  const chosen = runner.choice.by === 'class' ? `Chosen › ${testName}` : 'Chosen';
+  expect(
+    withRunnerOptions(check, runnerRequest('/reports', { only: [chosen] })),
+    'the command for one test',
+  ).toContain('Chosen');
+}
+
+/** The old and the new test each count once. */
+function expectNamedTests({ runner, testName }: FoundSample, run: CommitRun | undefined): void {
+  if (runner === undefined) return;
+  const [outcome] = run?.outcomes.values() ?? [];
+  const report = outcome?.inFiles ?? outcome?.inOutput;
+  expect(report?.isComplete, 'whether the report is complete').toBe(true);
+  const own = report?.names?.filter((name) => isReportedAs(name, testName)) ?? [];
+  expect(own.length === 0, 'whether the report lacks the new test').toBe(runner.namesOnlyFailures === true);
+  expect(report?.passed, 'the number of passed tests').toBe(2 * Math.max(1, own.length));
+}
+
+/** Each repeat has really run the new test. With a runner that can choose, it has run no other. */
+function expectRepeats({ runner, testName }: FoundSample, runs: readonly CommitRun[]): void {
+  const repeats = runs.flatMap((run) => run.repeats);
+  expect(repeats.map(({ exitCode }) => exitCode === 0).toSorted(), 'which repeats pass').toEqual([
+    false,
+    false,
+    true,
+    true,
+  ]);
+  for (const { inFiles, inOutput } of runner?.choice ? repeats : []) {
+    const report = inFiles ?? inOutput;
+    const names = [...(report?.names ?? []), ...namedFailures(report)];
+    expect(
+      new Set(names.map((name) => (isReportedAs(name, testName) ? testName : name))),
+      'the tests of a repeat',
+    ).toEqual(new Set([testName]));
+  }
+}
