@@ -4,7 +4,7 @@ import { workingBubblewrap } from '@whoosh/devkit';
 export function findTestBubblewrap(): Promise<string | undefined> {
   return workingBubblewrap({ env: process.env, print: () => undefined }).catch((cause: Error) => {
     if (process.env['CI'] === 'true') throw cause;
-    console.warn(`The sandbox is not tested. ${cause.message}`);
+    process.stderr.write(`The sandbox is not tested. ${cause.message}\n`);
     return undefined;
   });
 }

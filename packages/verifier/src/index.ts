@@ -18,7 +18,6 @@ export {
   readCommitRules,
 } from './environment/read-plan.ts';
 export { runCommand } from './environment/run-command.ts';
-export { reservePort } from './environment/services/ports.ts';
 export { endsPreparation, showCommand } from './environment/shown-command.ts';
 export {
   type CheckoutSource,
@@ -30,7 +29,6 @@ export {
   type Workspace,
 } from './environment/types.ts';
 export { describeProof, runProof, unrunTests } from './find-proof.ts';
-export { openLocalRepository } from './local/local-repository.ts';
 export { UserCheckout } from './local/user-checkout.ts';
 export {
   type CheckoutEvidence,
@@ -38,11 +36,10 @@ export {
   type Subject,
   verifyCheckout,
 } from './local/verify-checkout.ts';
-export { type Findings, prove, withoutRuns } from './proof/prove.ts';
+export { type Findings, withoutRuns } from './proof/prove.ts';
 export { type Commits, readChange } from './proof/read-change.ts';
 export { type OnPassed, startEarly } from './proof/start-early.ts';
 export { findBreakage } from './reproduction/find-breakage.ts';
-export { proveRepair } from './reproduction/prove-repair.ts';
 export { reproduce } from './reproduction/reproduce.ts';
 export { InvalidInput, VerifierError } from './verifier-error.ts';
 export { findBrokenTests, openVerifier, verifyChange } from './verify.ts';

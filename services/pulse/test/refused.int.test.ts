@@ -63,7 +63,7 @@ async function refusal(changes: Partial<DriverSettings>): Promise<string> {
   return failure.problems.join('\n');
 }
 
-test.concurrent('names the solution when the folder is in use or has the data of another cluster or node', async () => {
+test('names the solution when the folder is in use or has the data of another cluster or node', async () => {
   const peer = { name: 'n2', host: HOST, port: await freePort() };
   const several = (node: string): Partial<DriverSettings> => ({
     node,
@@ -85,7 +85,7 @@ test.concurrent('names the solution when the folder is in use or has the data of
   );
 });
 
-test.concurrent('a single node continues the beat of its data under another name', async () => {
+test('a single node continues the beat of its data under another name', async () => {
   const own = join(directory, 'renamed');
   const epochs: (number | null)[] = [];
   for (const node of ['container-1', 'container-2']) {
@@ -99,7 +99,7 @@ test.concurrent('a single node continues the beat of its data under another name
   expect(epochs[1]).toBe(epochs[0]);
 });
 
-test.concurrent('rejects a damaged log, but not one with an incomplete last write', async () => {
+test('rejects a damaged log, but not one with an incomplete last write', async () => {
   const own = join(directory, 'damaged');
   await (await start({ directory: own }))[Symbol.asyncDispose]();
   const names = (await readdir(own)).filter((name) => name.startsWith('log-'));
@@ -118,7 +118,7 @@ test.concurrent('rejects a damaged log, but not one with an incomplete last writ
   );
 });
 
-test.concurrent('names a folder that cannot be created', async () => {
+test('names a folder that cannot be created', async () => {
   const file = join(directory, 'file');
   await writeFile(file, '');
   const places = [file, join(file, 'below'), ...(process.platform === 'linux' ? ['/proc/none/below'] : [])];
@@ -128,7 +128,7 @@ test.concurrent('names a folder that cannot be created', async () => {
   }
 });
 
-test.concurrent('names a Raft address that is in use or belongs to another machine', async () => {
+test('names a Raft address that is in use or belongs to another machine', async () => {
   const others = createServer().listen(0, HOST);
   await once(others, 'listening');
   try {

@@ -1,6 +1,7 @@
 /**
  * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `slow` has all others, so a
  * new file runs in `make test-slow` until it is named here. `crashes` repeats the crash matrices with all their points, for `make chaos`.
+ * The verifier's tests need no server. They are a project of their own, which `make test-slow` runs whole.
  */
 
 const integration = (folder: string, names: string) => `${folder}/test/${names}.int.test.ts`;

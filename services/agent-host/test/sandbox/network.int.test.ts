@@ -2,14 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { connect, type Socket } from 'node:net';
+import { type Socket } from 'node:net';
 import { join } from 'node:path';
-import { joinSockets } from '@whoosh/verifier/isolation';
 import { describe, expect, test } from 'vitest';
 import { TASK } from '../play-round.ts';
 import { scriptedProfile } from '../start-host.ts';
 import { TestGateway } from '../test-gateway.ts';
-import { ADDRESSES, openNetwork, serve } from './test-network.ts';
+import { ADDRESSES, forward, openNetwork, serve } from './test-network.ts';
 import { bubblewrap, openMachine, thrice, trying } from './user-machine.ts';
 
 const NAMES = [
@@ -69,7 +68,7 @@ describe.skipIf(bubblewrap === undefined)('the network of a sandbox', () => {
     const proxy = createServer().on('connect', ({ url, headers }, client: Socket) => {
       asked.push([url, headers['proxy-authorization']]);
       client.write('HTTP/1.1 200 OK\r\n\r\n');
-      joinSockets(client, connect({ host: '127.0.0.1', port, allowHalfOpen: true }));
+      forward(client, port);
     });
     await using gateway = await TestGateway.start(TASK, { 'README.md': 'Hello\n' });
     const launcher = await openAround(gateway, port, {

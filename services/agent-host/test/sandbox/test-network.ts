@@ -1,9 +1,8 @@
 /** A network namespace without a way out, in which servers of the test stand for the internet and for a private network. */
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { joinSockets } from '@whoosh/verifier/isolation';
 import { onTestFinished } from 'vitest';
 
 /** Only `machine` belongs to an interface. */
@@ -25,6 +24,13 @@ const listening = addresses.split(' ').map((address) => {
 });
 Promise.all(listening).then(() =>
   child_process.spawn('setpriv', ['--pdeathsig', 'KILL', ...command], { stdio: 'inherit' }).on('exit', process.exit));`;
+
+/** Connects a client with a server of the test. */
+export function forward(client: Socket, port: number): void {
+  const server = connect({ host: '127.0.0.1', port, allowHalfOpen: true });
+  client.on('error', () => server.destroy()).pipe(server);
+  server.on('error', () => client.destroy()).pipe(client);
+}
 
 /** Listens on a free port of the real loopback until the end of the test. */
 export async function serve(server: Server): Promise<number> {
@@ -48,13 +54,11 @@ export async function openNetwork(
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'hosts'), ['127.0.0.1 localhost', ...names, ''].join('\n'));
   for (const [address, port] of Object.entries(ports)) {
-    const server = createServer({ allowHalfOpen: true }, (client) =>
-      joinSockets(client, connect({ host: '127.0.0.1', port, allowHalfOpen: true })),
-    );
+    const server = createServer({ allowHalfOpen: true }, (client) => forward(client, port));
     await once(server.listen({ path: join(folder, address), writableAll: true }), 'listening');
     onTestFinished(() => void server.close());
   }
-  const forward = [
+  const program = [
     process.execPath,
     '--input-type=commonjs',
     '-e',
@@ -62,5 +66,5 @@ export async function openNetwork(
     folder,
     Object.keys(ports).join(' '),
   ];
-  return ['unshare', '--map-root-user', '--net', '--mount', 'sh', '-c', SET_UP, folder, ...forward];
+  return ['unshare', '--map-root-user', '--net', '--mount', 'sh', '-c', SET_UP, folder, ...program];
 }
