@@ -152,6 +152,8 @@ export interface HomeFacts {
   readonly layer?: HomeLayer;
   /** Returns the variables that follow from all others, for a tool that ignores HOME or HTTPS_PROXY. */
   readonly derive?: (context: VariableContext) => Variables;
+  /** The variables to whose present value `derive` adds. */
+  readonly extended?: readonly string[];
   /** Returns what the activation of tools from conda-forge fails to set. `has` looks for a path among them. */
   readonly activate?: (has: (path: string) => boolean) => Variables;
   /** After an activation, this variable names the real folder of the toolchain. */

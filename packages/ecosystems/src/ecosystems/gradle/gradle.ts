@@ -19,7 +19,11 @@ export const gradle: Ecosystem = {
     cacheFolders: ['.gradle', 'build'],
   },
   machine: { toolchains: ['GRADLE_HOME'] },
-  home: { folders: { GRADLE_USER_HOME: '.gradle' }, derive: javaOptions('GRADLE_OPTS') },
+  home: {
+    folders: { GRADLE_USER_HOME: '.gradle' },
+    derive: javaOptions('GRADLE_OPTS'),
+    extended: ['GRADLE_OPTS'],
+  },
   output: {
     noise: /\* Try:|> Run with --|> Get more help/,
     wrongVersion: /requires (?:at least )?(?:JVM|Java) |Minimum supported Gradle version/,

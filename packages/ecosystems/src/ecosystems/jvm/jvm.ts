@@ -22,7 +22,11 @@ export const jvm: PartialEcosystem = {
     etc: ['java*', 'pki/java'],
     installationSigns: ['lib/modules'],
   },
-  home: { derive: javaOptions('SBT_OPTS', 'ANT_OPTS'), toolchainVariable: 'JAVA_HOME' },
+  home: {
+    derive: javaOptions('SBT_OPTS', 'ANT_OPTS'),
+    extended: ['SBT_OPTS', 'ANT_OPTS', 'JAVA_TOOL_OPTIONS'],
+    toolchainVariable: 'JAVA_HOME',
+  },
   output: {
     wrongVersion:
       /release version \d+ not supported|invalid (?:source|target) release|class file (?:major )?version \d/,

@@ -30,7 +30,7 @@ export const maven: Ecosystem = {
     etc: ['maven/m2.conf', 'maven/logging'],
     installationSigns: ['boot'],
   },
-  home: { folders: { MAVEN_USER_HOME: '.m2' }, derive: javaOptions('MAVEN_OPTS') },
+  home: { folders: { MAVEN_USER_HOME: '.m2' }, derive: javaOptions('MAVEN_OPTS'), extended: ['MAVEN_OPTS'] },
   output: {
     prefix: /\[(?:ERROR|INFO)\]/,
     noise: /To see the full stack trace|Re-run Maven|For more information about the errors|\[Help \d/,

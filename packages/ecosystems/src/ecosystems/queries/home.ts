@@ -3,6 +3,7 @@ import { collectFacts } from '../list.ts';
 
 /** The folders of a home folder that belong on the PATH. */
 export const HOME_PATH: readonly string[] = ['.local/bin', ...collectFacts((it) => it.home?.path).toSorted()];
+export const EXTENDED_VARIABLES: readonly string[] = collectFacts((it) => it.home?.extended);
 export const INSTALLED_IN_HOME: readonly string[] = [
   '.local/bin',
   '.local/lib',

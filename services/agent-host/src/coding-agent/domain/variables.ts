@@ -1,8 +1,9 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
+import { EXTENDED_VARIABLES } from '@whoosh/ecosystems';
 import { type Variables } from '@whoosh/verifier/domain';
 
 /** The host adds to these variables, so they already contain the value of the profile. */
-const EXTENDED = new Set(['PATH', 'MAVEN_OPTS', 'GRADLE_OPTS', 'JAVA_TOOL_OPTIONS']);
+const EXTENDED = new Set(['PATH', ...EXTENDED_VARIABLES]);
 /** These variables would change the program of a coding agent, its settings, or where it sends its model calls. */
 const AGENT_SETTING =
   /^(?:(?:ANTHROPIC|CLAUDE|OPENAI|CODEX|GEMINI|GOOGLE_GEMINI|GOOGLE_GENAI|QWEN|OPENCODE|GOOSE|PI|AIDER|OPENHANDS|LLM|WHOOSH)_\w+|GOOGLE_API_KEY|NODE_OPTIONS|LD_PRELOAD|LD_AUDIT|DYLD_INSERT_LIBRARIES|XDG_CONFIG_HOME|(?:HTTPS?|ALL|NO)_PROXY)$/i;
