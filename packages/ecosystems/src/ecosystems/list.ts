@@ -1,3 +1,4 @@
+import { bun } from './bun/bun.ts';
 import { cargo } from './cargo/cargo.ts';
 import { cmake } from './cmake/cmake.ts';
 import { dart } from './dart/dart.ts';
@@ -31,6 +32,7 @@ export const ECOSYSTEMS: readonly (Ecosystem | PartialEcosystem)[] = [
   node,
   pnpm,
   yarn,
+  bun,
   npm,
   deno,
   python,

@@ -1,3 +1,4 @@
+import { bun } from './bun/index.ts';
 import { c } from './c/index.ts';
 import { csharp } from './csharp/index.ts';
 import { go } from './go/index.ts';
@@ -12,6 +13,7 @@ import { rust } from './rust/index.ts';
 import { shell } from './shell/index.ts';
 
 export const LANGUAGES: readonly Language[] = [
+  bun,
   c,
   csharp,
   go,

@@ -1,5 +1,6 @@
 import { ava } from './ava/index.ts';
 import { bats } from './bats/index.ts';
+import { bunTest } from './bun-test/index.ts';
 import { cargoTest } from './cargo-test/index.ts';
 import { ctest } from './ctest/index.ts';
 import { goTest } from './go-test/index.ts';
@@ -25,6 +26,7 @@ export const RUNNERS: readonly Runner[] = [
   vitest,
   mocha,
   ava,
+  bunTest,
   pytest,
   unittest,
   rspec,
