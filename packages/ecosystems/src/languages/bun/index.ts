@@ -18,7 +18,7 @@ export const bun: Language = {
       ...missingExport,
       [/Can't find variable: (\w+)/, "Can't find variable: total"],
       [
-        /not a constructor \(evaluating 'new [\w.]*?(\w+)[('"]/,
+        /undefined is not a constructor \(evaluating 'new [\w.]*?(\w+)[('"]/,
         "undefined is not a constructor (evaluating 'new shop.Cart')",
       ],
     ],
