@@ -1,11 +1,11 @@
 /** What every ecosystem and runner must achieve with its samples, with real tools and with their recordings. */
 import assert from 'node:assert';
 import { isReportedAs, runnerRequest, withRunnerOptions } from '@whoosh/ecosystems/runners';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import { createChecks } from '../../src/checks/checks.ts';
 import { namedFailures } from '../../src/checks/domain/report-queries.ts';
 import { checkResult } from '../../src/checks/domain/verdict.ts';
-import { type CommitRun } from '../../src/checks/types.ts';
+import { type Checks, type CommitRun } from '../../src/checks/types.ts';
 import { readCommitRules } from '../../src/environment/read-plan.ts';
 import { type Environment } from '../../src/environment/types.ts';
 import { type Isolation } from '../../src/isolation/isolation.ts';
@@ -37,7 +37,7 @@ export async function expectConformance(
   const options = origin.options({ plan: rules.plan });
   await using environment = openEnvironment(options);
   await using checks = createChecks({ ...options, environment, folder: `${options.folder}/checks` });
-  const runOn = vi.spyOn(checks, 'runOn');
+  const runs = watchRuns(checks);
   const evidence = await verifyChange(
     { repository, checks, all, background: NO_BACKGROUND },
     { base, head, proof: { title: 'Fix it' } },
@@ -50,10 +50,7 @@ export async function expectConformance(
   expect(evidence.proof?.verdict, `the proof: ${evidence.proof?.note}`).toBe('proven');
   expect(evidence.proof).toMatchObject({ tests: [expect.stringContaining(sample.testName)], weakened: [] });
   expectNamedTests(sample, evidence.run);
-  expectRepeats(
-    sample,
-    runOn.mock.settledResults.map(({ value }) => value as CommitRun),
-  );
+  expectRepeats(sample, runs);
 
   const unfixed = (await checks.runOn({ commit: tested, checks: all }, NO_BACKGROUND)).outcomes.get(check);
   const before = (await checks.onBase(base, all, NO_BACKGROUND)).outcomes.get(check);
@@ -68,6 +65,18 @@ export async function expectConformance(
       new_failures: expect.arrayContaining([expect.stringContaining(sample.testName)]),
     }),
   });
+}
+
+/** Returns a list that gets each further run. A mock would forget its calls when a concurrent test begins. */
+function watchRuns(checks: Checks): readonly CommitRun[] {
+  const runs: CommitRun[] = [];
+  const runOn = checks.runOn.bind(checks);
+  checks.runOn = async (request, background) => {
+    const run = await runOn(request, background);
+    runs.push(run);
+    return run;
+  };
+  return runs;
 }
 
 function expectKnownCommand({ runner, hasNoRunner, check, testName }: FoundSample): void {
