@@ -1,6 +1,6 @@
 /** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
 import { type proof, type work } from '@whoosh/contracts';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan, RULES_FILE } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
 import { findBlockingStep } from '../checks/domain/preparation.ts';
@@ -14,7 +14,7 @@ import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-
 import { openLocalRepository } from './local-repository.ts';
 import { type UserCheckout } from './user-checkout.ts';
 
-const RULES_FILE = '.whoosh.yaml';
+
 
 /** What is about to be verified. Without a change, `base` is undefined. */
 export interface Subject extends ChosenCommits {
