@@ -14,8 +14,6 @@ import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-
 import { openLocalRepository } from './local-repository.ts';
 import { type UserCheckout } from './user-checkout.ts';
 
-
-
 /** What is about to be verified. Without a change, `base` is undefined. */
 export interface Subject extends ChosenCommits {
   readonly plan: EnvironmentPlan;

@@ -134,7 +134,9 @@ async function lookAt(work: SourceWork, row: store.PullRow, look: Watcher['look'
     next === 'done' || inputs !== undefined
       ? { old, done: commit, inputs, statuses }
       : { ...row.facts, head: isNew ? head : undefined, wait, hasNewBase: undefined };
-  const after = { ...row, facts, dueAt: at };
+  // A change of the base branch can arrive after `withdrawOutdated` has looked. The pull request stays due, so that the next pass finds it.
+  const isRetargeted = !isNew && facts.inputs !== undefined && facts.inputs.baseBranch !== pull?.baseBranch;
+  const after = { ...row, facts, dueAt: isRetargeted ? clock.now() : at };
   await (pull?.state === 'open' ? store.save(db, source, after) : store.remove(db, source, row));
   return after;
 }
