@@ -98,6 +98,7 @@ test('the base is where a branch has left the default branch, or the parent of a
   expect(await baseOf({ base: 'HEAD~' })).toBe(own);
   expect(await baseOf({ commit: fork })).toBe(first);
   expect(await baseOf({ commit: first })).toBeUndefined();
+  await expect(baseOf({ commit: 'main..feature' })).rejects.toThrow('is a range');
   await expect(baseOf({ base: '--all' })).rejects.toThrow('no branch, tag or commit "--all"');
 });
 
@@ -111,6 +112,10 @@ test('an uncommitted rules file is tried without a proof, also before the first 
       checks: [{ status: 'passed', output: 'tried\n' }],
     });
   }
+  writeFiles(folder, { '.whoosh.yaml': 'setup: echo one; echo two; false\nchecks: [ls]' });
+  expect((await verify(folder)).checks).toMatchObject([
+    { name: 'setup', status: 'could_not_run', output: expect.stringContaining('one\ntwo') as string },
+  ]);
   writeFiles(folder, { a: '' });
   expect((await verify(folder)).notices).toEqual([
     expect.stringContaining('A pull request uses that of its base'),

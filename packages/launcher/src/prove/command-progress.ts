@@ -4,6 +4,8 @@ import { type PrintLine } from '../progress.ts';
 
 const FIRST_LINE_AFTER_MS = 2_000;
 const NEXT_LINE_EVERY_MS = 15_000;
+/** Example: `install again with the change`. Which checkout needs the step says nothing to the user. */
+const PREPARATION = /^(tools|install|setup|service \S+)(?: .*)?$/;
 const ENDS = { done: 'ok', failed: 'fails' } as const;
 
 /** Prints a line at the end of each command, and now and then while it runs. Commands can run side by side. */
@@ -22,7 +24,7 @@ export function showCommands(
       }));
       function show(state: string): void {
         print(
-          `  ${state.padEnd(6)}${title} (${((performance.now() - command.startedMs) / 1_000).toFixed(1)} s)`,
+          `  ${state.padEnd(6)}${title.replace(PREPARATION, '$1')} (${((performance.now() - command.startedMs) / 1_000).toFixed(1)} s)`,
         );
       }
       function remind(): void {
@@ -40,7 +42,7 @@ export function showCommands(
       // Each checkout repeats the steps of its preparation, which say something new only when they are slow or fail.
       const isRoutine =
         status === 'done' &&
-        /^(?:install|setup|service)\b/.test(title) &&
+        PREPARATION.test(title) &&
         performance.now() - command.startedMs < FIRST_LINE_AFTER_MS;
       if (status !== undefined && !isRoutine) show(ENDS[status]);
     },

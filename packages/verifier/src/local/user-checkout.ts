@@ -37,7 +37,8 @@ export class UserCheckout {
   /** Returns undefined when the name is no commit, as `HEAD` is before the first one. */
   async findCommit(name: string): Promise<string | undefined> {
     const args = ['rev-parse', '--quiet', '--verify', '--end-of-options', `${name}^{commit}`];
-    return (await this.run(args, { accept: [0, 1, 128] })) || undefined;
+    // For a range such as `main..fix`, git prints several lines.
+    return /^\w+$/.exec(await this.run(args, { accept: [0, 1, 128] }))?.[0];
   }
 
   /** Returns the ids of the branches and tags, by their full names. */

@@ -106,9 +106,16 @@ async function checkAlone(
   { head, plan }: Subject,
 ): Promise<Pick<CheckoutEvidence, 'checks' | 'notices'>> {
   const run = await checks.runOn({ commit: head, checks: all }, background);
-  const results = all.map((check) =>
-    judgeAlone(check, run.outcomes.get(check), run.missing, findBlockingStep(run.failedSteps)),
-  );
+  const step = findBlockingStep(run.failedSteps);
+  if (step !== undefined) {
+    const { name, exitCode, output } = step;
+    const note = `This step has failed, so no check has run. It runs: ${step.run}`;
+    return {
+      checks: [{ name, status: 'could_not_run', cause: 'preparation', exit_code: exitCode, output, note }],
+      notices: [],
+    };
+  }
+  const results = all.map((check) => judgeAlone(check, run.outcomes.get(check), run.missing, undefined));
   const uncovered = listUncovered(plan, await repository.paths(head), run).map((name): work.CheckResult => ({
     name,
     status: 'could_not_run',

@@ -77,7 +77,8 @@ function describeCheck({ name, output, note, cause, new_failures: added = [] }: 
     output.trimEnd().replaceAll(/^(?=.)/gm, '  '),
     note,
     added.length > 0 && `Fails only with the change: ${added.join(', ')}`,
-    cause && `Next step: ${CHECK_CAUSES[cause].nextStep}`,
+    // The advice for a failed step is about a base branch, and the note names that step.
+    cause && cause !== 'preparation' && `Next step: ${CHECK_CAUSES[cause].nextStep}`,
   ]
     .filter(Boolean)
     .join('\n');
