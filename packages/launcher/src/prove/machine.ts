@@ -79,7 +79,10 @@ export async function openMachine(
 }
 
 async function findSandbox({ sandbox, say }: Wanted): Promise<string | undefined> {
-  if (sandbox === false) return void say(UNCONFINED);
+  if (sandbox === false) {
+    say(UNCONFINED);
+    return undefined;
+  }
   try {
     const program = await workingBubblewrap({ env: process.env, print: say });
     say('The install and the checks run in the sandbox.');
@@ -87,7 +90,8 @@ async function findSandbox({ sandbox, say }: Wanted): Promise<string | undefined
   } catch (cause) {
     if (!(cause instanceof NoSandbox)) throw cause;
     if (sandbox) throw new NoSandbox(cause.message);
-    return void say(`${UNCONFINED} ${cause.message}`);
+    say(`${UNCONFINED} ${cause.message}`);
+    return undefined;
   }
 }
 

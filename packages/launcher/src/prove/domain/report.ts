@@ -44,7 +44,7 @@ export function describeSubject(subject: Subject): string {
   const { base, plan } = subject;
   const steps = {
     tools: plan.tools.map(({ spec, probe }) =>
-      probe === undefined ? spec : `${spec}, unless the machine has it`,
+      probe === undefined ? spec : `${spec}, unless the machine has a fitting one`,
     ),
     install: plan.install ? [plan.install.run] : [],
     services: plan.services.map(({ name, run }) => `${name}: ${run}`),
@@ -109,7 +109,7 @@ export function jsonReport(evidence: CheckoutEvidence, isConfined: boolean): str
     sandbox: isConfined,
     plan: {
       recognised: plan.recognised,
-      tools: plan.tools.map(({ spec }) => spec),
+      tools: plan.tools.map(({ spec, probe }) => ({ spec, is_fallback: probe !== undefined })),
       install: plan.install?.run ?? null,
       services: plan.services.map(({ name, run }) => ({ name, run })),
       setup: plan.setup?.run ?? null,
