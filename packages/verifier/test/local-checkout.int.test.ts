@@ -95,6 +95,8 @@ test('the base is where a branch has left the default branch, or the parent of a
   const baseOf = async (wanted: WantedCommits) => (await verify(folder, wanted)).base?.commit;
   expect(await baseOf({})).toBe(fork);
   expect(await baseOf({ commit: 'feature' })).toBe(fork);
+  git(folder, 'update-ref', 'refs/remotes/origin/fetched', own);
+  expect(await baseOf({ base: 'fetched' })).toBe(own);
   expect(await baseOf({ base: 'HEAD~' })).toBe(own);
   expect(await baseOf({ commit: fork })).toBe(first);
   expect(await baseOf({ commit: first })).toBeUndefined();

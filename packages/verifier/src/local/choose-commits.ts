@@ -77,7 +77,7 @@ async function findBase(
 async function requireCommit(checkout: UserCheckout, name: string): Promise<string> {
   if (name.includes('..'))
     throw new InvalidInput(`"${name}" is a range. Name its end as the commit, and its start as the base.`);
-  const commit = await checkout.findCommit(name);
+  const commit = (await checkout.findCommit(name)) ?? (await checkout.findCommit(`origin/${name}`));
   if (commit === undefined) throw new InvalidInput(`This repository has no branch, tag or commit "${name}".`);
   return commit;
 }

@@ -38,6 +38,8 @@ test.each<[string, string, string | RegExp, string, string]>([
   ['a.test.js', SCRIPT, "it('adds'", "it.only('adds'", 'other tests do not run'],
   ['a.test.js', SCRIPT, 'expect(add(1', '// expect(add(1', 'has 1 assertion fewer'],
   ['a.test.js', SCRIPT, '.toBe(3)', '.not.toBe(3)', 'has changed expectations'],
+  ['a.test.js', SCRIPT, 'add(1, 2)', '3', 'has 1 assertion fewer'],
+  ['test_a.py', PYTHON, /self.assertEqual.*/, 'assert True', 'has 1 assertion fewer'],
   ['a.test.js', SCRIPT, 'sum: 0', 'sum: 1', 'has changed expectations'],
   ['a.test.js', SCRIPT, /adds([^]*?)3/, 'works$14', '"adds" in a.test.js was replaced by "works"'],
   ['test_a.py', PYTHON, '    def', '    @unittest.skip("later")\n    def', 'is now skipped'],

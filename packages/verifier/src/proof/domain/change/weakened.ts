@@ -110,7 +110,7 @@ function comparer(change: Change): Compare {
         ? found('now skips tests', { isBroad: true })
         : found('is now skipped or expected to fail', { stopped: [before] });
     const lost = (kind: 'assertions' | 'rows') => subtract(before[kind], after[kind]).filter(isLost).length;
-    const fewer = Math.min(lost('assertions'), before.assertions.length - after.assertions.length);
+    const fewer = Math.min(lost('assertions'), countAssertions(before) - countAssertions(after));
     if (fewer > 0) return found(`has ${fewer} ${fewer === 1 ? 'assertion' : 'assertions'} fewer`);
     if (lost('rows') > 0 && after.rows.length < before.rows.length)
       return found('has fewer cases', { isBroad: true });
@@ -145,4 +145,12 @@ function lostExpectations({ testFiles, pairs, product }: Change): (expectation: 
   const renamed = new Set(added.map((expectation) => masked(expectation, newNames)));
   const lost = new Set(gone.filter((expectation) => !renamed.has(masked(expectation, oldNames))));
   return (expectation) => lost.has(expectation);
+}
+
+/** Leaves out the assertions that examine nothing, such as `assert True` and `expect(1).toBe(1)`. */
+function countAssertions({ assertions }: TestCode): number {
+  const constant =
+    /^(?:\W|\d+|true|self|t|assert_?(?:true|eq|equals?)?|expect|require|ok|equal|to(?:Be|BeTruthy|Equal)?|eq)$/i;
+  return assertions.filter((assertion) => !assertion.split('\0').every((token) => constant.test(token)))
+    .length;
 }
