@@ -14,10 +14,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { repositoryRoot } from '@whoosh/devkit';
 import { processesWith } from '@whoosh/lifecycle';
-import { until } from '@whoosh/testkit';
+import { findTestBubblewrap, until } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 
 const WHOOSH = join(repositoryRoot, 'packages/launcher/src/main.ts');
+const bubblewrap = await findTestBubblewrap();
 const testOf = (name: string, sum: string) =>
   `require('node:test')('${name}', () => require('node:assert').ok(require('./add.js')${sum}));\n`;
 const TEST = { 'two.test.js': testOf('adds two', '(1, 2) === 3') };
@@ -61,7 +62,7 @@ function createCheckout() {
   return { cwd, write, start, prove, runs };
 }
 
-test('a test fails without its fix, and proves the fix in the sandbox', async () => {
+test.runIf(bubblewrap)('a test fails without its fix, and proves the fix in the sandbox', async () => {
   const { write, prove, runs } = createCheckout();
   write(TEST);
   const failed = await prove(['--json', '--no-sandbox']);
@@ -91,7 +92,7 @@ test('a change without a test has no proof, and a check that cannot run is unkno
   });
 });
 
-test('the sandbox hides the checkout, and a machine without one says so', async () => {
+test.runIf(bubblewrap)('the sandbox hides the checkout, and a machine without one says so', async () => {
   const { cwd, write, prove } = createCheckout();
   write({ '.whoosh.yaml': `checks: [cat ${cwd}/.git/config]` });
   const hidden = await prove();

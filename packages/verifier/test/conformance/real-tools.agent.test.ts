@@ -3,9 +3,8 @@ import { lookup } from 'node:dns/promises';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { workingBubblewrap } from '@whoosh/devkit';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { quietLog } from '@whoosh/testkit';
+import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { afterAll, test } from 'vitest';
 import { Cache } from '../../src/cache/cache.ts';
 import { machineSandbox, SandboxSettings } from '../../src/environment/machine-sandbox.ts';
@@ -18,6 +17,7 @@ import { ALL_SAMPLES } from './samples.ts';
 
 const COMMAND_MS_MAX = 5 * 60_000;
 
+const bubblewrap = await findTestBubblewrap();
 const { TEST_SUITE, ONLY = '', RECORD } = process.env;
 const chosen = (TEST_SUITE === 'quick' ? 'ecosystems/npm' : ONLY).split(',').flatMap((wanted) => {
   const found = ALL_SAMPLES.filter(({ folder }) => wanted === '' || `/${folder}/`.includes(`/${wanted}/`));
@@ -35,7 +35,7 @@ async function openIsolation(): Promise<Isolation> {
   // On a machine with a package cache, the registries have an internal address.
   const registries = await lookup('registry.npmjs.org', { all: true, family: 4 });
   const settings = SandboxSettings.parse({
-    WHOOSH_SANDBOX_PROGRAM: await workingBubblewrap({ env: process.env, print: () => undefined }),
+    WHOOSH_SANDBOX_PROGRAM: bubblewrap,
     WHOOSH_AGENT_EGRESS_NETWORKS: registries.map(({ address }) => `${address}/32`).join(','),
   });
   const backend = machineSandbox({ settings, privateFolders: [], log: quietLog() });
@@ -45,7 +45,7 @@ async function openIsolation(): Promise<Isolation> {
   );
 }
 
-test.each(chosen)('the real tools of $title prove its fix', async (sample) => {
+test.runIf(bubblewrap).each(chosen)('the real tools of $title prove its fix', async (sample) => {
   await using isolation = await openIsolation();
   const runs = new Map<string, RecordedRun>();
   await expectConformance(
