@@ -9,6 +9,7 @@ import { agentContainerEnvironment } from '../src/config.ts';
 import { DockerClient } from '../src/docker/docker-client.ts';
 import { DockerMetrics } from '../src/docker/docker-metrics.ts';
 import { logLines } from '../src/docker/log-lines.ts';
+import { serviceNameOf } from '../src/runtime/swarm/agent-service.ts';
 import { SwarmRuntime } from '../src/runtime/swarm/swarm-runtime.ts';
 import { startAgentsOnNats } from './agents-on-nats.ts';
 import { newSpec, untilRunning } from './runtime-contract.ts';
@@ -109,11 +110,14 @@ beforeAll(async () => {
   const ref = await untilRunning(runtime, spec);
   resources.defer(() => runtime.remove(ref));
   agent = await containerOf(ref);
-  const install = newSpec({ image: IMAGE, ownerKind: 'run', role: 'install' });
-  await runtime.deploy(install);
-  const installRef = await untilRunning(runtime, install);
-  resources.defer(() => runtime.remove(installRef));
-  containers.set('install', await containerOf(installRef));
+  // A real install would end at once without its work. The proxy knows only the name of its service.
+  await start(
+    'install',
+    [inside],
+    ['-e', 'setInterval(() => {}, 60000)'],
+    { HTTP_PROXY: 'http://egress:3128' },
+    serviceNameOf(newSpec({ ownerKind: 'run', role: 'install' })),
+  );
 });
 
 afterAll(() => resources.disposeAsync());
@@ -233,8 +237,8 @@ async function start(
   networks: readonly string[],
   args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
+  service = `${stack}_${name}`,
 ): Promise<void> {
-  const service = `${stack}_${name}`;
   await docker.request((engine) =>
     engine.createService({
       Name: service,
