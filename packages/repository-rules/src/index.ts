@@ -10,3 +10,5 @@ export { filesToRead } from './recognise/find-projects.ts';
 export { scheduleDoubts } from './upkeep/schedule-doubts.ts';
 export { localTime, nextRun } from './upkeep/schedule.ts';
 export { type Schedule, UpkeepRules, watchingSources } from './upkeep/upkeep-rules.ts';
+
+export { LEFT_OUT_REASONS, type LeftOutReason } from './workflows/left-out.ts';

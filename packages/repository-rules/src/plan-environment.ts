@@ -27,7 +27,16 @@ export function planEnvironment(
   files: RepositoryFiles,
   today: string = '',
 ): EnvironmentPlan {
-  const found = findProjects(files);
+  return planProjects(file, files, findProjects(files), today);
+}
+
+/** As `planEnvironment`, for these projects. */
+export function planProjects(
+  file: RulesFile,
+  files: RepositoryFiles,
+  found: readonly FoundProject[],
+  today: string,
+): EnvironmentPlan {
   const projects = found.slice(0, PROJECTS_MAX);
   // The guessed setup completes the guessed install, so it is no use after an install of the repository.
   const installed = projects.filter(

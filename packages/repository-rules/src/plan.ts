@@ -1,3 +1,5 @@
+import { type LeftOutReason } from './workflows/left-out.ts';
+
 /** A step is guessed when WHOOSH has recognised it in the files, and `.whoosh.yaml` does not set it. */
 export interface Command {
   /** A line for `sh -c`, in the root of the checkout. */
@@ -34,6 +36,8 @@ export interface Check extends Command {
   readonly reports: readonly string[];
   /** True for a recognised lint or type check. It runs no test, so it proves nothing. */
   readonly isLinter?: boolean;
+  /** Glob patterns from the root. A pattern with `!` excludes, and the last match counts. A change of other files does not need this check. */
+  readonly paths?: readonly string[];
 }
 
 /** The part of a repository that some guessed checks cover. */
@@ -46,6 +50,22 @@ export interface CheckedProject {
   readonly members: readonly string[];
   /** The names of its checks. */
   readonly checks: readonly string[];
+}
+
+/** One step of an environment plan as people read it, with the file that it comes from. */
+export interface StepSource {
+  readonly stage: 'tools' | 'install' | 'services' | 'env' | 'setup' | 'checks';
+  /** Plain text, such as a command or `python=3.12`. */
+  readonly text: string;
+  readonly file: string;
+}
+
+/** A part of a workflow that the environment plan does not have. */
+export interface LeftOut {
+  /** Plain text, such as `job deploy` or `codecov/codecov-action`. */
+  readonly text: string;
+  readonly file: string;
+  readonly reason: LeftOutReason;
 }
 
 /** How to prepare and check a checkout, in this order: tools, install, services, setup, checks. */
@@ -66,6 +86,9 @@ export interface EnvironmentPlan {
   readonly image: string | undefined;
   /** For people: one line of Markdown for each thing that was recognised and is used. */
   readonly recognised: readonly string[];
+  readonly sources?: readonly StepSource[];
+  /** Only a plan that is translated from workflows has this. */
+  readonly workflows?: { readonly files: readonly string[]; readonly leftOut: readonly LeftOut[] };
 }
 
 /** The files of one commit. */

@@ -47,6 +47,16 @@ const Service = z.strictObject({
   ),
 });
 
+export const ServerEntry = z.strictObject({
+  server: z.string().describe('The kind and, if you wish, its version, such as `postgres:16`'),
+  user: z.string().optional(),
+  password: z.string().optional(),
+  database: z.string().optional(),
+  port: z.int().min(1).max(65_535).optional().describe('The port at which the tests expect it'),
+  host: z.string().optional().describe('A name besides localhost under which the tests expect it'),
+});
+export type ServerEntry = z.infer<typeof ServerEntry>;
+
 const Check = z.strictObject({
   name: text(200).min(1),
   run: Command,

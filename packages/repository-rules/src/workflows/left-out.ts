@@ -1,0 +1,22 @@
+/** Why a part of a workflow is left out. Each clause can follow the word "because". */
+export const LEFT_OUT_REASONS = {
+  docker: 'it needs Docker, so it is left to CI',
+  browser: 'it needs a browser, so it is left to CI',
+  secret: 'it needs a secret',
+  publishes: 'it deploys or publishes',
+  action: 'WHOOSH does not run this action',
+  machine: 'it changes the machine, or needs another one',
+  package: 'WHOOSH knows no such package at conda-forge',
+  expression: 'it needs a value that only CI has',
+  unreadable: 'WHOOSH cannot read it',
+  limit: 'a limit of WHOOSH is reached',
+  conflict: 'it does not fit into one checkout with the other jobs',
+  overridden: '`.whoosh.yaml` decides this',
+  condition: 'it does not run for a change',
+  optional: 'its failure does not count in CI',
+  repeated: 'the same tests run already',
+  no_tests: 'it runs no tests',
+  not_needed: 'the tests do not need it',
+} as const;
+
+export type LeftOutReason = keyof typeof LEFT_OUT_REASONS;
