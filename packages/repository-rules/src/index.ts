@@ -1,7 +1,7 @@
 export { proposedRulesFile } from './file/proposed-rules-file.ts';
 export { misnamedRulesFiles, RULES_FILE } from './file/misnamed-files.ts';
 export { readRulesFile, rulesFileNotices } from './file/read-rules-file.ts';
-export { BranchPrefix, type RulesFile } from './file/rules-file.ts';
+export { BranchPrefix, type RulesFile, type ServerEntry } from './file/rules-file.ts';
 export { findUncovered } from './find-uncovered.ts';
 export * from './plan.ts';
 export { isImageListEntry, isListedImage } from './image-list.ts';

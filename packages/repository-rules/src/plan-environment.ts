@@ -9,6 +9,7 @@ import {
   type RepositoryFiles,
 } from './plan.ts';
 import { planLinters } from './plan-linters.ts';
+import { planServices } from './plan-services.ts';
 import { planTools } from './plan-tools.ts';
 import { findProjects, type FoundProject, PROJECTS_MAX } from './recognise/find-projects.ts';
 import { RepositoryFolder } from './recognise/repository-folder.ts';
@@ -54,12 +55,13 @@ export function planProjects(
       installed.includes(project) || hasOwnTools ? [] : (project.toolsOfOwnInstall ?? []),
     ),
   ]);
+  const planned = planServices(file.services);
   const env = projects.flatMap((project) => Object.entries(project.env ?? {}));
   const path = projects.flatMap(({ folder, path = [] }) => path.map((it) => folder.pathOf(it)));
   return {
     tools,
     install: planInstall(file, projects, installed),
-    services: Object.entries(file.services).map(([name, service]) => ({ name, ...service })),
+    services: planned.services,
     setup: planSetup(file, installed),
     checks: file.checks?.map(declaredCheck) ?? linted.projects.flatMap(guessedChecks).toSorted(lintersLast),
     ...(file.checks === undefined &&
@@ -81,6 +83,7 @@ export function planProjects(
         ? [`Only the first ${PROJECTS_MAX} of ${found.length} projects are used.`]
         : []),
       ...recognised,
+      ...planned.recognised,
       ...(file.tools === undefined ? pins.flatMap((it) => it.notices).slice(0, NOTICES_MAX) : []),
     ],
   };

@@ -2,7 +2,7 @@
 import { misspeltPlaceholders } from '@whoosh/stdx';
 import { type Path, type Problem } from '@whoosh/yaml-files';
 import { scheduleDoubts } from '../upkeep/schedule-doubts.ts';
-import { RulesFile } from './rules-file.ts';
+import { commandServices, RulesFile } from './rules-file.ts';
 
 type Written = (path: Path) => string;
 
@@ -14,7 +14,7 @@ export function findDoubts(file: RulesFile, written: Written): Problem[] {
     messages.flatMap((message) => (message === false ? [] : [{ path, message }]));
   return [
     ...commandsOf(file).flatMap(([path, command]) => at(path, commandDoubts(command, written(path)))),
-    ...Object.entries(file.services).flatMap(([name, { run, ready }]) => [
+    ...commandServices(file.services).flatMap(([name, { run, ready }]) => [
       ...at(['services', name, 'run'], misspeltPlaceholders(run, ['port', 'data'])),
       ...at(
         ['services', name, 'ready'],
@@ -74,7 +74,7 @@ function commandsOf({ install, setup, services, checks = [] }: RulesFile): [Path
   return [
     ...of(['install'], install),
     ...of(['setup'], setup),
-    ...Object.entries(services).flatMap(([name, service]) => of(['services', name], service)),
+    ...commandServices(services).flatMap(([name, service]) => of(['services', name], service)),
     ...checks.flatMap((check, index) => of(['checks', index], check)),
   ];
 }

@@ -1,7 +1,7 @@
 import { CONDA_NAMES, packageName } from '@whoosh/ecosystems';
 import { nearestName } from '@whoosh/stdx';
 import { type Problem } from '@whoosh/yaml-files';
-import { type RulesFile } from './rules-file.ts';
+import { commandServices, type RulesFile } from './rules-file.ts';
 
 /** Finds the mistakes that a schema cannot express. */
 export function findProblems(file: RulesFile): Problem[] {
@@ -16,7 +16,7 @@ export function findProblems(file: RulesFile): Problem[] {
       problems.push({ path: ['env', name], message: `\`${placeholder}\` names no service${hint}` });
     }
   }
-  for (const [name, { run, ready }] of Object.entries(file.services)) {
+  for (const [name, { run, ready }] of commandServices(file.services)) {
     const knowsPort =
       run.includes('{port}') || [run, ...Object.values(file.env)].some((it) => it.includes(`{${name}.port}`));
     if (ready === 'port' && !knowsPort) {

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { text, work } from '@whoosh/contracts';
+import { chooseServer, SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { UpkeepRules } from '../upkeep/upkeep-rules.ts';
 
 const CHECKS_MAX = 50;
@@ -47,13 +48,20 @@ const Service = z.strictObject({
   ),
 });
 
+const KINDS = SERVER_KINDS.map(({ names }) => names[0]).join(', ');
+const Server = z.string().max(100).refine((server) => chooseServer(server) !== undefined,
+  `write one of ${KINDS}, with a version as in \`postgres:16\` if you wish. Any other server needs \`run\``);
+const line = (max: number) => z.string().max(max).refine((value) => !/\p{Cc}/u.test(value), 'write it in one line');
+
 export const ServerEntry = z.strictObject({
-  server: z.string().describe('The kind and, if you wish, its version, such as `postgres:16`'),
-  user: z.string().optional(),
-  password: z.string().optional(),
-  database: z.string().optional(),
-  port: z.int().min(1).max(65_535).optional().describe('The port at which the tests expect it'),
-  host: z.string().optional().describe('A name besides localhost under which the tests expect it'),
+  server: Server.describe(`One of ${KINDS}. A version follows a colon`),
+  user: line(63).min(1).optional().describe('This user has all rights'),
+  password: line(200).optional().describe('Without it, the user needs none'),
+  database: line(63).min(1).optional().describe('An empty database to create'),
+root_password: line(200).optional().describe('The password of `root` or `postgres` beside another user. The default is `password`'),
+replica_set: line(63).min(1).optional().describe('Makes MongoDB a replica set with this name'),
+  port: z.int().min(1).max(65_535).optional().describe('The port at which the tests expect it. The default is the usual one'),
+  host: z.string().regex(/^[A-Za-z][\w.-]{0,62}$/, 'write a name such as `db`, and no address').optional().describe('A name besides localhost under which the tests expect it'),
 });
 export type ServerEntry = z.infer<typeof ServerEntry>;
 
@@ -114,7 +122,7 @@ export const RulesFile = z
             /^[A-Za-z][A-Za-z0-9_-]{0,39}$/,
             'a name begins with a letter, and has up to 40 letters, digits, `_` and `-`',
           ),
-        Service,
+        z.union([Server, Service, ServerEntry]),
       )
       .check(hasAtMost(SERVICES_MAX))
       .default({})
@@ -186,6 +194,13 @@ export const RulesFile = z
   })
   .meta({ title: '.whoosh.yaml', description: 'How WHOOSH prepares and checks a repository' });
 export type RulesFile = z.infer<typeof RulesFile>;
+
+/** The services that the file starts with commands of its own. */
+export function commandServices(services: RulesFile['services']): [string, z.infer<typeof Service>][] {
+  return Object.entries(services).flatMap(([name, service]) =>
+    typeof service !== 'string' && 'run' in service ? [[name, service]] : [],
+  );
+}
 
 /** The text of `whoosh.schema.json`. Editors support draft 7 best. */
 export function rulesJsonSchema(): string {
