@@ -1,3 +1,4 @@
+import { Document } from 'yaml';
 import { chooseServer } from '@whoosh/ecosystems/servers';
 import { type RulesFile } from './file/rules-file.ts';
 import { type Service } from './plan.ts';
@@ -12,10 +13,22 @@ export function planServices(declared: RulesFile['services']): {
     if (typeof entry !== 'string' && 'run' in entry) return { name, ...entry };
     const server = typeof entry === 'string' ? { server: entry } : entry;
     const chosen = chooseServer(server.server);
-    if (chosen === undefined) throw new Error(`The service ${name} names the unknown server ${server.server}.`);
+    if (chosen === undefined)
+      throw new Error(`The service ${name} names the unknown server ${server.server}.`);
     const { kind, version, description } = chosen;
     recognised.push(`The service \`${name}\` is ${description}.`);
     return { name, ...kind.commands(server, version), server, tools: kind.packages(version) };
   });
   return { services, recognised };
+}
+
+/** The value of `services` for a YAML file, in which each server takes one line. */
+export function serviceEntries(services: readonly Service[]): Record<string, unknown> {
+  return Object.fromEntries(
+    services.map(({ name, run, ready, server }): [string, unknown] => {
+      if (server === undefined) return [name, { run, ready }];
+      const isBare = Object.keys(server).length === 1;
+      return [name, isBare ? server.server : new Document().createNode(server, { flow: true })];
+    }),
+  );
 }

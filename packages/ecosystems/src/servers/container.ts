@@ -11,7 +11,11 @@ export interface Container {
 }
 
 /** The server that a container runs, with the container's own port. Returns undefined for another image, and for a setting with a control character. */
-export function serverOfContainer({ image, env, command }: Container): (ServerSettings & { readonly port: number }) | undefined {
+export function serverOfContainer({
+  image,
+  env,
+  command,
+}: Container): (ServerSettings & { readonly port: number }) | undefined {
   const [, name = '', tag = ''] = /^([^@]*?)(?::([\w.-]*))?(?:@.*)?$/.exec(image.trim().toLowerCase()) ?? [];
   const kind = SERVER_KINDS.find(({ images }) => images.test(name));
   if (kind === undefined) return undefined;
@@ -33,7 +37,10 @@ function splitCommand(line: string, env: Variables): string[] {
   const words = splitWords(line);
   if (!/(?:^|\/)(?:ba)?sh$/.test(words[0] ?? '')) return words;
   return splitWords(words.slice(2).join(' ')).map((word) =>
-    word.replaceAll(/\$\$?(?:\{(\w+)\}|(\w+))/g, (_, braced?: string, bare?: string) => env[braced ?? bare ?? ''] ?? ''),
+    word.replaceAll(
+      /\$\$?(?:\{(\w+)\}|(\w+))/g,
+      (_, braced?: string, bare?: string) => env[braced ?? bare ?? ''] ?? '',
+    ),
   );
 }
 

@@ -1,4 +1,11 @@
-import { firstValue, literal, type ServerCommands, type ServerKind, type ServerSettings, withIpv6 } from './server.ts';
+import {
+  firstValue,
+  literal,
+  type ServerCommands,
+  type ServerKind,
+  type ServerSettings,
+  withIpv6,
+} from './server.ts';
 
 /**
  * Sends commands as OP_MSG, because conda-forge has no shell for MongoDB. The program fails until the server accepts writes, and then creates the
@@ -30,7 +37,13 @@ const send = async (command, expected = "") => {
 
 /** The server checks a login, and also serves clients without one. */
 function commands(settings: ServerSettings): ServerCommands {
-  const { user = 'root', password, database = 'admin', replica_set: set, root_password: rootPassword } = settings;
+  const {
+    user = 'root',
+    password,
+    database = 'admin',
+    replica_set: set,
+    root_password: rootPassword,
+  } = settings;
   const create = (name: string, pwd: string | undefined, $db: string) =>
     pwd ? [{ createUser: name, pwd, roles: [{ role: 'root', db: 'admin' }], $db }] : [];
   const users = [
@@ -60,13 +73,15 @@ export const MONGODB: ServerKind = {
   packages: (version) => [`mongodb=${version}`],
   commands,
   readContainer(env, option) {
-    const read = (...names: string[]) => firstValue(env, ['MONGO_INITDB', 'MONGODB_INITDB', 'MONGODB'], ...names);
+    const read = (...names: string[]) =>
+      firstValue(env, ['MONGO_INITDB', 'MONGODB_INITDB', 'MONGODB'], ...names);
     return {
       ...(read('USERNAME') === undefined
         ? { user: read('ROOT_USERNAME', 'ROOT_USER'), password: read('ROOT_PASSWORD') }
         : { user: read('USERNAME'), password: read('PASSWORD'), root_password: read('ROOT_PASSWORD') }),
       database: read('DATABASE'),
-      replica_set: option('--replSet') ?? (read('REPLICA_SET_MODE') && (read('REPLICA_SET_NAME') ?? 'replicaset')),
+      replica_set:
+        option('--replSet') ?? (read('REPLICA_SET_MODE') && (read('REPLICA_SET_NAME') ?? 'replicaset')),
       port: option('--port') ?? read('PORT_NUMBER'),
     };
   },

@@ -1,4 +1,12 @@
-import { firstValue, printLines, sameNames, type ServerCommands, type ServerKind, type ServerSettings, withIpv6 } from './server.ts';
+import {
+  firstValue,
+  printLines,
+  sameNames,
+  type ServerCommands,
+  type ServerKind,
+  type ServerSettings,
+  withIpv6,
+} from './server.ts';
 
 const ADMIN = 'root';
 const SERVER = [
@@ -21,7 +29,9 @@ function commands(settings: ServerSettings, version: string): ServerCommands {
       `CREATE USER ${string(name)}@'%' IDENTIFIED${method} BY ${string(secret)};`,
       `GRANT ALL ON *.* TO ${string(name)}@'%' WITH GRANT OPTION;`,
     ]),
-    ...(database === undefined ? [] : [`CREATE DATABASE IF NOT EXISTS \`${database.replaceAll('`', '``')}\`;`]),
+    ...(database === undefined
+      ? []
+      : [`CREATE DATABASE IF NOT EXISTS \`${database.replaceAll('`', '``')}\`;`]),
   ];
   return {
     run: [
@@ -47,7 +57,10 @@ export const MYSQL: ServerKind = {
   packages: (version) => [`mysql-server=${version}`, `mysql-client=${version}`],
   commands,
   // For these clients, `localhost` means the socket.
-  clientVariables: (_, { port, data }) => ({ MYSQL_TCP_PORT: String(port), MYSQL_UNIX_PORT: `${data}/socket` }),
+  clientVariables: (_, { port, data }) => ({
+    MYSQL_TCP_PORT: String(port),
+    MYSQL_UNIX_PORT: `${data}/socket`,
+  }),
   readContainer(env, option) {
     const read = (name: string) => firstValue(env, ['MARIADB', 'MYSQL'], name);
     const user = read('USER') ?? ADMIN;

@@ -1,8 +1,17 @@
-import { firstValue, printLines, sameNames, type ServerCommands, type ServerKind, type ServerSettings, withIpv6 } from './server.ts';
+import {
+  firstValue,
+  printLines,
+  sameNames,
+  type ServerCommands,
+  type ServerKind,
+  type ServerSettings,
+  withIpv6,
+} from './server.ts';
 
 const ADMIN = 'postgres';
 const FIRST_WITH_ICU = 16;
-const OPTIONS = '-c fsync=off -c synchronous_commit=off -c full_page_writes=off -c dynamic_shared_memory_type=mmap';
+const OPTIONS =
+  '-c fsync=off -c synchronous_commit=off -c full_page_writes=off -c dynamic_shared_memory_type=mmap';
 
 const name = (text: string) => `"${text.replaceAll('"', '""')}"`;
 const string = (text: string) => `'${text.replaceAll("'", "''")}'`;
@@ -13,7 +22,9 @@ function commands(settings: ServerSettings, version: string, extension?: string)
     ...(user === ADMIN ? [] : [`CREATE ROLE ${name(user)} SUPERUSER CREATEDB CREATEROLE REPLICATION LOGIN`]),
     ...(rootPassword ? [`ALTER ROLE ${ADMIN} PASSWORD ${string(rootPassword)}`] : []),
     ...(password ? [`ALTER ROLE ${name(user)} PASSWORD ${string(password)}`] : []),
-    ...([ADMIN, 'template1'].includes(database) ? [] : [`CREATE DATABASE ${name(database)} OWNER ${name(user)}`]),
+    ...([ADMIN, 'template1'].includes(database)
+      ? []
+      : [`CREATE DATABASE ${name(database)} OWNER ${name(user)}`]),
   ];
   const execute = (lines: readonly string[], inDatabase: string) =>
     `${printLines(lines)} | postgres --single -D {data}/db ${OPTIONS} -c exit_on_error=on -- "$(${printLines([inDatabase])})" >/dev/null`;
@@ -39,7 +50,9 @@ export const POSTGRES: ServerKind = {
   defaultVersion: '18',
   settings: ['user', 'password', 'database', 'root_password'],
   words: /postg|pgsql|psql|(?:^|_)pg/i,
-  clients: sameNames('psql createdb dropdb createuser dropuser pg_dump pg_dumpall pg_restore pg_isready pgbench vacuumdb reindexdb'),
+  clients: sameNames(
+    'psql createdb dropdb createuser dropuser pg_dump pg_dumpall pg_restore pg_isready pgbench vacuumdb reindexdb',
+  ),
   images: /(?:^|\/)(?:postgres(?:ql)?|pgautoupgrade)$/,
   packages: (version) => [`postgresql=${version}`],
   commands,

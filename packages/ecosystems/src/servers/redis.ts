@@ -1,4 +1,11 @@
-import { firstValue, printLines, type ServerCommands, type ServerKind, type ServerSettings, withIpv6 } from './server.ts';
+import {
+  firstValue,
+  printLines,
+  type ServerCommands,
+  type ServerKind,
+  type ServerSettings,
+  withIpv6,
+} from './server.ts';
 
 const string = (text: string) => `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
 
@@ -6,7 +13,9 @@ function commands(program: string, { user = 'default', password }: ServerSetting
   const lines = [
     'save ""',
     ...(password ? [`requirepass ${string(password)}`] : []),
-    ...(user === 'default' ? [] : [`user ${string(user)} on ${password ? string(`>${password}`) : 'nopass'} ~* &* +@all`]),
+    ...(user === 'default'
+      ? []
+      : [`user ${string(user)} on ${password ? string(`>${password}`) : 'nopass'} ~* &* +@all`]),
   ];
   return {
     run: `${printLines(lines)} >{data}/conf && exec ${program} {data}/conf --dir {data} --port {port} --bind 127.0.0.1 ${withIpv6('::1')}`,
@@ -28,7 +37,9 @@ export const REDIS: ServerKind = {
   commands: (settings) => commands('redis-server', settings),
   readContainer: (env, option, image) => ({
     // The official image ignores these variables.
-    password: option("--requirepass") ?? (image.includes("bitnami") ? firstValue(env, ["REDIS", "VALKEY"], "PASSWORD") : undefined),
+    password:
+      option('--requirepass') ??
+      (image.includes('bitnami') ? firstValue(env, ['REDIS', 'VALKEY'], 'PASSWORD') : undefined),
     port: option('--port') ?? firstValue(env, ['REDIS', 'VALKEY'], 'PORT_NUMBER'),
   }),
 };

@@ -48,7 +48,11 @@ export interface ServerKind {
   /** The variables with which client libraries find the server by default. */
   clientVariables?(settings: ServerSettings, place: { port: number; data: string }): Variables;
   /** @param option returns the value of an option of the container's command */
-  readContainer(env: Variables, option: (name: string) => string | undefined, image: string): ContainerSettings;
+  readContainer(
+    env: Variables,
+    option: (name: string) => string | undefined,
+    image: string,
+  ): ContainerSettings;
   /** Without it, a tag begins with the version. */
   readonly versionInTag?: RegExp;
 }
@@ -72,6 +76,10 @@ export function sameNames(programs: string): Variables {
 }
 
 /** Images take an empty variable for a missing one. */
-export function firstValue(env: Variables, prefixes: readonly string[], ...names: string[]): string | undefined {
+export function firstValue(
+  env: Variables,
+  prefixes: readonly string[],
+  ...names: string[]
+): string | undefined {
   return prefixes.flatMap((prefix) => names.map((name) => env[`${prefix}_${name}`])).find(Boolean);
 }

@@ -105,7 +105,11 @@ export function systemPackage(debianName: string): readonly ToolNeed[] | undefin
   const needs = (probe: string) => specs.split(' ').map((spec) => ({ spec, probe }));
   if (!name.includes('-dev')) return needs(`/sbin/ldconfig -p | grep -q 'lib${library}[.-]'`);
   return [
-    ...needs(module.endsWith('.h') ? `echo '#include <${module}>' | cc -E - >/dev/null` : `pkg-config --exists ${module}`),
+    ...needs(
+      module.endsWith('.h')
+        ? `echo '#include <${module}>' | cc -E - >/dev/null`
+        : `pkg-config --exists ${module}`,
+    ),
     anyVersion(C_COMPILER),
     program('pkg-config'),
   ];

@@ -1,6 +1,7 @@
 import { parseDocument, stringify } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
 import { type EnvironmentPlan } from '../plan.ts';
+import { serviceEntries } from '../plan-services.ts';
 import { readRulesFile } from './read-rules-file.ts';
 
 const STYLE = { lineWidth: 0 };
@@ -42,6 +43,7 @@ function guessedKeys(
       .filter(({ homeVariable }) => homeVariable === undefined)
       .map(({ spec, probe }) => (probe === undefined ? spec : { package: spec, unless: probe })),
     install: withInstall && install !== undefined ? { run: install.run, key: install.key } : undefined,
+    services: serviceEntries(plan.services),
     setup: withInstall ? setup?.run : undefined,
     env: plan.env,
     path: plan.path,

@@ -49,19 +49,39 @@ const Service = z.strictObject({
 });
 
 const KINDS = SERVER_KINDS.map(({ names }) => names[0]).join(', ');
-const Server = z.string().max(100).refine((server) => chooseServer(server) !== undefined,
-  `write one of ${KINDS}, with a version as in \`postgres:16\` if you wish. Any other server needs \`run\``);
-const line = (max: number) => z.string().max(max).refine((value) => !/\p{Cc}/u.test(value), 'write it in one line');
+const Server = z
+  .string()
+  .max(100)
+  .refine(
+    (server) => chooseServer(server) !== undefined,
+    `write one of ${KINDS}, with a version as in \`postgres:16\` if you wish. Any other server needs \`run\``,
+  );
+const line = (max: number) =>
+  z
+    .string()
+    .max(max)
+    .refine((value) => !/\p{Cc}/u.test(value), 'write it in one line');
 
 export const ServerEntry = z.strictObject({
   server: Server.describe(`One of ${KINDS}. A version follows a colon`),
   user: line(63).min(1).optional().describe('This user has all rights'),
   password: line(200).optional().describe('Without it, the user needs none'),
   database: line(63).min(1).optional().describe('An empty database to create'),
-root_password: line(200).optional().describe('The password of `root` or `postgres` beside another user. The default is `password`'),
-replica_set: line(63).min(1).optional().describe('Makes MongoDB a replica set with this name'),
-  port: z.int().min(1).max(65_535).optional().describe('The port at which the tests expect it. The default is the usual one'),
-  host: z.string().regex(/^[A-Za-z][\w.-]{0,62}$/, 'write a name such as `db`, and no address').optional().describe('A name besides localhost under which the tests expect it'),
+  root_password: line(200)
+    .optional()
+    .describe('The password of `root` or `postgres` beside another user. The default is `password`'),
+  replica_set: line(63).min(1).optional().describe('Makes MongoDB a replica set with this name'),
+  port: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe('The port at which the tests expect it. The default is the usual one'),
+  host: z
+    .string()
+    .regex(/^[A-Za-z][\w.-]{0,62}$/, 'write a name such as `db`, and no address')
+    .optional()
+    .describe('A name besides localhost under which the tests expect it'),
 });
 export type ServerEntry = z.infer<typeof ServerEntry>;
 
