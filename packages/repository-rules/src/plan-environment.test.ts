@@ -12,6 +12,7 @@ test('nothing is guessed for a repository without a project', () => {
     path: [],
     secrets: [],
     recognised: [],
+    sources: [],
   });
 });
 
@@ -116,4 +117,32 @@ test('the plan says so when it leaves projects out', () => {
   const files = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`s${index}/go.mod`, '']));
   expect(checkNames(files)).toHaveLength(8);
   expect(planOf(files).recognised).toContain('Only the first 8 of 10 projects are used.');
+});
+
+test('each step names the file that it comes from', () => {
+  const rules = "tools: [jq]\nenv: {A: b}\nsetup: make data\nservices: {db: {run: 'db {port}'}}";
+  const { sources } = planOf({ ...NPM_PROJECT, '.nvmrc': '20', 'api/go.mod': '' }, rules);
+  expect(sources?.map(({ stage, text, file }) => `${stage}: ${text} < ${file}`)).toEqual([
+    'tools: jq < .whoosh.yaml',
+    'tools: nodejs=20 < .nvmrc',
+    'tools: go < api/go.mod',
+    'install: npm ci --ignore-scripts --no-audit < package-lock.json',
+    'install: (cd api && go mod download) < api/go.mod',
+    'services: db < .whoosh.yaml',
+    'env: GOFLAGS < api/go.mod',
+    'env: A < .whoosh.yaml',
+    'setup: npm rebuild && npm run prepare < package-lock.json',
+    'setup: make data < .whoosh.yaml',
+    'checks: npm test < package.json',
+    'checks: (cd api && go test ./...) < api/go.mod',
+  ]);
+});
+
+test('a check names one path or several, inside of the repository', () => {
+  const pathsOf = (paths: string) =>
+    planOf({}, `checks: [{name: a, run: a, paths: ${paths}}]`).checks[0]?.paths;
+  expect(pathsOf('web')).toEqual(['web']);
+  expect(pathsOf("[web, '!**.md']")).toEqual(['web', '!**.md']);
+  expect(() => pathsOf('[../web]')).toThrow('without `..`');
+  expect(() => pathsOf('[]')).toThrow('paths');
 });

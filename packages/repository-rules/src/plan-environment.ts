@@ -1,4 +1,4 @@
-import { fetchesTools, type Folder, quote } from '@whoosh/ecosystems';
+import { fetchesTools } from '@whoosh/ecosystems';
 import { type RulesFile } from './file/rules-file.ts';
 import {
   type Check,
@@ -10,9 +10,10 @@ import {
 } from './plan.ts';
 import { planLinters } from './plan-linters.ts';
 import { planServices } from './plan-services.ts';
+import { listSources, withFile } from './plan-sources.ts';
 import { planTools } from './plan-tools.ts';
 import { findProjects, type FoundProject, PROJECTS_MAX } from './recognise/find-projects.ts';
-import { RepositoryFolder } from './recognise/repository-folder.ts';
+import { inFolder, RepositoryFolder } from './recognise/repository-folder.ts';
 import { readVersionFiles } from './recognise/version-files.ts';
 
 const NAME_CHARACTERS_MAX = 80;
@@ -48,11 +49,11 @@ export function planProjects(
   const folders = new Set([root, ...projects.map(({ folder }) => folder).filter(({ name }) => name !== '')]);
   const pins = [...folders].map((folder) => readVersionFiles(folder, today));
   const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
-  const { tools, recognised } = planTools(file.tools, [
+  const { tools, recognised, sources } = planTools(file.tools, [
     ...pins.flatMap((it) => it.tools),
-    ...projects.flatMap((project) => project.tools),
+    ...projects.flatMap((project) => withFile(project, project.tools)),
     ...projects.flatMap((project) =>
-      installed.includes(project) || hasOwnTools ? [] : (project.toolsOfOwnInstall ?? []),
+      installed.includes(project) || hasOwnTools ? [] : withFile(project, project.toolsOfOwnInstall ?? []),
     ),
   ]);
   const planned = planServices(file.services);
@@ -70,6 +71,7 @@ export function planProjects(
     path: file.path?.length === 0 ? [] : [...new Set([...(file.path ?? []), ...path])],
     secrets: file.secrets,
     image: file.image,
+    sources: [...sources, ...listSources(file, linted.projects, installed)],
     recognised: [
       ...linted.projects.flatMap((project, index) =>
         describe(
@@ -137,13 +139,10 @@ function joinSteps(
     .join(' && ');
 }
 
-function inFolder({ name }: Folder, line: string): string {
-  return name === '' ? line : `(cd ${quote(name)} && ${line})`;
-}
-
 function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
   if (typeof check !== 'string') {
-    return { name: check.name, run: check.run, reports: [check.report ?? []].flat(), isGuessed: false };
+    const { name, run, report = [], paths } = check;
+    return { name, run, reports: [report].flat(), isGuessed: false, ...(paths && { paths: [paths].flat() }) };
   }
   const line = check.trim().split('\n')[0] ?? '';
   const name = line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line;

@@ -39,7 +39,7 @@ export function planLinters(
     if (run === null || isListed || added.has(key) || notRun.has(key)) continue;
     if (project === undefined || run === undefined || !standsAlone || declared || added.size === LINTERS_MAX)
       notRun.set(key, linter);
-    else added.set(key, { project, check: { name: command, run, isLinter: true } });
+    else added.set(key, { project, check: { name: command, run, isLinter: true, file: linter.file } });
   }
   return {
     projects: projects.map((project) => ({

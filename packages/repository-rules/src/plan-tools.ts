@@ -1,6 +1,7 @@
 import { packageName, type ToolNeed } from '@whoosh/ecosystems';
+import { RULES_FILE } from './file/misnamed-files.ts';
 import { type RulesFile } from './file/rules-file.ts';
-import { type Tool } from './plan.ts';
+import { type StepSource, type Tool } from './plan.ts';
 
 /**
  * The tools of the file, and the needed ones that it does not name.
@@ -10,8 +11,12 @@ import { type Tool } from './plan.ts';
 export function planTools(
   declared: RulesFile['tools'],
   needs: readonly ToolNeed[],
-): { readonly tools: readonly Tool[]; readonly recognised: readonly string[] } {
-  if (declared?.length === 0) return { tools: [], recognised: [] };
+): {
+  readonly tools: readonly Tool[];
+  readonly recognised: readonly string[];
+  readonly sources: readonly StepSource[];
+} {
+  if (declared?.length === 0) return { tools: [], recognised: [], sources: [] };
   const own = (declared ?? []).map((tool): Tool => {
     if (typeof tool === 'string') return { spec: tool, isGuessed: false };
     return {
@@ -24,7 +29,7 @@ export function planTools(
   const chosen = needs.filter(
     (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
   );
-  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, ...tool }): Tool => ({
+  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, file: _file, ...tool }): Tool => ({
     ...tool,
     isGuessed: true,
   }));
@@ -34,6 +39,13 @@ export function planTools(
   );
   return {
     tools: [...own, ...guessed],
+    sources: [...own, ...chosen].map(
+      ({ spec, accepts = spec, file = RULES_FILE }: Omit<ToolNeed, 'probe'>) => ({
+        stage: 'tools',
+        text: accepts,
+        file,
+      }),
+    ),
     recognised:
       listed.length === 0
         ? []

@@ -14,7 +14,7 @@ const FILES: Files = {
 const withoutOrigin = (plan: EnvironmentPlan): unknown =>
   JSON.parse(
     JSON.stringify(plan, (key, value) =>
-      ['isGuessed', 'recognised', 'projects'].includes(key) ? undefined : value,
+      ['isGuessed', 'recognised', 'projects', 'sources'].includes(key) ? undefined : value,
     ),
   );
 

@@ -47,7 +47,9 @@ function guessedKeys(
     setup: withInstall ? setup?.run : undefined,
     env: plan.env,
     path: plan.path,
-    checks: plan.checks.map(({ name, run, reports }) => {
+    checks: plan.checks.map(({ name, run, reports, paths }) => {
+      if (paths !== undefined)
+        return { name, run, ...(reports.length > 0 && { report: reports }), paths: [...paths] };
       if (reports.length > 0) return { name, run, report: reports };
       return name === run ? run : { name, run };
     }),

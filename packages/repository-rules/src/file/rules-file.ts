@@ -26,6 +26,11 @@ const InCheckout = Pattern.refine(
 ).overwrite((path) => path.replace(/^(\.\/)+(?=.)/, ''));
 const Files = z.union([InCheckout, z.array(InCheckout).max(PATTERNS_MAX)]);
 
+const Filter = Pattern.refine(
+  (pattern) => !/^!$|(^!?|\/)\.\.(\/|$)/.test(pattern),
+  'write a pattern from the root of the repository, without `..`',
+);
+
 const Spec = z
   .string()
   .max(200)
@@ -89,6 +94,12 @@ const Check = z.strictObject({
   name: text(200).min(1),
   run: Command,
   report: Files.optional().describe('The JUnit XML or TAP files that the command writes, as glob patterns'),
+  paths: z
+    .union([Filter, z.array(Filter).min(1, 'name a pattern, or remove the key').max(PATTERNS_MAX)])
+    .optional()
+    .describe(
+      'The check runs only for a change of these files: folders, or patterns from the root as in `paths` of a workflow. `!` excludes, and the last match counts',
+    ),
 });
 
 export const BranchPrefix = z

@@ -1,4 +1,4 @@
-import { type Folder } from '@whoosh/ecosystems';
+import { type Folder, quote } from '@whoosh/ecosystems';
 import { parse } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
@@ -55,4 +55,8 @@ function parseOrUndefined(parser: (text: string) => unknown, text: string): unkn
   } catch {
     return undefined;
   }
+}
+
+export function inFolder({ name }: Folder, line: string): string {
+  return name === '' ? line : `(cd ${quote(name)} && ${line})`;
 }

@@ -32,7 +32,7 @@ export function readVersionFiles(folder: Folder, today: string): Pins {
     const program = programNamed(name);
     if (program?.isFetchedByInstall) return;
     const need = program && (program.resolvePin?.(version, file, today) ?? plainPin(program, version, file));
-    if (need !== undefined) tools.push(need);
+    if (need !== undefined) tools.push({ ...need, file });
     else {
       const entry = `${name} ${version}`.replaceAll(/[^\w .+/*-]/g, '?').slice(0, 80);
       notices.push(

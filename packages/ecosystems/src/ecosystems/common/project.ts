@@ -36,6 +36,8 @@ export interface ProjectCheck {
   readonly run: string;
   readonly reports?: readonly string[];
   readonly isLinter?: boolean;
+  /** The file that names the command, from the root of the repository. The default is the project's evidence. */
+  readonly file?: string;
 }
 
 /** The files below one folder of a repository. A file that is missing or cannot be parsed reads like an empty one. */

@@ -11,6 +11,8 @@ export interface ToolNeed {
   readonly homeVariable?: string;
   /** Why this version, as Markdown. */
   readonly reason?: string | undefined;
+  /** The file that asks for it. */
+  readonly file?: string;
 }
 
 export interface Program {
@@ -55,6 +57,7 @@ export function pinnedVersion(program: Program, version: string, file: string): 
     spec: `${name}=${line}`,
     probe: probeOf(program, new semver.Range(line)),
     reason: `\`${file}\` names ${numbers}`,
+    file,
   };
 }
 
@@ -86,6 +89,7 @@ export function versionInRange(program: Program, range: string | undefined, file
     accepts: `${name}${ranges.join(' or ')}`,
     probe: probeOf(program, parsed),
     reason: `to fit \`${file}\``,
+    file,
   };
 }
 

@@ -57,7 +57,7 @@ function describeProject(folder: Folder, manager: PackageManager, lint: LintRule
     ),
     extension: '.js',
     members: listMembers(folder, manifest),
-    checks,
+    checks: checks.map((check) => ({ ...check, file: folder.pathOf('package.json') })),
     ...nodeLinters(folder, manager, lint, checks),
   };
 }

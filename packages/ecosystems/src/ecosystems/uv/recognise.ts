@@ -36,7 +36,7 @@ export const uvRecogniser: Recogniser = {
     return {
       ...project,
       evidence: 'uv.lock',
-      tools: [python, { ...versionInRange(UV, '>=0.9', 'uv.lock'), reason: undefined }],
+      tools: [python, { ...versionInRange(UV, '>=0.9', folder.pathOf('uv.lock')), reason: undefined }],
       install: {
         steps: [`${sync} --no-install-local`, ...more],
         key: ['uv.lock', 'pyproject.toml', 'uv.toml', ...files],

@@ -1,0 +1,54 @@
+/** Says which file each step of an environment plan comes from. */
+import { type ToolNeed } from '@whoosh/ecosystems';
+import { RULES_FILE } from './file/misnamed-files.ts';
+import { type RulesFile } from './file/rules-file.ts';
+import { type StepSource } from './plan.ts';
+import { type FoundProject } from './recognise/find-projects.ts';
+import { inFolder } from './recognise/repository-folder.ts';
+
+type Stage = StepSource['stage'];
+
+export function withFile({ folder, evidence }: FoundProject, needs: readonly ToolNeed[]): ToolNeed[] {
+  return needs.map((need) => ({ file: folder.pathOf(evidence), ...need }));
+}
+
+/** Lists the steps after the tools. A variable has only its name, because its value can be a password. */
+export function listSources(
+  file: RulesFile,
+  projects: readonly FoundProject[],
+  installed: readonly FoundProject[],
+): StepSource[] {
+  const variables = new Map(
+    projects.flatMap(({ env = {}, folder, evidence }) =>
+      Object.keys(env).map((name) => [name, folder.pathOf(evidence)]),
+    ),
+  );
+  for (const name of [...Object.keys(file.env), ...file.secrets]) variables.delete(name);
+  return [
+    ...installed.flatMap((project) => guessed('install', project, project.install?.steps)),
+    ...declared('install', file.install ? [file.install] : []),
+    ...declared('services', Object.keys(file.services)),
+    ...[...variables].map(([text, path]): StepSource => ({ stage: 'env', text, file: path })),
+    ...declared('env', Object.keys(file.env)),
+    ...(file.setup === false ? [] : installed.flatMap((project) => guessed('setup', project, project.setup))),
+    ...declared('setup', file.setup ? [file.setup] : []),
+    ...(file.checks === undefined
+      ? projects.flatMap((project) =>
+          project.checks.flatMap((it) => guessed('checks', project, [it.run], it.file)),
+        )
+      : declared('checks', file.checks)),
+  ];
+}
+
+function declared(stage: Stage, steps: readonly (string | { readonly run: string })[]): StepSource[] {
+  return steps.map((step) => ({ stage, text: typeof step === 'string' ? step : step.run, file: RULES_FILE }));
+}
+
+function guessed(
+  stage: Stage,
+  { folder, evidence }: FoundProject,
+  steps: readonly string[] = [],
+  file: string = folder.pathOf(evidence),
+): StepSource[] {
+  return steps.length === 0 ? [] : [{ stage, text: inFolder(folder, steps.join(' && ')), file }];
+}
