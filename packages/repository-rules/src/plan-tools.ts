@@ -1,4 +1,4 @@
-import { packageName, type ToolNeed } from '@whoosh/ecosystems';
+import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
 import { RULES_FILE } from './file/misnamed-files.ts';
 import { type RulesFile } from './file/rules-file.ts';
 import { type StepSource, type Tool } from './plan.ts';
@@ -6,11 +6,11 @@ import { type StepSource, type Tool } from './plan.ts';
 /**
  * The tools of the file, and the needed ones that it does not name.
  *
- * @param needs the first need for a package counts
+ * @param wanted the first need for a package counts
  */
 export function planTools(
   declared: RulesFile['tools'],
-  needs: readonly ToolNeed[],
+  wanted: readonly ToolNeed[],
 ): {
   readonly tools: readonly Tool[];
   readonly recognised: readonly string[];
@@ -25,6 +25,12 @@ export function planTools(
       ...(tool.unless === undefined ? {} : { probe: tool.unless }),
     };
   });
+  const needs = [
+    ...wanted,
+    ...wanted.flatMap(({ spec, file }) =>
+      (programNamed(packageName(spec))?.companions ?? []).map((it) => ({ ...it, ...(file && { file }) })),
+    ),
+  ];
   const names = [...own, ...needs].map(({ spec, homeVariable }) => homeVariable ?? packageName(spec));
   const chosen = needs.filter(
     (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,

@@ -149,6 +149,8 @@ export interface HomeFacts {
   readonly installed?: readonly string[];
   /** The tool leaves read-only folders below these. */
   readonly readOnly?: readonly string[];
+  /** The texts of files that each home folder gets, by their paths. */
+  readonly files?: Variables;
   readonly layer?: HomeLayer;
   /** Returns the variables that follow from all others, for a tool that ignores HOME or HTTPS_PROXY. */
   readonly derive?: (context: VariableContext) => Variables;

@@ -18,6 +18,7 @@ import { npm } from './npm/npm.ts';
 import { perl } from './perl/perl.ts';
 import { php } from './php/php.ts';
 import { pip } from './pip/pip.ts';
+import { pipenv } from './pipenv/pipenv.ts';
 import { pnpm } from './pnpm/pnpm.ts';
 import { poetry } from './poetry/poetry.ts';
 import { python } from './python/python.ts';
@@ -38,6 +39,7 @@ export const ECOSYSTEMS: readonly (Ecosystem | PartialEcosystem)[] = [
   python,
   uv,
   poetry,
+  pipenv,
   pip,
   go,
   cargo,

@@ -3,6 +3,8 @@ import { bats } from './bats/index.ts';
 import { bunTest } from './bun-test/index.ts';
 import { cargoTest } from './cargo-test/index.ts';
 import { ctest } from './ctest/index.ts';
+import { denoTest } from './deno-test/index.ts';
+import { dotnetTest } from './dotnet-test/index.ts';
 import { goTest } from './go-test/index.ts';
 import { googletest } from './googletest/index.ts';
 import { gradleTest } from './gradle-test/index.ts';
@@ -10,6 +12,7 @@ import { jest } from './jest/index.ts';
 import { minitest } from './minitest/index.ts';
 import { mocha } from './mocha/index.ts';
 import { nodeTest } from './node-test/index.ts';
+import { phpunit } from './phpunit/index.ts';
 import { pytest } from './pytest/index.ts';
 import { rspec } from './rspec/index.ts';
 import { type Runner } from './runner.ts';
@@ -31,6 +34,9 @@ export const RUNNERS: readonly Runner[] = [
   unittest,
   rspec,
   minitest,
+  phpunit,
+  denoTest,
+  dotnetTest,
   goTest,
   cargoTest,
   surefire,

@@ -4,12 +4,12 @@ import { type Runner, type RunnerSettings } from './runner.ts';
 /** tox prints the output of the runner that it starts. */
 export const RUNNER_WRAPPER = /tox/;
 
-export const OTHER_COMMANDS = /nextest|tap|nox|prove|phpunit/;
+export const OTHER_COMMANDS = /nextest|tap|nox|prove|pest/;
 
 export const OTHER_SETTINGS: RunnerSettings = {
-  // Examples: `playwright.config.ts`, `phpunit.xml.dist` and `tsconfig.spec.json`.
+  // Examples: `playwright.config.ts` and `tsconfig.spec.json`.
   files:
-    /^(?:(?:karma|playwright|cypress)(?:[.-][\w.-]+)?\.(?:config|conf|workspace)\.\w+|\.taprc|phpunit\.xml(?:\.dist)?|nextest\.toml|tsconfig\.(?:test|spec)\.json)$/,
+    /^(?:(?:karma|playwright|cypress)(?:[.-][\w.-]+)?\.(?:config|conf|workspace)\.\w+|\.taprc|nextest\.toml|tsconfig\.(?:test|spec)\.json)$/,
   manifestKey: 'tap',
 };
 
@@ -34,7 +34,7 @@ export const MAY_BUILD = /build|make|compile|\btsc\b(?!.*noEmit)/;
 
 /** A script or target with `test` in its name, such as `./test.sh` and `npm run test:unit`, but not `npm run test:types`. */
 export const TEST_SCRIPT =
-  /^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
+  /^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|composer|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
 
 /** A package manager prints the script that it runs, as in `> eslint . && mocha`. Gradle's `> Task :test` and Jest's `> 7 | code` are none. */
 export const PRINTED_SCRIPT = /^[>$] (?!Task |\d+ \|)(.+)$/;

@@ -59,6 +59,8 @@ export function preloadVariables(
 }
 
 function runHooks(modules: NodeModules, folder: string, hooks: readonly PreloadHook[]): void {
+  // Deno follows NODE_OPTIONS too, and fails a test file that reads a variable without the permission.
+  if (typeof globalThis === 'object' && 'Deno' in globalThis) return;
   const { argv, env, pid } = modules.process;
   if (!env['WHOOSH_RUNNER']) return;
   const script = argv[1] && modules.fs.existsSync(argv[1]) ? modules.fs.realpathSync(argv[1]) : '';

@@ -19,7 +19,10 @@ export function runnerRequest(folder: string, { only = [], isRepeat = false }: W
 
 /** Returns the files that the folder of a request needs, by their names. */
 export function runnerFiles(): Record<string, string> {
-  return { [PRELOAD_FILE]: preloadSource(RUNNERS.flatMap(({ preload }) => preload ?? [])) };
+  return {
+    ...Object.fromEntries(RUNNERS.flatMap(({ files = {} }) => Object.entries(files))),
+    [PRELOAD_FILE]: preloadSource(RUNNERS.flatMap(({ preload }) => preload ?? [])),
+  };
 }
 
 /** Returns the variables that change. */

@@ -14,6 +14,8 @@ export interface Runner {
   readonly options?: (request: RunnerRequest) => readonly RunnerOption[];
   /** Variables also reach the runner through scripts and Makefiles, so every check gets them. */
   readonly variables?: (request: RunnerRequest, present: Variables) => Variables;
+  /** The texts of files that the variables name, by their names in the folder of the request. */
+  readonly files?: Variables;
   /** The hook reaches a runner on Node that has no variable for its options. */
   readonly preload?: PreloadHook;
   /** Without a choice, the runner always runs all tests. `files` are the test files whose names of tests it accepts before any report. */

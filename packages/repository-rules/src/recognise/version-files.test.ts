@@ -6,6 +6,16 @@ test.each<[Files, string[]]>([
   [{ '.nvmrc': '\uFEFF# comment\r\nv18.17.0\r\n' }, ['nodejs=18']],
   [{ '.nvmrc': 'lts/iron', '.node-version': '22' }, ['nodejs=20']],
   [{ '.python-version': '3.10.4\n3.9' }, ['python=3.10']],
+  [{ '.ruby-version': 'ruby-3.3.0' }, ['ruby=3.3']],
+  [{ '.ruby-version': 'jruby-9.4' }, []],
+  [{ '.php-version': '8.3' }, ['php>=8.3', 'curl']],
+  [{ '.dvmrc': '2.1.4' }, ['deno=2']],
+  [{ 'global.json': { sdk: { version: '8.0.201' } } }, ['dotnet-sdk>=8.0.201,<8.0.300', 'dotnet-aspnetcore']],
+  [
+    { 'global.json': { sdk: { version: '9.0.100', rollForward: 'latestFeature' } } },
+    ['dotnet-sdk=9.0', 'dotnet-aspnetcore'],
+  ],
+  [{ 'global.json': { title: 'Shop' } }, []],
   [{ 'rust-toolchain': '1.80.1\n' }, ['rust=1.80']],
   [{ 'rust-toolchain.toml': '[toolchain]\nchannel = "stable"' }, ['rust']],
   [

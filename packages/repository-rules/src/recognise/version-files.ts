@@ -51,8 +51,8 @@ export function readVersionFiles(folder: Folder, today: string): Pins {
 
   for (const { name, versionFiles = [], readVersion } of PROGRAMS) {
     for (const path of versionFiles) {
-      const toml = readVersion && folder.toml(path);
-      add(name, toml === undefined ? lines(path)[0]?.[0] : readVersion?.(toml), path);
+      const data = path.endsWith('.json') ? (folder.json(path) ?? {}) : readVersion && folder.toml(path);
+      add(name, data === undefined ? lines(path)[0]?.[0] : readVersion?.(data), path);
     }
   }
   for (const [name = '', version] of lines(TOOL_VERSIONS)) add(name, version, TOOL_VERSIONS);

@@ -22,12 +22,14 @@ export interface Program {
   readonly aliases?: readonly string[];
   /** The files that pin its version, such as `.nvmrc`. The first one counts. */
   readonly versionFiles?: readonly string[];
-  /** Reads such a file when it is TOML. Otherwise its first word is the version. */
-  readonly readVersion?: (toml: unknown) => string | undefined;
+  /** Reads such a file when it is TOML or JSON. Otherwise its first word is the version. */
+  readonly readVersion?: (data: unknown) => string | undefined;
   /** Translates a pinned version that is no plain number, such as `lts/iron`. `today` is a date such as 2027-01-31. */
   readonly resolvePin?: (version: string, file: string, today: string) => ToolNeed | undefined;
   /** The guessed install fetches the pinned version itself. */
   readonly isFetchedByInstall?: boolean;
+  /** Further packages that its usual commands need. */
+  readonly companions?: readonly ToolNeed[];
   /** Prints the version before any other number. */
   readonly version: string;
   /** How many numbers of a version name a release line: 1 for Node.js 22, 2 for Python 3.12. */

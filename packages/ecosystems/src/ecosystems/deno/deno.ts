@@ -4,8 +4,10 @@ import { node } from '../node/node.ts';
 export const deno: PartialEcosystem = {
   name: 'Deno',
   basedOn: node,
-  programs: [{ name: 'deno', version: 'deno --version', lineLength: 1 }],
+  programs: [{ name: 'deno', version: 'deno --version', lineLength: 1, versionFiles: ['.dvmrc'] }],
   files: { manifests: ['deno.json', 'deno.jsonc'], locks: ['deno.lock'] },
   commands: { linter: /deno (lint|check)/, formatter: /deno fmt/, interpreter: /deno/ },
+  machine: { variables: ['DENO_CERT', 'DENO_TLS_CA_STORE', 'JSR_URL'] },
+  home: { folders: { DENO_INSTALL_ROOT: '.local' } },
   network: { registries: ['jsr.io', 'npm.jsr.io'] },
 };

@@ -1,13 +1,27 @@
 import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
-import { type PartialEcosystem } from '../ecosystem.ts';
+import { type Ecosystem } from '../ecosystem.ts';
+import { phpRecogniser } from './recognise.ts';
+import { PHP } from './tools.ts';
 
-export const php: PartialEcosystem = {
+export const php: Ecosystem = {
   name: 'PHP',
-  programs: [{ name: 'php', version: 'php --version', lineLength: 2 }],
+  recogniser: phpRecogniser,
+  programs: [PHP],
   source: { ending: /\.php$/ },
-  files: { manifests: ['composer.json'], locks: ['composer.lock'], dependencies: /composer\.json/ },
-  commands: { taskRunners: ['composer'], linter: /phpstan|phpcs/, interpreter: /php/ },
-  machine: { etc: ['php'] },
+  files: {
+    manifests: ['composer.json'],
+    locks: ['composer.lock'],
+    dependencies: /composer\.json/,
+    collected: /Test\.php$/,
+    ignored: ['.phpunit.result.cache', '.phpunit.cache/'],
+  },
+  commands: {
+    programFolder: /vendor\/bin\//,
+    taskRunners: ['composer'],
+    linter: /phpstan|phpcs/,
+    interpreter: /php/,
+  },
+  machine: { etc: ['php'], mainProgram: 'php', variables: ['COMPOSER_CAFILE'] },
   output: { wrongVersion: /your php version/ },
   // Packagist has only the index. The packages are archives of their repositories.
   network: {

@@ -14,7 +14,7 @@ export const PYTHON: Program = {
   versionFiles: ['.python-version'],
 };
 
-export const PYTHON_FILES = /^(pyproject\.toml|setup\.(py|cfg)|(tox|pytest)\.ini|(tox|hatch)\.toml)$/;
+export const PYTHON_FILES = /^(Pipfile|pyproject\.toml|setup\.(py|cfg)|(tox|pytest)\.ini|(tox|hatch)\.toml)$/;
 export const VENV_PYTHON = '.venv/bin/python';
 /** Python before 3.13 does not hide the folder from git. */
 export const CREATE_VENV = "python3 -m venv .venv && echo '*' > .venv/.gitignore";

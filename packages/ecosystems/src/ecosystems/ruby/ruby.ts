@@ -1,9 +1,13 @@
 import { testNamePattern } from '../common/patterns.ts';
-import { type PartialEcosystem } from '../ecosystem.ts';
+import { type Ecosystem } from '../ecosystem.ts';
+import { home } from './home.ts';
+import { rubyRecogniser } from './recognise.ts';
+import { RUBY } from './tools.ts';
 
-export const ruby: PartialEcosystem = {
+export const ruby: Ecosystem = {
   name: 'Ruby',
-  programs: [{ name: 'ruby', version: 'ruby --version', lineLength: 2 }],
+  recogniser: rubyRecogniser,
+  programs: [RUBY],
   source: { ending: /\.e?rb$/ },
   files: {
     manifests: ['Gemfile', '*.gemspec'],
@@ -18,8 +22,9 @@ export const ruby: PartialEcosystem = {
     toolchains: ['RBENV_ROOT'],
     foldersInHome: { RBENV_ROOT: '.rbenv' },
     mainProgram: 'ruby',
+    bindsInstalls: true,
   },
-  home: { folders: { GEM_HOME: '.local' }, installed: ['.local/gems', '.local/specifications'] },
+  home,
   output: { wrongVersion: /Your Ruby version is|requires ruby version/ },
   network: { registries: ['rubygems.org', 'index.rubygems.org'] },
 };

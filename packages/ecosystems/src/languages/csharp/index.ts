@@ -8,4 +8,16 @@ export const csharp: Language = {
   files: { tests: TEST_CLASS_FILE },
   comments: PREPROCESSOR_COMMENTS,
   tests,
+  messages: {
+    cannotLoad: [
+      [/: error CS\d+:/, "CartTests.cs(5,9): error CS0117: 'Cart' does not contain a definition for 'Total'"],
+    ],
+    notInstalled: [
+      [
+        /compatible \.NET SDK was not found|You must install or update \.NET|error NETSDK10(?:04|45)/,
+        'A compatible .NET SDK was not found.',
+      ],
+    ],
+    unreachable: [[/error NU1301/, 'error NU1301: Unable to load the service index for source']],
+  },
 };

@@ -17,11 +17,34 @@ export const ruby: Language = {
     cannotLoad: [[/\bLoadError\b/, 'cannot load such file -- cart (LoadError)']],
     missingName: [
       [/undefined (?:local variable or )?method [`'"](\w+)/, "undefined method 'total'"],
+      [/unknown keywords?: :(\w+)/, 'unknown keyword: :tax'],
       [/uninitialized constant (?:\w+::)*(\w+)/, 'uninitialized constant Shop::Cart'],
     ],
     missingDependency: [[/cannot load such file -- ['"]?([^\s'";]+)/, 'cannot load such file -- rack']],
     missingFile: [[/cannot load/, 'cannot load such file -- cart']],
-    notInstalled: [[/cannot load such file -- \S+/, 'cannot load such file -- rack']],
+    notInstalled: [
+      [/cannot load such file -- \S+/, 'cannot load such file -- rack'],
+      [
+        /Could not find (?:gem '[\w.-]+|\S+(?=.* in (?:locally installed gems|any of the sources)))/,
+        "Could not find gem 'rack' in locally installed gems.",
+      ],
+      [/Your Ruby version is [\d.]+/, 'Your Ruby version is 3.1.2, but your Gemfile specified 3.3.0'],
+    ],
+    missingSetting: [
+      [/key not found: "[A-Z]+_[A-Z\d_]+"/, 'key not found: "API_KEY" (KeyError)'],
+      [
+        /Could not load database configuration|Missing encryption key/,
+        'Could not load database configuration. No such file',
+      ],
+    ],
+    unreachable: [
+      [
+        /ActiveRecord::(?:ConnectionNotEstablished|NoDatabaseError|DatabaseConnectionError)/,
+        'ActiveRecord::NoDatabaseError',
+      ],
+    ],
+    outOfMemory: [[/\bNoMemoryError\b/, 'failed to allocate memory (NoMemoryError)']],
+    failedAssertion: [[/Minitest::Assertion|ExpectationNotMetError/, 'Minitest::Assertion: Expected: 6']],
     staticFinding: [[/\d+ offenses? detected/, '3 files inspected, 1 offense detected']],
   },
 };

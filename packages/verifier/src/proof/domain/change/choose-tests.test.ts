@@ -46,7 +46,7 @@ test.each<[string, ChangedFile[], string[] | undefined, string[] | undefined]>([
   ],
   [
     'a runner that cannot choose',
-    [file('spec/a_spec.rb', undefined, `it 'adds' do\n  expect(1)\nend\n`)],
+    [file('test/a_test.exs', undefined, `test "adds" do\n  expect(1)\nend\n`)],
     undefined,
     undefined,
   ],

@@ -8,6 +8,12 @@ const read = (path: string, text: string): string[] =>
 test.each([
   ['CartTests.cs', '[Fact(Skip = "later")]\npublic void Adds()\n{\n  Assert.Equal(3, n);\n}', 'Adds 1 1'],
   ['CartTest.php', '#[Test]\npublic function adds()\n{\n  $this->assertSame(3, $n);\n}', 'adds 1 0'],
+  ['ATest.php', '/** @test */\npublic function adds()\n{\n  $this->markTestIncomplete();\n}', 'adds 0 1'],
+  [
+    'BTest.php',
+    '/**\n * @test\n */\npublic function it_adds()\n{\n  self::assertTrue($n);\n}',
+    'it_adds 1 0',
+  ],
   ['CartTest.kt', '@Ignore\n@Test fun `adds up`() {\n  assertEquals(3, n)\n}', 'adds up 1 1'],
   ['CartSpec.scala', 'test("adds") {\n  assert(n == 3)\n}', 'adds 1 0'],
   ['CartTests.swift', 'func testAdds() {\n  assert(n == 3)\n}', 'testAdds 1 0'],

@@ -1,0 +1,116 @@
+import { type Folder, type ProjectCheck } from '../common/project.ts';
+import { pinnedVersion, type ToolNeed, versionInRange } from '../common/tool-needs.ts';
+import { type Recogniser } from '../ecosystem.ts';
+import { ANY_PATCH_VERSION } from './home.ts';
+import { isRailsApplication, RAILS_VARIABLES, railsSetup } from './rails.ts';
+import { FETCH_BUNDLER, GEM_BUILD_TOOLS, RUBY } from './tools.ts';
+
+const GEMSPEC = /^[\w.-]+\.gemspec$/;
+const SPEC_FILE = /^spec\/.*_spec\.rb$/;
+const TEST_FILE = /^tests?\/(?:.*\/)?(?:test_(?!helper)[^/]*|[^/]*_(?:test|spec))\.rb$/;
+/** Examples: `Rake::TestTask.new do |t|`, `Minitest::TestTask.create` and `task :test`. */
+const TEST_TASK =
+  /TestTask\.(?:new|create)(?: *(?:do\b|\{|$)|[ (]+[:'"]?test\b)|^task[ (]+[:'"]?test\b(?!:\w)/m;
+/** These gems are compiled against the client library of a database. */
+const LIBRARIES: Readonly<Record<string, ToolNeed>> = {
+  pg: { spec: 'libpq', probe: 'test -f "$(pg_config --includedir)/libpq-fe.h"' },
+  mysql2: { spec: 'mariadb-connector-c', probe: 'mariadb_config --version || mysql_config --version' },
+};
+
+export const rubyRecogniser: Recogniser = {
+  marker: /^(?:Gemfile|Rakefile|\.rspec|.*\.gemspec)$/,
+  reads: /^(?:Gemfile|Rakefile|[\w.-]+\.gemspec|spec\/spec_helper\.rb)$/,
+  recognise(folder, lint) {
+    const gemspecs = folder.paths.filter((path) => GEMSPEC.test(path));
+    const manifests = ['Gemfile', ...gemspecs].map((path) => folder.text(path)).join('\n');
+    const gems = new Set(
+      manifests.matchAll(/^[^#\n]*?(?:\bgem|_dependency)[ (]+['"]([\w.-]+)/gm).map(([, name = '']) => name),
+    );
+    const isRails = isRailsApplication(folder);
+    const checks = findChecks(folder, gems);
+    // A Gemfile without tests often serves only a tool of another project, such as Jekyll or CocoaPods.
+    if (checks.length === 0 && !isRails) return undefined;
+    const project = {
+      extension: '.rb',
+      checks,
+      ownSetup: /\b(?:bundler?|gem) +install\b|\bbundle *(?:$|[;&|]|--)|\bbin\/setup\b/m,
+    };
+    const ruby = rubyVersion(folder, gemspecs[0] ?? '');
+    if (!folder.has('Gemfile')) {
+      const needed = new Set([
+        ...gems,
+        ...checks.flatMap(({ name }) => /^(?:rspec|rake|minitest)/.exec(name)?.[0] ?? []),
+      ]);
+      const steps = [...needed].map(
+        (name) => `{ gem list -ie ${name} >/dev/null || gem install -N ${name}; }`,
+      );
+      return {
+        ...project,
+        evidence: folder.find(...gemspecs, 'Rakefile', '.rspec') ?? testFolders(folder, gems).all[0] ?? '',
+        tools: [ruby],
+        install: { steps, key: ['*.gemspec'] },
+      };
+    }
+    return {
+      ...project,
+      evidence: 'Gemfile',
+      tools: [
+        ruby,
+        ...GEM_BUILD_TOOLS,
+        ...Object.entries(LIBRARIES).flatMap(([gem, need]) => (gems.has(gem) ? need : [])),
+      ],
+      install: {
+        steps: [FETCH_BUNDLER, '{ bundle check || bundle install; }'],
+        key: ['Gemfile*', '**/*.gemspec', '.bundle/config', '.ruby-version'],
+      },
+      setup: isRails ? railsSetup(folder, gems) : [],
+      env: { ...(/^ruby\b/m.test(manifests) && ANY_PATCH_VERSION), ...(isRails && RAILS_VARIABLES) },
+      lintLine(command, isInstalled) {
+        const bare = lint.withoutLauncher(command);
+        const hasRubocop = isInstalled && gems.values().some((name) => name.startsWith('rubocop'));
+        return hasRubocop && /^rubocop\b(?!.* (?:-[aAx]\b|--auto))/.test(bare)
+          ? `bundle exec ${bare}`
+          : undefined;
+      },
+    };
+  },
+};
+
+/** Minitest has specs too, so `spec/` alone does not show RSpec. */
+function testFolders(folder: Folder, gems: ReadonlySet<string>): { all: string[]; ofMinitest: string[] } {
+  const files = folder.paths.filter((path) => SPEC_FILE.test(path) || TEST_FILE.test(path));
+  const all = [...new Set(files.map((path) => path.replace(/\/.*/s, '')))];
+  const named = [...gems, folder.text('spec/spec_helper.rb')].join();
+  const usesRspec = folder.has('.rspec') || /rspec/i.test(named) || !/minitest/.test(named);
+  return { all, ofMinitest: all.filter((name) => name !== 'spec' || !usesRspec) };
+}
+
+function findChecks(folder: Folder, gems: ReadonlySet<string>): ProjectCheck[] {
+  const { all, ofMinitest } = testFolders(folder, gems);
+  const check = (name: string, run = name) => ({
+    name,
+    run: folder.has('Gemfile') ? `bundle exec ${run}` : run,
+  });
+  const rspec = all.length > ofMinitest.length ? [check('rspec', 'rspec --no-fail-fast')] : [];
+  if (ofMinitest.length === 0) return rspec;
+  if (isRailsApplication(folder)) return [...rspec, check('rails test')];
+  if (TEST_TASK.test(folder.text('Rakefile'))) return [...rspec, check('rake test')];
+  const files = `./{${ofMinitest.join()}}/**/{test_*,*_test,*_spec}.rb`;
+  return [
+    ...rspec,
+    check(
+      'minitest',
+      `ruby -Ilib:${ofMinitest.join(':')} -e 'Dir["${files}"].sort.each { |file| require file }'`,
+    ),
+  ];
+}
+
+function rubyVersion(folder: Folder, gemspec: string): ToolNeed {
+  const declared = /^ruby[ (]+(['"].*)/m.exec(folder.text('Gemfile'))?.[1];
+  const file = folder.pathOf(declared === undefined ? gemspec : 'Gemfile');
+  const line = declared ?? /required_ruby_version *=(.*)/.exec(folder.text(gemspec))?.[1] ?? '';
+  const range = line.match(/(?<=['"])[~<>= ]*\d[\d.]*(?=['"])/g)?.join(' ') ?? '';
+  const pin = /^\d/.test(range) ? pinnedVersion(RUBY, range, file) : undefined;
+  // `~> 3.1` allows 3.4, and `~> 3.1.2` does not.
+  return pin ?? versionInRange(RUBY, range.replaceAll(/~> *(?=\d+(?:\.\d+)?(?: |$))/g, '^'), file);
+}
