@@ -10,7 +10,7 @@ WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
 MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents test-ecosystems check dev ci ci-all build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -59,6 +59,10 @@ test-agents: ## All real coding agents with the test provider, without a key, an
 
 test-ecosystems: export TESTS = test/conformance
 test-ecosystems: ## The sample of each ecosystem and test runner, with its real tools in the sandbox (ONLY=runners/jest,npm for some; RECORD=1 renews their recordings)
+	$(DEVKIT)/check.ts agents
+
+test-servers: export TESTS = test/real-servers
+test-servers: ## Each kind of server and some system libraries from conda-forge, in the sandbox and without (VERSIONS=all for each release line)
 	$(DEVKIT)/check.ts agents
 
 test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)

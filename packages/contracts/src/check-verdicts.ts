@@ -83,6 +83,11 @@ export const CHECK_CAUSES = {
     reason: 'no test has run',
     nextStep: 'Add a test, or name the right command under `checks` in `.whoosh.yaml`.',
   },
+  docker: {
+    scope: 'no_check',
+    reason: 'tests need Docker, which WHOOSH does not give them',
+    nextStep: 'These tests are left to CI, so wait for its result.',
+  },
   uncovered: {
     scope: 'no_check',
     reason: 'no check covers this changed code',

@@ -1,4 +1,5 @@
 import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
+import { sharedLibraries } from '@whoosh/ecosystems/servers';
 import { RULES_FILE } from './file/misnamed-files.ts';
 import { type RulesFile } from './file/rules-file.ts';
 import { type StepSource, type Tool } from './plan.ts';
@@ -37,6 +38,7 @@ export function planTools(
   );
   const guessed = chosen.map(({ reason: _reason, accepts: _accepts, file: _file, ...tool }): Tool => ({
     ...tool,
+    ...(sharedLibraries([tool.spec]).length > 0 && { probe: joinProbes(needs, tool.spec) }),
     isGuessed: true,
   }));
   // People would take the version in `spec` for the one that ran, although the machine's can be another.
@@ -57,4 +59,9 @@ export function planTools(
         ? []
         : [`Tools from conda-forge, unless the machine has fitting ones: ${listed.join(', ')}.`],
   };
+}
+
+/** A machine can have a library without its headers, and conda-forge has one package for both. */
+function joinProbes(needs: readonly ToolNeed[], spec: string): string {
+  return [...new Set(needs.filter((need) => need.spec === spec).map(({ probe }) => probe))].join(' && ');
 }

@@ -131,6 +131,8 @@ export class TestRepository implements AsyncDisposable {
   async open(changed: Partial<VerifierOptions> & { readonly commit?: string } = {}): Promise<Workspace> {
     const options = this.options(changed);
     const checkout = join(options.folder, 'checkout');
+    if (options.isolation.isConfined)
+      this.#resources.use(await options.isolation.openSandbox({ writable: [options.folder] }));
     await options.source.checkOut(checkout, changed.commit ?? this.main);
     const environment = this.#resources.use(createEnvironment(options));
     return await environment.open({ checkout, home: join(options.folder, 'home') });

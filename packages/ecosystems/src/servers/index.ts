@@ -1,4 +1,6 @@
 export { serverOfContainer } from './container.ts';
 export { chooseServer, type ChosenServer, SERVER_KINDS } from './kinds.ts';
+export { libraryActivation } from './library-activation.ts';
+export { NO_DOCKER } from './no-docker.ts';
 export { type ServerKind, type ServerSettings } from './server.ts';
-export { isLibrary, systemPackage } from './system-packages.ts';
+export { sharedLibraries, systemPackage } from './system-packages.ts';

@@ -16,6 +16,12 @@ const SERVER = [
 
 const string = (text: string) => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 
+/** The reader of an init file takes a quote between backticks for the beginning of a string. So the statement is a string. */
+function createDatabase(name: string): string[] {
+  const statement = `CREATE DATABASE IF NOT EXISTS \`${name.replaceAll('`', '``')}\``;
+  return [`PREPARE creation FROM ${string(statement)};`, 'EXECUTE creation;'];
+}
+
 function commands(settings: ServerSettings, version: string): ServerCommands {
   const { user = ADMIN, password, database, root_password: rootPassword = password } = settings;
   const accounts = new Map([[ADMIN, rootPassword]]);
@@ -29,9 +35,7 @@ function commands(settings: ServerSettings, version: string): ServerCommands {
       `CREATE USER ${string(name)}@'%' IDENTIFIED${method} BY ${string(secret)};`,
       `GRANT ALL ON *.* TO ${string(name)}@'%' WITH GRANT OPTION;`,
     ]),
-    ...(database === undefined
-      ? []
-      : [`CREATE DATABASE IF NOT EXISTS \`${database.replaceAll('`', '``')}\`;`]),
+    ...(database === undefined ? [] : createDatabase(database)),
   ];
   return {
     run: [

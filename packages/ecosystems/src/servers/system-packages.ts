@@ -115,7 +115,9 @@ export function systemPackage(debianName: string): readonly ToolNeed[] | undefin
   ];
 }
 
-/** Whether programs are built against this package of conda-forge, or load it. */
-export function isLibrary(name: string): boolean {
-  return LIBRARIES.some(([specs]) => specs.split(' ').includes(name));
+/** Returns the shared libraries of these packages of conda-forge, such as `pq` for `libpq`. */
+export function sharedLibraries(packages: readonly string[]): string[] {
+  return LIBRARIES.filter(([specs]) => packages.includes(specs.replace(/ .*/, ''))).map(
+    ([, , library]) => library,
+  );
 }

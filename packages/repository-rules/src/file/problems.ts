@@ -1,11 +1,12 @@
 import { CONDA_NAMES, packageName } from '@whoosh/ecosystems';
+import { chooseServer } from '@whoosh/ecosystems/servers';
 import { nearestName } from '@whoosh/stdx';
 import { type Problem } from '@whoosh/yaml-files';
 import { commandServices, type RulesFile } from './rules-file.ts';
 
 /** Finds the mistakes that a schema cannot express. */
 export function findProblems(file: RulesFile): Problem[] {
-  const problems: Problem[] = [];
+  const problems = findUnusedSettings(file);
   const services = Object.keys(file.services);
   for (const [name, value] of Object.entries(file.env)) {
     // `${server.port}` is a placeholder of another program.
@@ -38,4 +39,14 @@ export function findProblems(file: RulesFile): Problem[] {
       problems.push({ path: ['tools', index], message: `conda-forge calls it \`${name}\`` });
   });
   return problems;
+}
+
+function findUnusedSettings({ services }: RulesFile): Problem[] {
+  return Object.entries(services).flatMap(([name, entry]) => {
+    const kind = typeof entry === 'object' && 'server' in entry && chooseServer(entry.server)?.kind;
+    if (!kind) return [];
+    return Object.keys(entry)
+      .filter((key) => !['server', 'port', 'host', ...kind.settings].includes(key))
+      .map((key) => ({ path: ['services', name, key], message: `${kind.title} has no such setting` }));
+  });
 }

@@ -90,7 +90,7 @@ test.each([
   ['- a', 'line 1: expected keys with values'],
   ['setup: a\ncheck: npm test', '`check` in line 2: unknown key (did you mean `checks`?)'],
   ['install: {run: a, keys: [b]}', '`install.keys` in line 1: unknown key (did you mean `key`?)'],
-  ['services: {db: {run: a, image: b}}', 'unknown key (the keys here are run, ready)'],
+  ['services: {db: {run: a, image: b}}', 'unknown key (the keys here are run, ready, server,'],
   ['checks:\n  - a\n  - run: x', '`checks.1.name` in line 3: this key is missing'],
   ['checks: npm test', '`checks` in line 1: expected a list'],
   ['setup: true', 'expected a text, or false (put a text into quotes)'],

@@ -23,7 +23,10 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     await using unfinished = new AsyncDisposableStack();
     const services = unfinished.use(await Services.reserve(options, home));
     const request = { checkout, home, label, services: services.values, defaults: services.clientVariables };
-    const tooled = await equipCheckout(options, tools, request);
+    const tooled = await services.equip(
+      await equipCheckout({ ...options, plan: services.plan }, tools, request),
+      tools,
+    );
     const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, tooled);
     const workspace = unfinished.use(new PreparedWorkspace(options, { tooled, installer, services }));
     await workspace.prepare(isResumed);

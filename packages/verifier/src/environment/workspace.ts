@@ -64,7 +64,9 @@ export class PreparedWorkspace implements Workspace {
     const environment = { ...this.variables, ...this.#forMocks, ...options?.variables };
     const context = { ...this.#parts.tooled.commands, environment, input: options?.input };
     const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
-    return this.#show({ name, run: line }, () => runCommand(line, context, timeoutMs));
+    return this.#show({ name, run: line }, () =>
+      runCommand(this.#parts.services.withHosts(line), context, timeoutMs),
+    );
   }
 
   async countBackground(): Promise<number> {
@@ -95,7 +97,7 @@ export class PreparedWorkspace implements Workspace {
   }
 
   async #runSetup(line: string): Promise<CommandResult> {
-    const command = new Command(line, this.#parts.tooled.commands);
+    const command = new Command(this.#parts.services.withHosts(line), this.#parts.tooled.commands);
     this.#background.push(command);
     const exitCode = await command.wait(this.#options.timeoutMs);
     if (exitCode === null) await command[Symbol.asyncDispose]();

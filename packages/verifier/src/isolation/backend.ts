@@ -23,6 +23,8 @@ export interface OwnFiles {
 
 export interface SandboxFiles extends OwnFiles {
   readonly readable: readonly string[];
+  /** Further names of its loopback, when it has a network of its own. */
+  readonly hosts?: readonly string[];
   /** Where the verifier listens for streams. */
   readonly socket: string;
   /** An empty folder that is deleted after the end. */

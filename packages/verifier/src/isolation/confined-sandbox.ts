@@ -23,13 +23,15 @@ export interface Shared {
   readonly readable: Set<string>;
   /** Ports of the machine's loopback. */
   readonly ports: Set<number>;
+  /** Further names of a sandbox's own loopback. */
+  readonly hosts: Set<string>;
 }
 
 interface Start {
   readonly running: Promise<RunningSandbox>;
   /** Resolves when the sandbox has ended, and its temporary files are deleted. */
   readonly ended: Promise<unknown>;
-  readonly readable: number;
+  readonly sharedCount: number;
 }
 
 /** The only place where the files of some folders are used. It starts when it is needed, and again after it has ended. */
@@ -86,7 +88,7 @@ export class ConfinedSandbox implements Sandbox {
   }
 
   async includeShared(): Promise<void> {
-    if (this.#start?.readable !== this.#shared.readable.size) await this.stop();
+    if (this.#start?.sharedCount !== this.#sharedCount) await this.stop();
   }
 
   async stop(): Promise<void> {
@@ -132,18 +134,29 @@ export class ConfinedSandbox implements Sandbox {
       .catch(() => undefined)
       .then(() => resources.disposeAsync())
       .catch(() => undefined);
-    return { running, ended, readable: this.#shared.readable.size };
+    return { running, ended, sharedCount: this.#sharedCount };
+  }
+
+  get #sharedCount(): number {
+    return this.#shared.readable.size + this.#shared.hosts.size;
   }
 
   async #run(resources: AsyncDisposableStack): Promise<RunningSandbox> {
-    const { backend, temporaryFolder, readable, ports } = this.#shared;
+    const { backend, temporaryFolder, readable, ports, hosts } = this.#shared;
     this.#listening.clear();
     const create = async (prefix: string) => resources.adopt(await mkdtemp(prefix), deleteFolder);
     await mkdir(temporaryFolder, FOLDER);
     // Bubblewrap creates mount points in these folders, so they must not contain the links of an earlier start.
     const folder = await create(`${temporaryFolder}/`);
     const socket = join(await create(join(backend.socketFolder, 'whoosh-sandbox-')), 'socket');
-    const files = { ...this.#own, writable: this.#folders, readable: [...readable], folder, socket };
+    const files = {
+      ...this.#own,
+      writable: this.#folders,
+      readable: [...readable],
+      hosts: [...hosts],
+      folder,
+      socket,
+    };
     const running = resources.use(new RunningSandbox(backend, files));
     const { proxy } = backend;
     await Promise.all([

@@ -3,10 +3,19 @@ import { createFiles, type Files } from './files.ts';
 import { type Sandbox, UNCONFINED } from './sandbox.ts';
 import { TemporaryFolders } from './temporary-folders.ts';
 
+export interface OwnNetwork {
+  /** Whether a server in a sandbox can listen on this port. */
+  readonly isFree: (port: number) => boolean;
+  /** Makes these names mean loopback in all sandboxes that start afterwards. */
+  addHosts(names: readonly string[]): void;
+}
+
 /** Decides where the code of a repository runs. A path chooses the sandbox that runs a process or opens a file. Dispose ends all sandboxes. */
 export interface Isolation extends AsyncDisposable {
   /** Whether the sandboxes keep their processes from the machine. */
   readonly isConfined: boolean;
+  /** Undefined unless each sandbox has a network of its own. */
+  readonly ownNetwork?: OwnNetwork | undefined;
   readonly files: Files;
   readonly temporary: TemporaryFolders;
   /** The variables that replace the proxy of the machine. */

@@ -6,10 +6,12 @@ import { type Isolation } from './isolation.ts';
 import { type TemporaryFolders } from './temporary-folders.ts';
 
 const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
+const UNPRIVILEGED_PORT_MIN = 1_024;
 const LOOPBACK = 'localhost,127.0.0.1,::1';
 
 /** Isolates with bubblewrap or Landlock. A path that belongs to no sandbox is an error, so nothing gets outside by mistake. */
-export function sandboxIsolation(shared: Shared, temporary: TemporaryFolders): Isolation {
+export function sandboxIsolation(given: Omit<Shared, 'hosts'>, temporary: TemporaryFolders): Isolation {
+  const shared = { ...given, hosts: new Set<string>() };
   const { proxy } = shared.backend;
   const open = new Set<ConfinedSandbox>();
   const sandboxOf: Isolation['sandboxOf'] = (path) => {
@@ -19,6 +21,10 @@ export function sandboxIsolation(shared: Shared, temporary: TemporaryFolders): I
   };
   return {
     isConfined: true,
+    ownNetwork: proxy && {
+      isFree: (port) => port >= UNPRIVILEGED_PORT_MIN && port !== PROXY_PORT && !shared.ports.has(port),
+      addHosts: (names) => names.forEach((name) => shared.hosts.add(name)),
+    },
     files: createFiles(sandboxOf),
     temporary,
     proxyVariables: proxy === undefined ? {} : proxyVariables(),

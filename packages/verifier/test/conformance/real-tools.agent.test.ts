@@ -1,5 +1,4 @@
 /** Runs the samples in the sandbox, with their real tools and registries. `make test` takes npm, and `make test-ecosystems` all or `ONLY` some. */
-import { lookup } from 'node:dns/promises';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,11 +6,8 @@ import { deleteFolder } from '@whoosh/lifecycle';
 import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { afterAll, test } from 'vitest';
 import { Cache } from '../../src/cache/cache.ts';
-import { machineSandbox, SandboxSettings } from '../../src/environment/machine-sandbox.ts';
-import { type Isolation } from '../../src/isolation/isolation.ts';
-import { sandboxIsolation } from '../../src/isolation/sandbox-isolation.ts';
-import { SYSTEM_FOLDERS, TemporaryFolders } from '../../src/isolation/temporary-folders.ts';
 import { expectConformance } from './conform.ts';
+import { openIsolation } from './open-isolation.ts';
 import { type RecordedRun, recordInto, replay, saveRecording } from './recording.ts';
 import { ALL_SAMPLES } from './samples.ts';
 
@@ -31,22 +27,8 @@ const shared = await mkdtemp(join(tmpdir(), 'whoosh-conformance-'));
 const cache = new Cache({ folder: join(shared, 'cache'), isShared: true, mibMax: 10_000, log: quietLog() });
 afterAll(() => deleteFolder(shared), COMMAND_MS_MAX);
 
-async function openIsolation(): Promise<Isolation> {
-  // On a machine with a package cache, the registries have an internal address.
-  const registries = await lookup('registry.npmjs.org', { all: true, family: 4 });
-  const settings = SandboxSettings.parse({
-    WHOOSH_SANDBOX_PROGRAM: bubblewrap,
-    WHOOSH_AGENT_EGRESS_NETWORKS: registries.map(({ address }) => `${address}/32`).join(','),
-  });
-  const backend = machineSandbox({ settings, privateFolders: [], log: quietLog() });
-  return sandboxIsolation(
-    { backend, temporaryFolder: join(shared, 'tmp'), readable: new Set(), ports: new Set() },
-    await TemporaryFolders.open(shared, SYSTEM_FOLDERS, quietLog()),
-  );
-}
-
 test.runIf(bubblewrap).each(chosen)('the real tools of $title prove its fix', async (sample) => {
-  await using isolation = await openIsolation();
+  await using isolation = await openIsolation(bubblewrap, shared);
   const runs = new Map<string, RecordedRun>();
   await expectConformance(
     sample,

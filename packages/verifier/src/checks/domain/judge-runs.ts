@@ -82,5 +82,8 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
 
 /** A linter that fails as on the base shows no new problem, but it does not show that anything works. */
 function isEvidence(result: work.CheckResult): boolean {
-  return isPassed(result) && (result.exit_code === 0 || (result.tests?.passed ?? 0) > 0);
+  return (
+    (isPassed(result) || result.cause === 'docker') &&
+    (result.exit_code === 0 || (result.tests?.passed ?? 0) > 0)
+  );
 }

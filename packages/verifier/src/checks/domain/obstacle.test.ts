@@ -6,7 +6,7 @@ const find = (line: string) => findObstacle(1, [line], 1);
 test.each([
   ['dial tcp 127.0.0.1:5432: connect: connection refused', 'service'],
   ['django.db.utils.OperationalError: (2002, "Can\'t connect to local server")', 'service'],
-  ['java.lang.IllegalStateException: Could not find a valid Docker environment.', 'service'],
+  ['java.lang.IllegalStateException: Could not find a valid Docker environment.', 'docker'],
   ["E   ModuleNotFoundError: No module named 'yaml'", 'program'],
   ['pytest: error: unrecognized arguments: --cov=service', 'program'],
   ['Error: spawnSync ffmpeg ENOENT', 'program'],

@@ -4,13 +4,14 @@
  */
 import { messagePattern } from '@whoosh/ecosystems/languages';
 import { hasRunnerMessage, runnerMessages } from '@whoosh/ecosystems/runners';
+import { NO_DOCKER } from '@whoosh/ecosystems/servers';
 import * as z from 'zod';
 
 const SIGNS_MAX = 20;
 const LINE_CHARACTERS_MAX = 200;
 
 export const Obstacle = z.object({
-  cause: z.enum(['time', 'killed', 'machine', 'service', 'program', 'setting']),
+  cause: z.enum(['time', 'killed', 'machine', 'service', 'program', 'setting', 'docker']),
   /** The words that show the obstacle, such as `No module named 'yaml'`. Two runs are compared by them. */
   signs: z.array(z.string()),
   /** The number of lines that show the obstacle. */
@@ -41,6 +42,7 @@ export const NOT_INSTALLED = [messagePattern('notInstalled'), ...runnerMessages(
 /** The first cause that a line shows counts. */
 const PATTERNS: readonly (readonly [Obstacle['cause'], ...RegExp[]])[] = [
   ['killed', messagePattern('outOfMemory')],
+  ['docker', ...NO_DOCKER],
   [
     'service',
     // Examples: `connect ECONNREFUSED 127.0.0.1:5432`, `could not resolve host` and `role "shop" does not exist`.

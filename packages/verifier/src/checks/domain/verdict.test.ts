@@ -261,3 +261,34 @@ test.each([
 ])('the line %s runs as %s', (line, prepared) => {
   expect(prepareLine(line, runnerRequest('/reports', {})).line).toBe(prepared);
 });
+
+describe('tests that need Docker', () => {
+  const NO_RUNTIME = '\nError: Could not find a working container runtime strategy\n';
+  const LEFT_TO_CI = { status: 'could_not_run', cause: 'docker' };
+
+  test.each([
+    NO_RUNTIME,
+    'sh: 1: docker: not found',
+    'test.sh: line 3: docker-compose: command not found',
+    'make: docker: No such file or directory',
+    'exec: "docker": executable file not found in $PATH',
+    "FileNotFoundError: [Errno 2] No such file or directory: 'docker'",
+    'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?',
+    'Error: connect ECONNREFUSED /var/run/docker.sock',
+    'E   docker.errors.DockerException: Error while fetching server API version',
+    'java.lang.IllegalStateException: Could not find a valid Docker environment.',
+    'panic: rootless Docker not found',
+  ])('are left to CI when both sides print %j', (output) => {
+    expect(compare({ output }, { output })).toMatchObject(LEFT_TO_CI);
+  });
+
+  test('are no known failures beside tests that pass, and hide no test that the change breaks', () => {
+    const run = (variant: string) => append(recorded('jest', variant), NO_RUNTIME);
+    expect(compare(run('same'), run('base'))).toMatchObject(LEFT_TO_CI);
+    expect(compare(run('new'), run('base')).status).toBe('failed');
+  });
+
+  test('fail when only the change needs it', () => {
+    expect(compare({ output: NO_RUNTIME }, { output: '', exitCode: 0 }).status).toBe('failed');
+  });
+});

@@ -55,7 +55,7 @@ export function checkResult(
   const result = { name: check.name, exit_code: head.exitCode, output: head.output, ...(tests && { tests }) };
   if (hasCheckPassed(check, head)) return { ...result, ...judgePass(head, before) };
   if (hasNoTests(head)) return { ...result, ...judgeEmptyRun(head, before) };
-  const verdict = judgeFailure(check, head, missing, base);
+  const verdict = judgeDocker(judgeFailure(check, head, missing, base), head, before);
   // Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's.
   const isExcused =
     check.isLinter &&
@@ -68,6 +68,16 @@ export function checkResult(
     ...(before !== undefined && !isPass(before) && { base_output: before.output }),
     ...(isExcused ? notChecked(head, missing) : verdict),
   };
+}
+
+/** Tests that lack Docker on both sides are no known failures: they pass in CI, and the change can break them there. */
+function judgeDocker(verdict: Verdict, { obstacle }: Outcome, base: Outcome | undefined): Verdict {
+  if (obstacle?.cause !== 'docker') return verdict;
+  if (base?.obstacle?.cause !== 'docker')
+    return verdict.cause === 'docker' ? { ...verdict, cause: 'nothing_passes' } : verdict;
+  return verdict.status === 'failed_before'
+    ? { ...verdict, status: 'could_not_run', cause: 'docker', note: obstacle.text }
+    : verdict;
 }
 
 function judgeEmptyRun({ isSkipped }: Outcome, base: Outcome | undefined): Verdict {

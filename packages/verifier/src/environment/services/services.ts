@@ -2,14 +2,22 @@ import { randomBytes } from 'node:crypto';
 import { chown, mkdtempDisposable, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { type Service } from '@whoosh/repository-rules';
+import { chooseServer, type ChosenServer } from '@whoosh/ecosystems/servers';
+import { type EnvironmentPlan, type Service } from '@whoosh/repository-rules';
+import { placeServers, replaceHosts, type ServerAddress, serverHosts } from '../domain/server-addresses.ts';
 import { fillPlaceholders, type Variables } from '../domain/variables.ts';
+import { toolEnvironment } from '../machine.ts';
+import { shellWord } from '../programs.ts';
 import { Command, type CommandContext, runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withNotes } from '../shown-command.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';
+import { type Prefix } from '../tools/prefixes.ts';
+import { type Tools } from '../tools/tools.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
+import { describePortProblem, findHostProblem } from './address-problems.ts';
 import { reservePort } from './ports.ts';
 import { findServiceUser, type ServiceUser } from './service-user.ts';
+import { claimPort } from './shared-ports.ts';
 
 const READY_TIMEOUT_MS = 5 * 60_000;
 const READY_COMMAND_TIMEOUT_MS = 30_000;
@@ -17,6 +25,9 @@ const READY_POLL_MS = 100;
 const ENDED_OUTPUT_CHARACTERS_MAX = 1_000;
 /** Servers create sockets in their data folder. The path of a socket has at most 103 bytes on macOS. */
 const PLAIN_FOLDER = /^[\w./-]{1,75}$/;
+const FOLDER = '.whoosh/services';
+/** The name of no service begins with a dot. */
+const CLIENTS = `${FOLDER}/.bin`;
 
 type Options = Pick<EnvironmentOptions, 'plan' | 'isolation' | 'signal' | 'timeoutMs' | 'report'>;
 
@@ -26,6 +37,10 @@ interface Slot {
   /** The value of `{data}`. It can be a path through a link to `folder`. */
   readonly data: string;
   readonly folder: string;
+  /** Undefined for a service with commands of the repository. */
+  readonly server: (ChosenServer & ServerAddress) | undefined;
+  /** The packages of that server. */
+  prefix?: Prefix;
   started?: { readonly command: Command; readonly step: Step } | undefined;
   /** Undefined while its shell runs. */
   exitCode?: number | undefined;
@@ -53,10 +68,10 @@ export class Services implements AsyncDisposable {
   /** Chooses the ports and folders, and starts nothing. */
   static async reserve(options: Options, home: string): Promise<Services> {
     const { services } = options.plan;
-    const { files, isConfined } = options.isolation;
+    const { files, isConfined, ownNetwork } = options.isolation;
     await using resources = new AsyncDisposableStack();
     if (services.length === 0) return new Services(options, resources.move(), [], undefined);
-    const folder = join(home, '.whoosh/services');
+    const folder = join(home, FOLDER);
     await files.makeFolder(folder);
     resources.defer(() => files.remove(folder));
     let shown = folder;
@@ -67,13 +82,39 @@ export class Services implements AsyncDisposable {
         : join(resources.use(await mkdtempDisposable('/tmp/whoosh-data-')).path, 'services');
       if (!isConfined) await symlink(folder, shown);
     }
+    const { addresses, env } = placeServers(options.plan, ownNetwork?.isFree);
+    ownNetwork?.addHosts(serverHosts(options.plan));
     const slots: Slot[] = [];
     for (const service of services) {
-      const { port } = resources.use(await reservePort());
-      slots.push({ service, port, data: join(shown, service.name), folder: join(folder, service.name) });
+      const [chosen, address] = [chooseServer(service.server?.server ?? ''), addresses.get(service.name)];
+      const server = chosen && address && { ...chosen, ...address };
+      const { port } = server?.mode === 'own' ? server : resources.use(await reservePort());
+      slots.push({
+        service,
+        server,
+        port,
+        data: join(shown, service.name),
+        folder: join(folder, service.name),
+      });
     }
     const user = await findServiceUser(options);
-    return new Services(options, resources.move(), slots, user);
+    return new Services({ ...options, plan: { ...options.plan, env } }, resources.move(), slots, user);
+  }
+
+  /** The plan with the real addresses of the servers in its variables, and their clients on its path. */
+  get plan(): EnvironmentPlan {
+    const { plan, isolation } = this.#options;
+    if (this.#slots.every(({ server }) => server === undefined)) return plan;
+    const env = { ...plan.env };
+    for (const name of isolation.ownNetwork ? ['NO_PROXY', 'no_proxy'] : [])
+      env[name] = [env[name] ?? isolation.proxyVariables[name], ...serverHosts(plan)].join(',');
+    return { ...plan, env, path: [...plan.path, `{home}/${CLIENTS}`] };
+  }
+
+  /** Replaces the host names of the servers in a shell line, where the run cannot have these names. */
+  withHosts(line: string): string {
+    const { plan, isolation } = this.#options;
+    return isolation.ownNetwork ? line : replaceHosts(line, serverHosts(plan));
   }
 
   /** The values of `{NAME.port}` and `{NAME.data}`. */
@@ -88,7 +129,51 @@ export class Services implements AsyncDisposable {
 
   /** PostgreSQL names its first role after the user that runs it, and its clients log in with the name of their own user. */
   get clientVariables(): Variables {
-    return this.#user === undefined ? {} : { PGUSER: this.#user.name };
+    const ofServers = this.#slots
+      .toReversed()
+      .flatMap(({ service, server, port, data }) =>
+        Object.entries(
+          (service.server && server?.kind.clientVariables?.(service.server, { port, data })) ?? {},
+        ),
+      );
+    return { ...(this.#user && { PGUSER: this.#user.name }), ...Object.fromEntries(ofServers) };
+  }
+
+  /** Takes the ports of the servers, and installs their packages and clients. A failure is in the steps of the result. */
+  async equip(tooled: TooledCheckout, tools: Tools): Promise<TooledCheckout> {
+    const toolSteps = [...tooled.toolSteps];
+    const readableFolders = [...tooled.readableFolders];
+    // With the same order in all processes, no two wait for each other.
+    for (const slot of this.#slots.toSorted((a, b) => (a.server?.port ?? 0) - (b.server?.port ?? 0))) {
+      const problem = await this.#takeAddress(slot);
+      if (problem === undefined) continue;
+      const described = this.#describe(slot, tooled);
+      const result = await showCommand(tooled.display, described, () =>
+        Promise.resolve(resultOf(1, problem)),
+      );
+      return { ...tooled, toolSteps: [...toolSteps, stepOf(described, result)] };
+    }
+    // The clients belong to the first server of a kind, so it writes them last.
+    for (const slot of this.#slots.toReversed()) {
+      const { prefix, steps } = await tools.provideApart(
+        slot.service.tools ?? [],
+        tooled.commands,
+        tooled.display,
+      );
+      toolSteps.push(
+        ...steps
+          .filter(({ status }) => status === 'failed')
+          .map((step) => ({ ...step, name: `service ${slot.service.name}` })),
+      );
+      if (prefix === undefined) continue;
+      slot.prefix = prefix;
+      readableFolders.push(prefix.folder);
+      for (const [name, line] of Object.entries(slot.server?.kind.clients ?? {})) {
+        const script = `#!/bin/sh\nexec ${shellWord(prefix.folder)}/bin/${this.#fill(line, slot, tooled)} "$@"\n`;
+        await tooled.isolation.files.write(join(tooled.home, CLIENTS, name), script, { mode: 0o755 });
+      }
+    }
+    return { ...tooled, toolSteps, readableFolders };
   }
 
   /** Starts each service that does not run, with an empty data folder. A failure ends the list. */
@@ -125,6 +210,22 @@ export class Services implements AsyncDisposable {
     await Promise.all(this.#slots.map(async ({ started }) => await started?.command.stop()));
   }
 
+  /** Returns a text when the tests would not reach this server. */
+  async #takeAddress({ service: { name }, server, port }: Slot): Promise<string | undefined> {
+    if (server?.mode === 'taken') return describePortProblem(name, server.port, 'taken');
+    if (server?.mode !== 'shared') return undefined;
+    const claim = await claimPort(server.port, port, this.#options);
+    if (typeof claim === 'string') return describePortProblem(name, server.port, claim);
+    this.#resources.use(claim);
+    return server.lostHost && (await findHostProblem(name, server.lostHost));
+  }
+
+  #describe(slot: Slot, tooled: TooledCheckout): Pick<Step, 'name' | 'run' | 'isGuessed'> {
+    const { service, server } = slot;
+    const run = server ? `start ${server.description}` : this.#fill(service.run, slot, tooled);
+    return { name: `service ${service.name}`, run, isGuessed: false };
+  }
+
   async #start(slot: Slot, tooled: TooledCheckout): Promise<Step> {
     const { service, folder } = slot;
     const { files } = tooled.isolation.sandboxOf(folder);
@@ -136,13 +237,10 @@ export class Services implements AsyncDisposable {
     await files.makeFolder(folder);
     await files.link(dirname(slot.data), dirname(folder)).catch(() => undefined);
     if (this.#user !== undefined) await chown(folder, this.#user.uid, this.#user.gid);
-    const described = {
-      name: `service ${service.name}`,
-      run: this.#fill(service.run, slot, tooled),
-      isGuessed: false,
-    };
+    const described = this.#describe(slot, tooled);
+    const line = this.#fill(service.run, slot, tooled);
     await using failed = new AsyncDisposableStack();
-    const command = failed.use(new Command(described.run, this.#asServiceUser(tooled.commands)));
+    const command = failed.use(new Command(line, this.#asServiceUser(serviceContext(slot, tooled))));
     command.endWithParent();
     void command.exited.then((exitCode) => {
       if (!failed.disposed || slot.started?.command === command) slot.exitCode = exitCode;
@@ -189,7 +287,11 @@ export class Services implements AsyncDisposable {
       const isOpen = await tooled.isolation.sandboxOf(tooled.home).accepts(slot.port);
       return resultOf(isOpen ? 0 : 1, '');
     }
-    return await runCommand(this.#fill(ready, slot, tooled), tooled.commands, READY_COMMAND_TIMEOUT_MS);
+    return await runCommand(
+      this.#fill(ready, slot, tooled),
+      serviceContext(slot, tooled),
+      READY_COMMAND_TIMEOUT_MS,
+    );
   }
 
   async #hasEnded(slot: Slot, tooled: TooledCheckout): Promise<boolean> {
@@ -197,8 +299,11 @@ export class Services implements AsyncDisposable {
     return slot.exitCode !== 0 || (await this.#askReady(slot, tooled)).exitCode !== 0;
   }
 
-  #fill(line: string, { port, data }: Slot, { checkout, home }: TooledCheckout): string {
-    return fillPlaceholders(line, { ...this.values, port: String(port), data, checkout, home });
+  #fill(line: string, { port, data, server }: Slot, { checkout, home }: TooledCheckout): string {
+    const values = { ...this.values, port: String(port), data, checkout, home };
+    return server
+      ? fillPlaceholders(line, { ...values, node: shellWord(process.execPath) })
+      : fillPlaceholders(this.withHosts(line), values);
   }
 
   #asServiceUser(context: CommandContext): CommandContext {
@@ -206,4 +311,12 @@ export class Services implements AsyncDisposable {
     const { name, launcher } = this.#user;
     return { ...context, launcher, environment: { ...context.environment, USER: name, LOGNAME: name } };
   }
+}
+
+/** As in a container, a server gets neither the variables nor the programs of the repository. */
+function serviceContext({ prefix }: Slot, { commands, home, isolation }: TooledCheckout): CommandContext {
+  if (prefix === undefined) return commands;
+  const base = toolEnvironment(home, isolation);
+  const PATH = [...prefix.path, base['PATH']].join(':');
+  return { ...commands, environment: { ...base, ...prefix.variables, PATH, LC_ALL: 'C' } };
 }

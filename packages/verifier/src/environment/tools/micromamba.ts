@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { existsSync } from 'node:fs';
-import { activationDefaults } from '@whoosh/ecosystems';
+import { activationDefaults, packageName } from '@whoosh/ecosystems';
+import { libraryActivation } from '@whoosh/ecosystems/servers';
 import * as z from 'zod';
 import { type Files } from '../../isolation/files.ts';
 import { type Activation, type Variables } from '../domain/variables.ts';
@@ -29,8 +30,8 @@ const NOT_ACTIVATED =
   /^(?:_\w*|PATH|PWD|OLDPWD|SHLVL|PS1|CI|WHOOSH_\w+|MAMBA_\w+|CONDA_(?!BUILD_|TOOLCHAIN_)\w+)$/;
 
 const ACTIVATE = `_node=$0 _file=$1; set --
-for _script in "$CONDA_PREFIX"/etc/conda/activate.d/*.sh; do [ ! -f "$_script" ] || . "$_script"; done
-exec "$_node" -e 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))' "$_file"`;
+for _script in "$CONDA_PREFIX"/etc/conda/activate.d/*.sh; do [ ! -f "$_script" ] || . "$_script"; done`;
+const SAVE_VARIABLES = `exec "$_node" -e 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))' "$_file"`;
 
 type Options = Pick<EnvironmentOptions, 'run' | 'isolation' | 'signal' | 'timeoutMs'>;
 
@@ -70,7 +71,7 @@ export class Micromamba {
   }
 
   /** Runs the activation scripts of the packages, and returns what they change. `micromamba run` can fail at this without an error. */
-  async activate(prefix: string): Promise<Activation | CommandResult> {
+  async activate(prefix: string, specs: readonly string[]): Promise<Activation | CommandResult> {
     const file = join(this.#folder, 'activated.json');
     const variables = { CONDA_PREFIX: prefix, PATH: `${prefix}/bin:${this.#environment['PATH']}` };
     const declared = join(prefix, 'etc/conda/env_vars.d');
@@ -78,7 +79,8 @@ export class Micromamba {
       Object.assign(variables, await readVariables(this.#files, join(declared, name)));
     }
     const shell = findProgram('bash', variables.PATH) ?? '/bin/sh';
-    const result = await this.#run([shell, '-c', ACTIVATE, process.execPath, file], variables);
+    const script = [ACTIVATE, libraryActivation(specs.map(packageName)), SAVE_VARIABLES].join('\n');
+    const result = await this.#run([shell, '-c', script, process.execPath, file], variables);
     if (result.exitCode !== 0) return result;
     const activated = await readVariables(this.#files, file);
     const changed = Object.entries(activated).filter(

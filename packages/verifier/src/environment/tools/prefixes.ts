@@ -47,7 +47,7 @@ export class Prefixes implements Disposable {
       await deleteFolder(folder);
       const activation = await inSandbox(this.#options, [downloads, folder], async () => {
         const created = await micromamba.create(folder, specs, false);
-        return created.exitCode === 0 ? await micromamba.activate(folder) : created;
+        return created.exitCode === 0 ? await micromamba.activate(folder, specs) : created;
       });
       if (isOwn) await deleteFolder(downloads);
       if ('exitCode' in activation) {

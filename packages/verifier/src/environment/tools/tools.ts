@@ -53,6 +53,15 @@ export class Tools implements Disposable {
     return { ...provided, steps, homes };
   }
 
+  /** Installs packages into a folder of their own, so that they neither conflict with the tools of the project nor hide them. */
+  provideApart(specs: readonly string[], context: CommandContext, display: Display): Promise<ProvidedTools> {
+    return this.#provide(
+      specs.map((spec) => ({ spec, isGuessed: false })),
+      context,
+      display,
+    );
+  }
+
   async #provide(tools: readonly Tool[], context: CommandContext, display: Display): Promise<ProvidedTools> {
     let provided: ProvidedTools = { prefix: undefined, specs: [], steps: [] };
     let needed: readonly Tool[] = [];

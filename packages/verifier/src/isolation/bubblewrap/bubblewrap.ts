@@ -13,6 +13,8 @@ import { type MachineFiles } from './machine-files.ts';
 
 const PRLIMIT = '/usr/bin/prlimit';
 const OUTSIDE_SOCKET = '/run/whoosh.sock';
+/** MongoDB's memory allocator aborts without this list of processor numbers. */
+const PROCESSORS = '/sys/devices/system/cpu/possible';
 const END_POLL_MS = 2;
 const END_TIMEOUT_MS = 30_000;
 
@@ -58,11 +60,11 @@ function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFi
   };
 }
 
-function createMounts({ folder, socket, readable, writable, login }: SandboxFiles): Mount[] {
+function createMounts({ folder, socket, readable, writable, login, hosts = [] }: SandboxFiles): Mount[] {
   const etc = Object.entries({
     passwd: `${USER.name}:x:${USER.id}:${USER.id}::${writable[0]}/home:/bin/sh\n`,
     group: `${USER.name}:x:${USER.id}:\n`,
-    hosts: '127.0.0.1 localhost\n::1 localhost\n',
+    hosts: ['localhost', ...hosts].map((name) => `127.0.0.1 ${name}\n::1 ${name}\n`).join(''),
   });
   const empty = Object.entries({
     tmp: '/tmp',
@@ -73,7 +75,7 @@ function createMounts({ folder, socket, readable, writable, login }: SandboxFile
   for (const [name] of empty) mkdirSync(join(folder, name));
   for (const [name, text] of etc) writeFileSync(join(folder, name), text);
   return [
-    ...readable.map((path): Mount => ({ path, access: 'read' })),
+    ...[PROCESSORS, ...readable].map((path): Mount => ({ path, access: 'read' })),
     ...etc.map(([name]): Mount => ({ path: `/etc/${name}`, access: 'read', source: join(folder, name) })),
     ...empty.map(([name, path]): Mount => ({ path, access: 'write', source: join(folder, name) })),
     { path: OUTSIDE_SOCKET, access: 'read', source: socket },

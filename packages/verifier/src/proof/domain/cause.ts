@@ -53,6 +53,7 @@ export function findProofCause(
     return (
       result.cause === 'incomplete' ||
       (isObstructed && verdict === 'unknown' && finding === undefined) ||
+      (result.cause === 'docker' && (verdict === 'unknown' || !result.tests?.passed)) ||
       isSetupProblem(result)
     );
   });
