@@ -100,12 +100,21 @@ interface Result {
   readonly status: (typeof CHECK_STATUSES)[number];
   readonly cause?: CheckCause | undefined;
   readonly has_no_tests?: boolean | undefined;
+  readonly is_not_needed?: boolean | undefined;
 }
 
-/** Returns undefined for a check with a verdict, and when an agent of an earlier release names no cause. */
-export function causeOf({ status, cause, has_no_tests: hasNoTests }: Result): CheckCause | undefined {
+export const NOT_NEEDED = 'not needed for the changed files';
+
+/** A check that no changed file concerns has neither passed nor left a gap. */
+export function isNeeded(check: Result): boolean {
+  return check.is_not_needed !== true;
+}
+
+/** Returns undefined for a check with a verdict or without need, and when an agent of an earlier release names no cause. */
+export function causeOf(check: Result): CheckCause | undefined {
+  const { status, cause, has_no_tests: hasNoTests } = check;
   if (status === 'passed' && hasNoTests === true) return 'no_tests';
-  return status === 'could_not_run' ? cause : undefined;
+  return status === 'could_not_run' && isNeeded(check) ? cause : undefined;
 }
 
 function hasScope(check: Result, scope: CauseRule['scope']): boolean {
@@ -125,7 +134,7 @@ export function lacksCheck(check: Result): boolean {
 
 /** Whether a check exists, and has no verdict. */
 export function isUndecided(check: Result): boolean {
-  return check.status === 'could_not_run' && !lacksCheck(check);
+  return check.status === 'could_not_run' && isNeeded(check) && !lacksCheck(check);
 }
 
 /** Whether the result keeps a pull request from becoming ready and from being merged. */

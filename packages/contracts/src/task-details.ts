@@ -77,7 +77,7 @@ export const TaskEvidence = z.object({
       verdict: z
         .enum(['passed', 'failed', 'unknown', 'none'])
         .describe(
-          '`unknown`: a check has not run or proves nothing. `none`: the repository defines no checks',
+          '`unknown`: a check has not run or proves nothing. `none`: the repository defines no checks, or the change needs none',
         ),
       items: z.array(CheckResult),
     })

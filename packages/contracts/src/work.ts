@@ -100,6 +100,12 @@ export const CheckResult = z.object({
     .boolean()
     .optional()
     .describe('True when its runner has found no test. Then it is not checked'),
+  is_not_needed: z
+    .boolean()
+    .optional()
+    .describe(
+      'True when it has not run, because no changed file concerns it. Then `status` and `cause` do not count',
+    ),
 });
 export type CheckResult = z.infer<typeof CheckResult>;
 

@@ -1,6 +1,12 @@
 /** What a pull request says about the checks that the agent host has run: what a person can rely on, and what not. */
 import { type work } from '@whoosh/contracts';
-import { causeOf, CHECK_CAUSES, describeTests, isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import {
+  causeOf,
+  CHECK_CAUSES,
+  describeTests,
+  isSetupProblem,
+  isNeeded,
+} from '@whoosh/contracts/check-verdicts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeBlock, codeSpan, sanitizeLine } from './sanitize.ts';
 import { CELL, foldedSection, someOf, type Style } from './inline-text.ts';
@@ -8,7 +14,7 @@ import { CELL, foldedSection, someOf, type Style } from './inline-text.ts';
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */
 const DETAILS_CHARACTERS_MAX = 30_000;
 
-type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten';
+type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten' | 'not_needed';
 
 const LABELS: readonly (readonly [Kind, string])[] = [
   ['failed', 'Failed'],
@@ -17,6 +23,7 @@ const LABELS: readonly (readonly [Kind, string])[] = [
   ['no_tests', 'Not checked'],
   ['rewritten', 'Needs changes of tracked files, as on the base'],
   ['failed_before', 'Fails on the base in the same way'],
+  ['not_needed', 'Not needed for the changed files'],
 ];
 
 /** One line for each kind of result, the worst first. */
@@ -52,13 +59,15 @@ export function notCheckedLead(checks: readonly work.CheckResult[] = []): string
 /** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */
 export function checkDetails(checks: readonly work.CheckResult[]): string {
   const notPassed = LABELS.flatMap(([kind]) =>
-    checks.filter((check) => check.status !== 'passed' && kindOf(check) === kind),
+    checks.filter((check) => check.status !== 'passed' && isNeeded(check) && kindOf(check) === kind),
   );
   if (notPassed.length === 0) return '';
   return foldedSection('Output of the checks that did not pass', detailsOf(notPassed).join('\n\n'));
 }
 
-function kindOf({ status, has_no_tests: hasNoTests, has_rewritten: hasRewritten }: work.CheckResult): Kind {
+function kindOf(check: work.CheckResult): Kind {
+  const { status, has_no_tests: hasNoTests, has_rewritten: hasRewritten } = check;
+  if (!isNeeded(check)) return 'not_needed';
   if (status === 'failed_before' && hasRewritten === true) return 'rewritten';
   return status === 'passed' && hasNoTests === true ? 'no_tests' : status;
 }

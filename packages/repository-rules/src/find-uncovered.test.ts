@@ -51,7 +51,11 @@ test.each<[string, string[], Record<string, string>, string?]>([
   ],
   ['lib/a.rb', [], { Makefile: 'test:\n\trake\n', Gemfile: '' }],
 ])('a change of %s leaves %j without a check (%#)', (path, expected, files, reported = '') => {
-  const projects = plan(files).projects!.filter(({ checks }) => checks.length > 0);
+  // The checks of nested projects count as unable to run.
+  const { projects: all, checks } = plan(files);
+  const projects = all!.filter((it) =>
+    checks.some(({ name, nestedIn }) => !nestedIn && it.checks.includes(name)),
+  );
   const found = findUncovered({ projects, changed: [path], paths: Object.keys(files), reported });
   expect([...found.keys()]).toEqual(expected);
 });

@@ -2,9 +2,10 @@
  * Finds the changed source that no guessed check covers. A file belongs to the nearest folder with a manifest of its language. That project is
  * covered when it has a check, when it is a member of a project with a check, or when the output of the checks shows that they have entered it.
  */
-import { SOURCE_KINDS, type SourceKind } from '@whoosh/ecosystems';
+import { isListedFolder, SOURCE_KINDS, type SourceKind } from '@whoosh/ecosystems';
 import { type CheckedProject } from './plan.ts';
-import { mayHoldProduct } from './recognise/find-projects.ts';
+import { mayHoldProduct } from './recognise/project-folders.ts';
+import { fileName, foldersAbove, isWithin, parentFolder } from './recognise/repository-folder.ts';
 
 /** Matches `README.md`, `.editorconfig` and `testdata/a.json`. */
 const NO_SOURCE =
@@ -30,10 +31,11 @@ export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
       new Set(facts.paths.filter((path) => language.manifest.test(fileName(path))).map(parentFolder)),
     ]),
   );
+  const testFiles = facts.paths.filter((path) => TEST_FILE.test(path));
   const known = new Map<string, boolean>();
   const covers = (folder: string, language: SourceKind): boolean =>
     known.getOrInsertComputed(`${language.ending.source} ${folder}`, () =>
-      isCovered(folder, language, facts),
+      isCovered(folder, language, facts, testFiles),
     );
   const uncovered = new Map<string, string[]>();
   for (const path of facts.changed.filter((each) => !NO_SOURCE.test(each))) {
@@ -48,7 +50,7 @@ export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
     const isChecked =
       folder === undefined
         ? facts.projects.some(
-            (project) => isBelow(path, project.folder) && (own?.isEmbedded || hasLanguage(project, own)),
+            (project) => isWithin(path, project.folder) && (own?.isEmbedded || hasLanguage(project, own)),
           )
         : languagesIn(folder).some((language) => covers(folder, language));
     if (!isChecked) uncovered.getOrInsert(folder || top, []).push(path);
@@ -59,9 +61,10 @@ export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
 function isCovered(
   folder: string,
   language: SourceKind,
-  { projects, paths, reported }: CoverageFacts,
+  { projects, reported }: CoverageFacts,
+  testFiles: readonly string[],
 ): boolean {
-  const above = projects.filter((project) => isBelow(`${folder}/`, project.folder));
+  const above = projects.filter((project) => isWithin(folder, project.folder));
   if (
     above.some(
       (project) =>
@@ -69,12 +72,12 @@ function isCovered(
     )
   )
     return true;
-  const allTests = paths.filter((path) => language.ending.test(path) && TEST_FILE.test(path));
-  const tests = allTests.filter((path) => isBelow(path, folder));
+  const allTests = testFiles.filter((path) => language.ending.test(path));
+  const tests = allTests.filter((path) => isWithin(path, folder));
   return above.some((project) => {
     const prefix = project.folder && `${project.folder}/`;
     const inside = folder.slice(prefix.length);
-    const isMember = hasLanguage(project, language) && project.members.some((glob) => matches(inside, glob));
+    const isMember = hasLanguage(project, language) && isListedFolder(inside, project.members);
     const hasCommonTests = allTests.some((path) => path.startsWith(`${prefix}test`));
     if (isMember && (language.isCompiled || tests.length > 0 || hasCommonTests)) return true;
     // For example, npm prints a script such as `> cd client && npm test`, and pytest names `api/test_tax.py` as `api.test_tax`.
@@ -92,32 +95,4 @@ function isCovered(
 
 function hasLanguage({ extension }: CheckedProject, language: SourceKind | undefined): boolean {
   return extension === undefined || language?.ending.test(extension) === true;
-}
-
-/** Workspaces name their members as in `./packages/*` and `apps/**`. */
-function matches(folder: string, glob: string): boolean {
-  const [names, parts] = [folder.split('/'), glob.split('/').filter((part) => part !== '' && part !== '.')];
-  const end = parts.indexOf('**');
-  if (end === -1 && names.length !== parts.length) return false;
-  return names.slice(0, end === -1 ? undefined : end).every((name, index) => {
-    const [start = '', ...rest] = (parts[index] ?? '').split('*');
-    return rest.length === 0 ? name === start : name.startsWith(start) && name.endsWith(rest.at(-1) ?? '');
-  });
-}
-
-function isBelow(path: string, folder: string): boolean {
-  return folder === '' || path.startsWith(`${folder}/`);
-}
-
-function fileName(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
-}
-
-function parentFolder(path: string): string {
-  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
-}
-
-/** Returns the nearest folder first, and the root last. */
-function foldersAbove(path: string): string[] {
-  return path === '' ? [] : [parentFolder(path), ...foldersAbove(parentFolder(path))];
 }

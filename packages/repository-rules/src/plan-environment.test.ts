@@ -114,9 +114,11 @@ test('members of a workspace and a Makefile beside a known project add no check'
 });
 
 test('the plan says so when it leaves projects out', () => {
-  const files = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`s${index}/go.mod`, '']));
-  expect(checkNames(files)).toHaveLength(8);
-  expect(planOf(files).recognised).toContain('Only the first 8 of 10 projects are used.');
+  const files = Object.fromEntries(Array.from({ length: 202 }, (_, index) => [`s${100 + index}/go.mod`, '']));
+  expect(checkNames(files)).toHaveLength(40);
+  expect(planOf(files).recognised.join(' ')).toMatch(
+    /leaves out `s140`, .* for projects in `s300`, `s301`\./,
+  );
 });
 
 test('each step names the file that it comes from', () => {

@@ -1,4 +1,6 @@
 import { fetchesTools } from '@whoosh/ecosystems';
+import { pathList } from '@whoosh/stdx';
+import { chooseProjects } from './choose-projects.ts';
 import { type RulesFile } from './file/rules-file.ts';
 import {
   type Check,
@@ -12,8 +14,9 @@ import { planLinters } from './plan-linters.ts';
 import { planServices } from './plan-services.ts';
 import { listSources, withFile } from './plan-sources.ts';
 import { planTools } from './plan-tools.ts';
-import { findProjects, type FoundProject, PROJECTS_MAX } from './recognise/find-projects.ts';
-import { inFolder, RepositoryFolder } from './recognise/repository-folder.ts';
+import { findProjects, type FoundProject, isMemberOf, PROJECTS_MAX } from './recognise/find-projects.ts';
+import { FILES_READ_MAX, FOLDERS_MAX, projectFolders } from './recognise/project-folders.ts';
+import { inFolder, isWithin, RepositoryFolder } from './recognise/repository-folder.ts';
 import { readVersionFiles } from './recognise/version-files.ts';
 
 const NAME_CHARACTERS_MAX = 80;
@@ -29,7 +32,7 @@ export function planEnvironment(
   files: RepositoryFiles,
   today: string = '',
 ): EnvironmentPlan {
-  return planProjects(file, files, findProjects(files), today);
+  return planProjects(file, files, chooseProjects(file, findProjects(files)), today);
 }
 
 /** As `planEnvironment`, for these projects. */
@@ -46,27 +49,41 @@ export function planProjects(
   );
   const root = new RepositoryFolder(files, '');
   const linted = planLinters(file, root, projects, installed);
-  const folders = new Set([root, ...projects.map(({ folder }) => folder).filter(({ name }) => name !== '')]);
-  const pins = [...folders].map((folder) => readVersionFiles(folder, today));
+  const shared = projects.filter(({ isOnDemand }) => !isOnDemand);
+  const sharedInstalls = installed.filter(({ isOnDemand }) => !isOnDemand);
   const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
-  const { tools, recognised, sources } = planTools(file.tools, [
-    ...pins.flatMap((it) => it.tools),
-    ...projects.flatMap((project) => withFile(project, project.tools)),
-    ...projects.flatMap((project) =>
+  const pinsOf = (some: readonly FoundProject[]) =>
+    [...new Set([root, ...some.map(({ folder }) => folder).filter(({ name }) => name !== '')])].map(
+      (folder) => readVersionFiles(folder, today),
+    );
+  const needsOf = (some: readonly FoundProject[]) => [
+    ...pinsOf(some).flatMap((it) => it.tools),
+    ...some.flatMap((project) => withFile(project, project.tools)),
+    ...some.flatMap((project) =>
       installed.includes(project) || hasOwnTools ? [] : withFile(project, project.toolsOfOwnInstall ?? []),
     ),
+  ];
+  const { tools, recognised, sources } = planTools(file.tools, [
+    ...needsOf(shared),
+    ...needsOf(projects).map((need) => ({ ...need, isOptional: true })),
   ]);
   const planned = planServices(file.services);
-  const env = projects.flatMap((project) => Object.entries(project.env ?? {}));
-  const path = projects.flatMap(({ folder, path = [] }) => path.map((it) => folder.pathOf(it)));
+  const env = projects
+    .filter(({ isOnDemand, name }) => !isOnDemand || !shared.some((it) => it.name === name))
+    .flatMap((project) => Object.entries(project.env ?? {}));
+  const path = shared.flatMap(({ folder, path = [] }) => path.map((it) => folder.pathOf(it)));
   return {
     tools,
-    install: planInstall(file, projects, installed),
+    install: planInstall(file, shared, sharedInstalls),
     services: planned.services,
-    setup: planSetup(file, installed),
-    checks: file.checks?.map(declaredCheck) ?? linted.projects.flatMap(guessedChecks).toSorted(lintersLast),
+    setup: planSetup(file, sharedInstalls),
+    checks:
+      file.checks?.map(declaredCheck) ??
+      linted.projects
+        .flatMap((it) => guessedChecks(it, installOnDemand(file, it, installed)))
+        .toSorted(byRank),
     ...(file.checks === undefined &&
-      linted.projects.length > 0 && { projects: linted.projects.map(checkedProject) }),
+      linted.projects.length > 0 && { projects: linted.projects.map((it) => checkedProject(it, found)) }),
     env: { ...Object.fromEntries(env.filter(([name]) => !file.secrets.includes(name))), ...file.env },
     path: file.path?.length === 0 ? [] : [...new Set([...(file.path ?? []), ...path])],
     secrets: file.secrets,
@@ -81,12 +98,14 @@ export function planProjects(
         ),
       ),
       ...linted.recognised,
-      ...(found.length > PROJECTS_MAX
-        ? [`Only the first ${PROJECTS_MAX} of ${found.length} projects are used.`]
-        : []),
+      ...(file.checks === undefined ? describeLimits(found, files) : []),
       ...recognised,
       ...planned.recognised,
-      ...(file.tools === undefined ? pins.flatMap((it) => it.notices).slice(0, NOTICES_MAX) : []),
+      ...(file.tools === undefined
+        ? pinsOf(projects)
+            .flatMap((it) => it.notices)
+            .slice(0, NOTICES_MAX)
+        : []),
     ],
   };
 }
@@ -127,16 +146,28 @@ function planSetup({ setup }: RulesFile, installed: readonly FoundProject[]): Co
   };
 }
 
+function installOnDemand(
+  { setup }: RulesFile,
+  project: FoundProject,
+  installed: readonly FoundProject[],
+): string {
+  const own = installed.filter(
+    (it) => it.isOnDemand && (isMemberOf(project, it) || (project.isNested && it.folder === project.folder)),
+  );
+  return joinSteps(own, (it) => [...(it.install?.steps ?? []), ...(setup === false ? [] : (it.setup ?? []))]);
+}
+
+/** After the failure of one project the others go on, and the line fails at its end. */
 function joinSteps(
   projects: readonly FoundProject[],
   stepsOf: (project: FoundProject) => readonly string[] | undefined,
 ): string {
-  return projects
-    .flatMap((project) => {
-      const steps = stepsOf(project) ?? [];
-      return steps.length === 0 ? [] : [inFolder(project.folder, steps.join(' && '))];
-    })
-    .join(' && ');
+  const lines = projects.flatMap((project) => {
+    const steps = stepsOf(project) ?? [];
+    return steps.length === 0 ? [] : [inFolder(project.folder, steps.join(' && '))];
+  });
+  if (lines.length < 2) return lines.join('');
+  return `{ failed=0; ${lines.map((line) => `${line} || failed=1; `).join('')}test $failed = 0; }`;
 }
 
 function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
@@ -149,24 +180,52 @@ function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
   return { name, run: check, reports: [], isGuessed: false };
 }
 
-function guessedChecks({ folder, checks }: FoundProject): Check[] {
+function guessedChecks({ folder, checks, isNested, paths }: FoundProject, prepare: string = ''): Check[] {
   return checks.map(({ name, run, reports = [], isLinter }) => ({
     name: folder.name === '' ? name : `${name} (${folder.name})`,
     run: inFolder(folder, run),
     reports: reports.map((pattern) => folder.pathOf(pattern)),
     isGuessed: true,
     ...(isLinter && { isLinter }),
+    ...(isNested && { nestedIn: folder.name }),
+    ...(paths && { paths }),
+    ...(prepare !== '' && { prepare }),
   }));
 }
 
-function checkedProject(project: FoundProject): CheckedProject {
-  const { folder, extension, members = [] } = project;
+/** A project below that needs checks of its own is not covered as a member. */
+function checkedProject(project: FoundProject, found: readonly FoundProject[]): CheckedProject {
+  const { folder, extension } = project;
+  const apart = found.filter(
+    (it) => it.extension === extension && it.folder !== folder && isWithin(it.folder.name, folder.name),
+  );
+  const members = [
+    ...(project.members ?? []),
+    ...apart.map((it) => `!${it.folder.name.slice(folder.pathOf('').length)}`),
+  ];
   return { folder: folder.name, extension, members, checks: guessedChecks(project).map(({ name }) => name) };
 }
 
 /** To repeat a check on the base, the verifier also runs all checks before it. */
-function lintersLast(one: Check, other: Check): number {
-  return Number(one.isLinter ?? false) - Number(other.isLinter ?? false);
+function byRank(one: Check, other: Check): number {
+  const rank = ({ isLinter, nestedIn }: Check): number =>
+    (nestedIn === undefined ? 0 : 2) + (isLinter ? 1 : 0);
+  return rank(one) - rank(other);
+}
+
+function describeLimits(found: readonly FoundProject[], files: RepositoryFiles): string[] {
+  const unused = found.slice(PROJECTS_MAX).map(({ folder }) => folder.name);
+  const { unread } = projectFolders(files);
+  return [
+    ...(unused.length > 0
+      ? [`WHOOSH checks at most ${PROJECTS_MAX} projects, and leaves out ${pathList(unused)}.`]
+      : []),
+    ...(unread.length > 0
+      ? [
+          `WHOOSH reads at most ${FILES_READ_MAX} files in ${FOLDERS_MAX} folders, and has not looked for projects in ${pathList(unread)}.`,
+        ]
+      : []),
+  ];
 }
 
 function describe(project: FoundProject, file: RulesFile, isInstalled: boolean): string[] {

@@ -26,7 +26,11 @@ export function planLinters(
   const folders = new Map([root, ...projects.map(({ folder }) => folder)].map((it) => [it.name, it]));
   const added = new Map<string, { readonly project: FoundProject; readonly check: ProjectCheck }>();
   const notRun = new Map<string, Linter>();
-  for (const linter of [...findLinters(root, [...folders.values()]), ...ofManifests]) {
+  const linters = [...findLinters(root, [...folders.values()]), ...ofManifests];
+  // The linters of nested projects must not use up the limit.
+  const rank = ({ folder }: Linter) =>
+    Number(projects.some((it) => it.isNested && it.folder.name === folder));
+  for (const linter of linters.toSorted((a, b) => rank(a) - rank(b))) {
     const { command, folder, standsAlone } = linter;
     const lines = projects
       .filter((project) => project.folder.name === folder && LINT_RULES.isPlain(command))

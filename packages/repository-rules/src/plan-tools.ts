@@ -11,7 +11,7 @@ import { type StepSource, type Tool } from './plan.ts';
  */
 export function planTools(
   declared: RulesFile['tools'],
-  wanted: readonly ToolNeed[],
+  wanted: readonly (ToolNeed & Pick<Tool, 'isOptional'>)[],
 ): {
   readonly tools: readonly Tool[];
   readonly recognised: readonly string[];
@@ -28,8 +28,12 @@ export function planTools(
   });
   const needs = [
     ...wanted,
-    ...wanted.flatMap(({ spec, file }) =>
-      (programNamed(packageName(spec))?.companions ?? []).map((it) => ({ ...it, ...(file && { file }) })),
+    ...wanted.flatMap(({ spec, file, isOptional }) =>
+      (programNamed(packageName(spec))?.companions ?? []).map((it) => ({
+        ...it,
+        ...(file && { file }),
+        ...(isOptional && { isOptional }),
+      })),
     ),
   ];
   const names = [...own, ...needs].map(({ spec, homeVariable }) => homeVariable ?? packageName(spec));

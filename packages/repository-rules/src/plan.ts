@@ -16,6 +16,8 @@ export interface Tool {
   readonly probe?: string;
   /** With this variable, the tool is installed apart from the other tools, which may include another version of it. This variable names its folder, and `PATH` does not. */
   readonly homeVariable?: string;
+  /** Only checks with `nestedIn` need it, so the others lack nothing when it cannot be installed. */
+  readonly isOptional?: boolean;
 }
 
 export interface Install extends Command {
@@ -43,6 +45,10 @@ export interface Check extends Command {
   readonly isLinter?: boolean;
   /** Glob patterns from the root. A pattern with `!` excludes, and the last match counts. A change of other files does not need this check. */
   readonly paths?: readonly string[];
+  /** The folder of its project, when WHOOSH has found that beside the main projects. A check that cannot run there blocks only changes of this folder. */
+  readonly nestedIn?: string;
+  /** A shell line that installs its project. It runs once in a checkout, before the first check that has it. */
+  readonly prepare?: string;
 }
 
 /** The part of a repository that some guessed checks cover. */

@@ -59,11 +59,19 @@ export async function verifyChange(verifier: Verifier, request: VerifyRequest): 
   const { repository, checks, all, background } = verifier;
   const { order, areNew = false, proof: wanted } = request;
   const commits = { base: request.base, head: request.head };
-  const meanwhile = wanted && !areNew ? startEarly({ repository, commits, all }) : undefined;
-  const { results, notices, head } = await checks.run({ ...commits, order, meanwhile }, background);
+  const meanwhile = wanted && !areNew ? startEarly({ repository, commits }) : undefined;
+  const required = wanted?.failing?.check;
+  const { results, notices, head, needed } = await checks.run(
+    { ...commits, order, required, meanwhile },
+    background,
+  );
   if (wanted === undefined) return { checks: results, proof: undefined, notices, run: head };
   const change = await readChange(repository, commits, { lines: all.map(({ run }) => run), head, areNew });
-  const findings = await runProof({ ...verifier, commits, change, head, areNew }, results, wanted);
+  const findings = await runProof(
+    { ...verifier, all: needed, commits, change, head, areNew },
+    results,
+    wanted,
+  );
   const proof = describeProof(findings, 'kind' in wanted ? wanted : kindOf(change, wanted, []), {
     change,
     checks: all,

@@ -1,6 +1,6 @@
 /** A task for the terminal. */
 import type { taskDetails, tasks } from '@whoosh/contracts';
-import { causeOf, CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
+import { causeOf, CHECK_CAUSES, NOT_NEEDED } from '@whoosh/contracts/check-verdicts';
 import { taskWord, timeParts } from '@whoosh/contracts/words';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
@@ -72,6 +72,7 @@ function evidenceFields({ head, checks, proof, review, notices }: taskDetails.Ta
     commit === null || commit === head ? '' : `, on the earlier commit ${commit.slice(0, 7)}`;
   const each = checks?.items
     .map((check) => {
+      if (check.is_not_needed) return `${check.name}: ${NOT_NEEDED}`;
       const cause = causeOf(check);
       return `${check.name}: ${cause ? `not checked, because ${CHECK_CAUSES[cause].reason}` : words(check.status)}`;
     })

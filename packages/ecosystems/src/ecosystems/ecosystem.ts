@@ -46,6 +46,8 @@ export interface SourceFacts {
   readonly isEmbedded?: boolean;
   /** The checks of a workspace build each member, also one without tests. */
   readonly isCompiled?: boolean;
+  /** Code with this text can import from any folder, without a relative path. */
+  readonly searchPath?: string;
 }
 
 /** The files in a checkout. A list has names, in which `*` stands for any text without a slash. */

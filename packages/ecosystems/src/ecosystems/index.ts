@@ -1,5 +1,6 @@
 export { type ScriptManifest } from './build-format.ts';
 export { keysAt, textAt, textsAt, valueAt } from './common/parsed-data.ts';
+export { isListedFolder, resolvePath } from './common/patterns.ts';
 export { type Folder, type Linter, type Project, type ProjectCheck } from './common/project.ts';
 export { commandsOf, quote } from './common/shell.ts';
 export { anyVersion, pinnedVersion, printVersion, type Program, type ToolNeed } from './common/tool-needs.ts';

@@ -47,7 +47,8 @@ function guessedKeys(
     setup: withInstall ? setup?.run : undefined,
     env: plan.env,
     path: plan.path,
-    checks: plan.checks.map(({ name, run, reports, paths }) => {
+    checks: plan.checks.map(({ name, run: line, reports, paths, prepare }) => {
+      const run = prepare === undefined ? line : `${prepare} && ${line}`;
       if (paths !== undefined)
         return { name, run, ...(reports.length > 0 && { report: reports }), paths: [...paths] };
       if (reports.length > 0) return { name, run, report: reports };

@@ -61,7 +61,11 @@ describe('Node.js', () => {
   });
 
   test('a workspace without a test script runs those of its members', () => {
-    const files = { ...manifest({ workspaces: ['*'] }), 'core/a.test.ts': '' };
+    const files = {
+      ...manifest({ workspaces: ['*'] }),
+      'core/a.test.ts': '',
+      'core/package.json': { scripts: { test: 'jest' } },
+    };
     expect(checksOf(files)).toEqual(['npm test --workspaces --if-present']);
     expect(planOf(files).install?.key).toContain('**/package.json');
   });

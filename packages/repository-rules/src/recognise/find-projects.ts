@@ -1,15 +1,17 @@
 import {
   type Ecosystem,
   type Folder,
-  isPackageFolder,
+  isListedFolder,
   LINT_RULES,
   type Project,
   RECOGNISED,
 } from '@whoosh/ecosystems';
 import { type RepositoryFiles } from '../plan.ts';
-import { WORKFLOWS } from './find-linters.ts';
-import { RepositoryFolder } from './repository-folder.ts';
-import { VERSION_FILES } from './version-files.ts';
+import { projectFolders } from './project-folders.ts';
+import { concernedPaths } from './project-paths.ts';
+import { isWithin } from './repository-folder.ts';
+
+export { filesToRead } from './project-folders.ts';
 
 const BUILD_TOOLS = RECOGNISED.filter(({ recogniser }) => recogniser.isFallback);
 /** In each language, the first ecosystem that recognises a folder counts. */
@@ -20,54 +22,115 @@ const LANGUAGES = [
   ).values(),
 ];
 
-const FILES_READ_MAX = 150;
-const FOLDERS_MAX = 30;
-export const PROJECTS_MAX = 8;
-
-/** The name becomes a part of commands, glob patterns and Markdown. */
-const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_. -]{0,99}$/u;
-const NOT_THE_PRODUCT =
-  /^(docs?|documentation|website|site|examples?|samples?|demos?|playground|bench(es|marks?)?|perf|fuzz(ing)?|e2e|(.*[-_])?tests?|testdata|fixtures|templates?|scripts?|tools|ci|contrib|vendor|deps|external|(third|3rd)[-_]?party|dist|build)$/i;
+export const PROJECTS_MAX = 40;
+/** Each checkout installs at most so many projects. */
+export const MAIN_PROJECTS_MAX = 8;
 
 export interface FoundProject extends Project {
   /** The name of its ecosystem. */
   readonly name: string;
   readonly folder: Folder;
+  /** A member has this. The project of its workspace installs it. */
+  readonly workspace?: Folder;
+  /** True unless it is a main project. See `Check.nestedIn`. */
+  readonly isNested?: boolean;
+  /** The `paths` of its checks. */
+  readonly paths?: readonly string[] | undefined;
+  /** It is installed only before its own checks. */
+  readonly isOnDemand?: boolean;
 }
 
-/** The files whose texts `planEnvironment` needs. */
-export function filesToRead(paths: readonly string[]): readonly string[] {
-  const patterns = [WORKFLOWS, ...RECOGNISED.map(({ recogniser }) => recogniser.reads)];
-  const wanted = foldersOf({ paths, texts: new Map() }).flatMap((folder) =>
-    folder.paths
-      .filter((path) => VERSION_FILES.includes(path) || patterns.some((it) => it.test(path)))
-      .map((path) => folder.pathOf(path)),
-  );
-  const depth = (path: string): number => path.split('/').length;
-  return [...new Set(wanted)].toSorted((a, b) => depth(a) - depth(b)).slice(0, FILES_READ_MAX);
-}
-
-/** Finds the projects in the root, and one folder down for the languages that have no check in the root. */
+/**
+ * Finds the main projects, and then the nested ones. Main projects are in the root, and one folder down for the languages that have no check in
+ * the root. A member of a workspace is listed only when it needs a check of its own.
+ */
 export function findProjects(files: RepositoryFiles): readonly FoundProject[] {
-  const [root, ...below] = foldersOf(files);
-  const hasCheck = (project: Project): boolean => project.checks.length > 0;
-  const found = LANGUAGES.flatMap((ecosystems) => {
-    const inRoot = recogniseFirst(ecosystems, root);
-    if (inRoot.some(hasCheck)) return inRoot;
-    return [...inRoot, ...below.flatMap((folder) => recogniseFirst(ecosystems, folder))];
-  });
-  const addBuildTools = (folder: Folder): void => {
-    if (found.some((project) => project.folder === folder && hasCheck(project))) return;
-    found.push(...recogniseFirst(BUILD_TOOLS, folder));
-  };
-  addBuildTools(root);
-  const inRoot = found.filter((project) => project.folder === root);
-  if (!inRoot.some(hasCheck)) below.forEach(addBuildTools);
-  // Beside a main project, a folder without tests is not worth the risk that its install fails.
-  const others = found.filter(
-    (project) => project.folder !== root && (hasCheck(project) || !inRoot.some(hasCheck)),
+  const { folders } = projectFolders(files);
+  const groups = LANGUAGES.map((ecosystems) => findInLanguage(ecosystems, folders));
+  groups.push(findBuildTools(folders, groups.flat()));
+  const all = groups.flat();
+  const inRoot = all.filter(({ folder }) => folder.name === '');
+  const oneDown = groups
+    .filter((group) => !group.some((project) => inRoot.includes(project) && hasCheck(project)))
+    .flat()
+    .filter(({ folder, workspace }) => /^[^/]+$/.test(folder.name) && workspace === undefined)
+    // Beside a main project, a folder without tests is not worth the risk that its install fails.
+    .filter((project) => hasCheck(project) || !inRoot.some(hasCheck));
+  const main = [...inRoot, ...oneDown].slice(0, MAIN_PROJECTS_MAX);
+  // A project without tests can build the assets of another one in its folder.
+  const checked = new Set(
+    all.filter((it) => hasCheck(it) && !main.includes(it)).map(({ folder, workspace = folder }) => workspace),
   );
-  return [...inRoot, ...others];
+  const nested = all.filter((it) => !main.includes(it) && (hasCheck(it) || checked.has(it.folder)));
+  const pathsOf = concernedPaths(
+    all.filter(({ workspace }) => workspace === undefined),
+    files,
+  );
+  return [
+    ...main,
+    ...nested.map((project, index) => {
+      // The members of a workspace can import each other without saying so.
+      const whole = all.find((it) => isMemberOf(project, it)) ?? project;
+      return {
+        ...project,
+        isNested: true,
+        paths: main.includes(whole) || index >= PROJECTS_MAX ? undefined : pathsOf(whole),
+      };
+    }),
+  ];
+}
+
+export function hasCheck({ checks }: Project): boolean {
+  return checks.length > 0;
+}
+
+export function isMemberOf(member: FoundProject, { folder, name }: FoundProject): boolean {
+  return member.workspace === folder && member.name === name;
+}
+
+function findInLanguage(ecosystems: readonly Ecosystem[], folders: readonly Folder[]): FoundProject[] {
+  const found: FoundProject[] = [];
+  for (const folder of folders) {
+    const evidence = folder.paths.find(
+      (path) => !path.includes('/') && ecosystems.some(({ recogniser }) => recogniser.marker.test(path)),
+    );
+    const above = found.filter((it) => it.workspace === undefined && isWithin(folder.name, it.folder.name));
+    if (evidence === undefined && folder.name !== '') continue;
+    const member = above.flatMap((project) => asMember(project, folder, evidence ?? '')).at(-1);
+    const leave = above.findLast((it) => it.leaveWorkspace)?.leaveWorkspace;
+    if (member === undefined)
+      found.push(...recogniseFirst(ecosystems, folder).map((it) => outsideOfWorkspace(it, leave)));
+    else if (hasCheck(member)) found.push(member);
+  }
+  return found;
+}
+
+function asMember(project: FoundProject, folder: Folder, evidence: string): FoundProject[] {
+  const { name, extension, members = [], memberChecks, folder: workspace } = project;
+  const path = folder.name.slice(workspace.pathOf('').length);
+  const checks = memberChecks ? memberChecks(folder, path) : isListedFolder(path, members) && [];
+  return checks
+    ? [{ name, folder, workspace, evidence, tools: [], checks, ...(extension && { extension }) }]
+    : [];
+}
+
+function outsideOfWorkspace(project: FoundProject, leave: string | undefined): FoundProject {
+  if (leave === undefined || project.leaveWorkspace !== undefined) return project;
+  const { install, checks } = project;
+  return {
+    ...project,
+    install: install && { ...install, steps: [leave, ...install.steps] },
+    checks: checks.map((check) => ({ ...check, run: `${leave} && ${check.run}` })),
+  };
+}
+
+/** A build tool counts where no project in or above its folder has a check. */
+function findBuildTools(folders: readonly Folder[], others: readonly FoundProject[]): FoundProject[] {
+  const found: FoundProject[] = [];
+  for (const folder of folders)
+    if (![...others, ...found].some((it) => hasCheck(it) && isWithin(folder.name, it.folder.name)))
+      found.push(...recogniseFirst(BUILD_TOOLS, folder));
+  return found;
 }
 
 function recogniseFirst(ecosystems: readonly Ecosystem[], folder: Folder): FoundProject[] {
@@ -76,24 +139,4 @@ function recogniseFirst(ecosystems: readonly Ecosystem[], folder: Folder): Found
     if (project !== undefined) return [{ ...project, name, folder }];
   }
   return [];
-}
-
-function foldersOf(files: RepositoryFiles): [Folder, ...Folder[]] {
-  const names = [...new Set(files.paths.flatMap((path) => markedFolder(path) ?? []))]
-    .filter((name) => PLAIN_NAME.test(name) && mayHoldProduct(name))
-    .toSorted()
-    .slice(0, FOLDERS_MAX);
-  return [new RepositoryFolder(files, ''), ...names.map((name) => new RepositoryFolder(files, name))];
-}
-
-/** Returns the folder of a file that lies one folder down, and marks a project. */
-function markedFolder(path: string): string | undefined {
-  const [folder, name, deeper] = path.split('/');
-  if (name === undefined || deeper !== undefined) return undefined;
-  return RECOGNISED.some(({ recogniser }) => recogniser.marker.test(name)) ? folder : undefined;
-}
-
-/** Returns false for a folder such as `docs`, `examples` or `vendor`. */
-export function mayHoldProduct(name: string): boolean {
-  return !NOT_THE_PRODUCT.test(name) && !isPackageFolder(name);
 }

@@ -10,13 +10,13 @@ export class RepositoryFolder implements Folder {
   readonly paths: readonly string[];
   readonly #files: RepositoryFiles;
 
-  constructor(files: RepositoryFiles, name: string) {
+  /** @param paths its files, when the caller has them already */
+  constructor(files: RepositoryFiles, name: string, paths?: readonly string[]) {
     this.name = name;
     this.#files = files;
     const prefix = this.pathOf('');
-    this.paths = files.paths
-      .filter((path) => path.startsWith(prefix))
-      .map((path) => path.slice(prefix.length));
+    this.paths =
+      paths ?? files.paths.filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length));
   }
 
   pathOf(path: string): string {
@@ -59,4 +59,22 @@ function parseOrUndefined(parser: (text: string) => unknown, text: string): unkn
 
 export function inFolder({ name }: Folder, line: string): string {
   return name === '' ? line : `(cd ${quote(name)} && ${line})`;
+}
+
+/** Whether the path is that of the folder, or lies in it. */
+export function isWithin(path: string, folder: string): boolean {
+  return folder === '' || path === folder || path.startsWith(`${folder}/`);
+}
+
+export function fileName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+export function parentFolder(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+/** Returns the nearest folder first, and the root last. */
+export function foldersAbove(path: string): string[] {
+  return path === '' ? [] : [parentFolder(path), ...foldersAbove(parentFolder(path))];
 }

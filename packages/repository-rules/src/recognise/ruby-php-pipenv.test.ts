@@ -41,7 +41,7 @@ describe('Ruby', () => {
     const files = { ...FRONTEND, ...unit, ...rails, Gemfile: 'gem "jsbundling-rails"' };
     expect(checksOf(files)).toEqual(['bundle exec rails test']);
     expect(planOf(files).setup?.run).toMatch(
-      /^npm .* RAILS_ENV=test bundle exec rails db:create db:test:prepare javascript:build$/,
+      / npm .* RAILS_ENV=test bundle exec rails db:create db:test:prepare javascript:build /,
     );
   });
 });
@@ -81,7 +81,7 @@ describe('PHP', () => {
     };
     expect(checksOf(files)).toEqual(['vendor/bin/phpunit']);
     expect(planOf(files).setup?.run).toMatch(
-      /cp \.env\.example \.env && composer install .* key:generate --force && npm run build$/,
+      /cp \.env\.example \.env && composer install .* key:generate --force && npm run build /,
     );
   });
 });

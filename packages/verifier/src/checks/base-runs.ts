@@ -9,6 +9,8 @@ const LABEL = 'without the change and its tests';
 
 /** Gets the outcomes on a base commit: those that this verifier has seen, stored ones, or new ones. */
 export class BaseRuns {
+  /** The checks of the present change. No other check runs to build something for a wanted one. */
+  needed: readonly Check[];
   readonly #options: ChecksOptions;
   readonly #stored: StoredResults;
   readonly #early: EarlyRuns;
@@ -20,16 +22,17 @@ export class BaseRuns {
   #last: { readonly commit: string; readonly checks: readonly Check[]; readonly run: BaseRun } | undefined;
 
   constructor(options: ChecksOptions, stored: StoredResults, early: EarlyRuns) {
+    this.needed = options.plan.checks;
     this.#options = options;
     this.#stored = stored;
     this.#early = early;
   }
 
   /** Starts an early run, unless the outcomes are known. */
-  start(commit: string, checks: readonly Check[]): void {
+  start(commit: string, checks: readonly Check[], among: readonly Check[] = this.needed): void {
     if (!this.#early.isAllowed || this.#attempt?.commit === commit || checks.length === 0) return;
     const stop = new AbortController();
-    const ended = this.stop().then(() => this.#runEarly(commit, checks, stop.signal));
+    const ended = this.stop().then(() => this.#runEarly(commit, checks, among, stop.signal));
     this.#attempt = { commit, stop, ended };
   }
 
@@ -54,9 +57,9 @@ export class BaseRuns {
     background: BackgroundProcesses,
     endOtherRuns: () => Promise<void>,
   ): Promise<BaseRun> {
-    const { plan, signal, log } = this.#options;
+    const { signal, log } = this.#options;
     await endOtherRuns();
-    const checks = neededFor(plan.checks, failing);
+    const checks = this.#withBuilds(failing, this.needed);
     const processes = await background.countBackground();
     try {
       const run = await runChecks(this.#options, { commit, checks, label: LABEL }, background);
@@ -87,21 +90,32 @@ export class BaseRuns {
   }
 
   /** An early run counts only if it passes. Other work can cause a failure, and that would excuse the same failure with the change. */
-  async #runEarly(commit: string, wanted: readonly Check[], stop: AbortSignal): Promise<void> {
+  async #runEarly(
+    commit: string,
+    wanted: readonly Check[],
+    among: readonly Check[],
+    stop: AbortSignal,
+  ): Promise<void> {
     if ((await this.#find(commit, wanted)) !== undefined) return;
-    const checks = neededFor(this.#options.plan.checks, wanted);
+    const checks = this.#withBuilds(wanted, among);
     const run = await this.#early.run({ commit, checks, label: LABEL }, stop, `base ${commit}`);
     // A slot can be free later.
     if (run === undefined && this.#attempt?.stop.signal === stop) this.#attempt = undefined;
     if (run && hasPassed(run) && !this.#early.hasPortConflict(run)) await this.#keep(commit, checks, run);
   }
 
+  #withBuilds(wanted: readonly Check[], among: readonly Check[]): Check[] {
+    return neededFor(
+      this.#options.plan.checks.filter((check) => among.includes(check) || wanted.includes(check)),
+      wanted,
+    );
+  }
+
   async #find(commit: string, failing: readonly Check[]): Promise<BaseRun | undefined> {
-    const { plan } = this.#options;
     const last = this.#last;
     if (last?.commit === commit && failing.every((check) => last.checks.includes(check)))
       return { ...last.run, hasStoppedBackground: false };
-    const checks = failing.length > 0 ? failing : plan.checks.slice(0, 1);
+    const checks = failing.length > 0 ? failing : this.needed.slice(0, 1);
     const outcomes = await this.#stored.find(commit, checks);
     if (outcomes === undefined) return undefined;
     // What this verifier has seen is newer than what is stored.

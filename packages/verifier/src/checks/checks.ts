@@ -10,6 +10,7 @@ import { brokenSteps } from './domain/preparation.ts';
 import { neededFor } from './domain/static-checks.ts';
 import { checkResult, needsBase } from './domain/verdict.ts';
 import { EarlyRuns, hasPassed } from './early-runs.ts';
+import { findNeeded, notNeededResult } from './needed-checks.ts';
 import { runChecks } from './run-checks.ts';
 import { StoredResults } from './stored-results.ts';
 import {
@@ -23,7 +24,7 @@ import {
   type Meanwhile,
   type RunRequest,
 } from './types.ts';
-import { uncoveredResults } from './uncovered-code.ts';
+import { judgeCoverage } from './uncovered-code.ts';
 
 const REUSED =
   '[The same files have passed this check in an earlier run, so it did not run again. That run has printed:]';
@@ -51,15 +52,34 @@ class RepositoryChecks implements Checks {
   }
 
   async run(change: Change, background: BackgroundProcesses): Promise<CheckRun> {
+    const { repository, plan } = this.#options;
+    const isPartial = plan.projects !== undefined || plan.checks.some(({ paths }) => paths);
+    const changed = isPartial
+      ? (await repository.changes(change.base, change.head)).map(({ path }) => path)
+      : [];
+    const concerned = await findNeeded(repository, plan.checks, change.head, changed);
+    const needed = plan.checks.filter((check) => concerned.includes(check) || check.name === change.required);
+    this.#base.needed = needed;
+    const run = await this.#runNeeded(needed, change, background);
+    const paths = plan.projects === undefined ? [] : await repository.paths(change.head);
+    const judged = judgeCoverage(plan, { ...run, needed }, { changed, paths });
+    const others = plan.checks.filter((check) => !needed.includes(check));
+    return { ...judged, results: [...judged.results, ...others.map(notNeededResult)] };
+  }
+
+  async #runNeeded(
+    checks: readonly Check[],
+    change: Change,
+    background: BackgroundProcesses,
+  ): Promise<Omit<CheckRun, 'needed'>> {
     const { order, ...commits } = change;
-    const { checks } = this.#options.plan;
     if (checks.length === 0 && order === undefined)
       return { results: [], notices: [], hasStoppedBackground: false };
     const reused = order === undefined ? await this.#stored.findPassed(commits.head, checks) : undefined;
     const first = reused
       ? { run: reusedRun(reused), hasOverlapped: false }
-      : await this.#runOnHead(change, background);
-    const { head, base } = await this.#compare(commits, first.run, background);
+      : await this.#runOnHead(checks, change, background);
+    const { head, base } = await this.#compare(checks, commits, first.run, background);
     this.#hasFixedPort ||= head.hasStoppedBackground || base.hasStoppedBackground;
     const { results, notices, namedSteps } = judgeRuns(checks, head, base);
     const withFlakiness = (result: work.CheckResult): work.CheckResult => {
@@ -68,10 +88,9 @@ class RepositoryChecks implements Checks {
         ? { ...result, note: `${flakyNote(...flaky, first.hasOverlapped)} ${result.note ?? ''}`.trim() }
         : result;
     };
-    const { repository, plan } = this.#options;
-    const uncovered = await uncoveredResults(repository, plan, change, head, results);
+
     return {
-      results: [...results.map(withFlakiness), ...uncovered],
+      results: results.map(withFlakiness),
       notices: [...notices, ...changeNotices(head)],
       namedSteps,
       hasStoppedBackground: this.#hasFixedPort,
@@ -81,11 +100,11 @@ class RepositoryChecks implements Checks {
 
   /** Before the change gets the blame, the check fails twice with it, and the base runs now: a date or a server can break an unchanged base. */
   async #compare(
+    checks: readonly Check[],
     commits: Change,
     first: CommitRun,
     background: BackgroundProcesses,
   ): Promise<{ head: CommitRun; base: BaseRun }> {
-    const { checks } = this.#options.plan;
     const failing = [...first.outcomes].flatMap(([check, outcome]) =>
       needsBase(check, outcome) ? [check] : [],
     );
@@ -109,16 +128,20 @@ class RepositoryChecks implements Checks {
   }
 
   /** With `hasOverlapped`, another run was under way, and could use the same ports and files. */
-  async #runOnHead({ head: commit, order, meanwhile }: Change, background: BackgroundProcesses) {
-    const { plan, log } = this.#options;
+  async #runOnHead(
+    checks: readonly Check[],
+    { head: commit, order, meanwhile }: Change,
+    background: BackgroundProcesses,
+  ) {
+    const { log } = this.#options;
     if (this.#hasFixedPort) await background.stopBackground();
-    const request = { commit, checks: plan.checks, order };
+    const request = { commit, checks, order };
     const endedBefore = this.#early.counts.ended;
     const ended = new AbortController();
     const running = runChecks(this.#options, request, background).finally(() => ended.abort());
-    const others = (this.#early.isAllowed ? meanwhile?.(this.#meanwhile(ended.signal)) : undefined)?.catch(
-      (error: unknown) => log.info({ err: error, commit }, 'early runs not started'),
-    );
+    const others = (
+      this.#early.isAllowed ? meanwhile?.(this.#meanwhile(checks, ended.signal)) : undefined
+    )?.catch((error: unknown) => log.info({ err: error, commit }, 'early runs not started'));
     await Promise.allSettled([running, others]);
     let run = await running;
     let hasOverlapped = !this.#early.isSeparate && this.#early.counts.begun > endedBefore;
@@ -131,12 +154,13 @@ class RepositoryChecks implements Checks {
     return { run, hasOverlapped };
   }
 
-  #meanwhile(signal: AbortSignal): Meanwhile {
+  #meanwhile(needed: readonly Check[], signal: AbortSignal): Meanwhile {
     const ended = new Promise<undefined>((resolve) =>
       signal.addEventListener('abort', () => resolve(undefined)),
     );
     const headStart = pause(HEAD_START_MS, signal);
     return {
+      needed,
       signal,
       isSeparate: this.#early.isSeparate,
       startBase: (commit, checks) => void (signal.aborted || this.#base.start(commit, checks)),
@@ -155,7 +179,7 @@ class RepositoryChecks implements Checks {
     const blamed = [...first.outcomes].filter(([check, outcome]) => isBlamed(check, outcome));
     if (blamed.length === 0) return first;
     const checks = neededFor(
-      this.#options.plan.checks,
+      [...first.outcomes.keys()],
       blamed.map(([check]) => check),
     );
     const second = await this.runOn({ commit, checks, label: 'again, to rule out chance' }, background);
@@ -192,7 +216,14 @@ class RepositoryChecks implements Checks {
   }
 
   prepareBase(commit: string, checks: readonly Check[]): void {
-    if (this.#early.isSeparate) this.#base.start(commit, checks);
+    // Nobody knows yet which of the checks with paths the change will need.
+    const certain = this.#options.plan.checks.filter(({ paths }) => paths === undefined);
+    if (this.#early.isSeparate)
+      this.#base.start(
+        commit,
+        checks.filter((check) => certain.includes(check)),
+        certain,
+      );
   }
 
   async stopEarlyRuns(): Promise<void> {

@@ -8,6 +8,7 @@ import {
   type WantedTests,
 } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
+import { withCause } from '../environment/shown-command.ts';
 import { type Workspace } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
@@ -45,4 +46,26 @@ export async function runCheck(
     reports,
   };
   return { ...outcomeOf(finished), text: textOf(finished) };
+}
+
+/** Runs the `prepare` of a check. Returns undefined when it passes, and otherwise the run that stands for the check. */
+export async function prepareCheck(
+  workspace: Workspace,
+  home: string,
+  { name, prepare }: Check,
+): Promise<Run | undefined> {
+  if (prepare === undefined) return undefined;
+  const result = withCause(await workspace.run(`install for ${name}`, prepare));
+  if (result.exitCode === 0) return undefined;
+  const output = result.output.replaceAll(workspace.checkout, '.').replaceAll(home, '~');
+  return {
+    exitCode: result.exitCode,
+    output,
+    text: output,
+    outputDigest: '',
+    isCut: false,
+    errors: {},
+    gap: 'program',
+    isUnprepared: true,
+  };
 }

@@ -7,7 +7,7 @@ import { type Check } from '@whoosh/repository-rules';
 import { prepareTests } from './acceptance/run-tests.ts';
 import { type Outcome, type Run } from './domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
-import { runCheck } from './run-check.ts';
+import { prepareCheck, runCheck } from './run-check.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
 import { type BackgroundProcesses, type ChecksOptions, type RunRequest, type CommitRun } from './types.ts';
 
@@ -58,23 +58,27 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
   );
   const preparedMs = performance.now();
   const { steps } = workspace;
-  const failedSteps = steps.filter(({ status }) => status === 'failed');
+  const failedSteps = steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
   const outcomes = new Map<Check, Outcome>();
   const texts = new Map<Check, string>();
   const repeats: Run[] = [];
+  const preparations = new Map<string | undefined, Promise<Run | undefined>>();
   const changed = new Map<Check, readonly string[]>();
   const tracked = await rememberTrackedFiles(source, workspace);
   const runTests = order && (await prepareTests(order, { workspace, home: folders.home, tracked, report }));
   let hasConflict = backgroundCount > 0 && failedSteps.some(({ name }) => name === 'setup');
   for (const check of hasConflict || findBlockingStep(failedSteps) ? [] : checks) {
     report({ state: 'executing', notes: `check: ${check.name}` });
+    const unprepared = await preparations.getOrInsertComputed(check.prepare, () =>
+      prepareCheck(workspace, folders.home, check),
+    );
     const times = check === checks.at(-1) ? request.times : undefined;
     const asked = { only, isRepeat: times !== undefined };
     for (let count = 1; count < (times ?? 1); count += 1) {
-      repeats.push(await runCheck(workspace, folders.home, check, asked));
+      repeats.push(unprepared ?? (await runCheck(workspace, folders.home, check, asked)));
       await tracked.restore();
     }
-    const run = await runCheck(workspace, folders.home, check, asked);
+    const run = unprepared ?? (await runCheck(workspace, folders.home, check, asked));
     if (asked.isRepeat) repeats.push(run);
     const { text, ...outcome } = run;
     outcomes.set(check, { ...outcome, rewritten: await tracked.readRewritten() });

@@ -39,6 +39,8 @@ export interface Verifier {
 export type BackgroundProcesses = Pick<Workspace, 'countBackground' | 'stopBackground'>;
 
 export interface CheckRun {
+  /** The checks that count for this change, and so for its proof. */
+  readonly needed: readonly Check[];
   readonly results: readonly work.CheckResult[];
   /** For the pull request: what a person should know beyond the results. */
   readonly notices: readonly string[];
@@ -46,7 +48,7 @@ export interface CheckRun {
   readonly namedSteps?: readonly string[];
   /** Whether the processes that `setup` has left in the author's workspace had to end. Then it needs a refresh before further work. */
   readonly hasStoppedBackground: boolean;
-  /** The run on the commit itself. Undefined when there are neither checks nor acceptance tests. */
+  /** The run on the commit itself. Undefined when there are neither needed checks nor acceptance tests. */
   readonly head?: CommitRun;
 }
 
@@ -62,12 +64,16 @@ export interface Change {
   readonly base: string;
   /** The acceptance tests run on `head` only. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** A repair needs the check that has failed, whatever files it changes. */
+  readonly required?: string | undefined;
   /** Works while the checks run on `head`. They wait for its end. */
   readonly meanwhile?: ((early: Meanwhile) => Promise<void>) | undefined;
 }
 
 /** Starts runs that will probably be needed. `onBase` and `runOn` get their results. */
 export interface Meanwhile {
+  /** The checks that the change needs. */
+  readonly needed: readonly Check[];
   /** Whether a failure of such a run can count. */
   readonly isSeparate: boolean;
   /** Aborts when the checks have ended on the head. */
@@ -80,7 +86,7 @@ export interface Meanwhile {
 /** Dispose ends the runs that nobody has asked for. */
 export interface Checks extends AsyncDisposable {
   /**
-   * Runs all checks in a fresh checkout of `head`, and compares failures with those of `base`.
+   * Runs the checks that the change needs in a fresh checkout of `head`, and compares failures with those of `base`.
    *
    * @param background the processes of the author's workspace. Its `setup` can have started a server with a fixed port
    */

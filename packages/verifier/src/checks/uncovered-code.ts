@@ -1,32 +1,60 @@
 import { type work } from '@whoosh/contracts';
-import { type EnvironmentPlan, findUncovered } from '@whoosh/repository-rules';
+import { CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
+import { type EnvironmentPlan, findUncovered, isWithin, outsideOfPaths } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
-import { type Repository } from '../git/repository.ts';
-import { type Change, type CommitRun } from './types.ts';
+import { type CheckRun, type CommitRun } from './types.ts';
 
-/** Returns one result for each project whose source has changed, and that no guessed check covers. */
-export async function uncoveredResults(
-  repository: Pick<Repository, 'changes' | 'paths'>,
-  { projects }: EnvironmentPlan,
-  { head, base }: Change,
-  run: CommitRun,
-  results: readonly work.CheckResult[],
-): Promise<work.CheckResult[]> {
-  if (projects === undefined || results.length === 0) return [];
-  const uncovered = findUncovered({
-    projects: projects.filter(({ checks }) => results.some(({ name }) => checks.includes(name))),
-    changed: (await repository.changes(base, head)).map(({ path }) => path),
-    paths: await repository.paths(head),
-    reported: reportedText(run),
-  });
-  return [...uncovered].map(([name, paths]) => ({
-    name,
-    status: 'could_not_run',
-    cause: 'uncovered',
-    exit_code: null,
-    output: '',
-    note: `The change touches ${pathList(paths)}.`,
-  }));
+/**
+ * Adds one result for each folder whose changed code no check covers. Nobody has asked for the check of a nested project. So when it cannot
+ * judge, it becomes a notice, unless changed code depends on it.
+ */
+export function judgeCoverage(
+  plan: EnvironmentPlan,
+  run: CheckRun,
+  files: { readonly changed: readonly string[]; readonly paths: readonly string[] },
+): CheckRun {
+  if (plan.checks.length === 0) return run;
+  const folderOf = ({ name }: work.CheckResult) => run.needed.find((it) => it.name === name)?.nestedIn;
+  const uncoveredBy = (results: readonly work.CheckResult[]): Map<string, string[]> => {
+    const names = new Set(results.map(({ name }) => name));
+    const projects = plan.projects?.filter(({ checks }) => checks.some((name) => names.has(name)));
+    const reported = run.head ? reportedText(run.head, names) : '';
+    return projects ? findUncovered({ ...files, projects, reported }) : new Map();
+  };
+  const undecided = run.results.filter((result) => isInconclusive(result) && folderOf(result) !== undefined);
+  const decided = run.results.filter((result) => !undecided.includes(result));
+  const open = undecided.length === 0 ? [] : [...uncoveredBy(decided).values()].flat();
+  const excused = undecided.filter(
+    (result) =>
+      decided.length > 0 && plan.projects && !open.some((path) => isWithin(path, folderOf(result) ?? '')),
+  );
+  const results = run.results.filter((result) => !excused.includes(result));
+  const uncovered = uncoveredBy(results);
+  const named = new Set([...uncovered.values()].flat());
+  for (const path of outsideOfPaths(plan.checks, files.changed))
+    if (!named.has(path)) uncovered.getOrInsert(path.replace(/\/.*/s, ''), []).push(path);
+  return {
+    ...run,
+    needed: run.needed.filter((check) => !excused.some(({ name }) => name === check.name)),
+    results: [...results, ...[...uncovered].map(uncoveredResult)],
+    notices: [
+      ...run.notices,
+      ...excused.map(
+        ({ name, cause }) =>
+          `Not checked: \`${name}\`, because ${cause ? CHECK_CAUSES[cause].reason : 'it also fails on the base commit'}. The other checks decide.`,
+      ),
+    ],
+  };
+}
+
+/** A known failure counts too, because it would keep the change out of the merge queue. */
+function isInconclusive({ status, cause }: work.CheckResult): boolean {
+  return status === 'failed_before' || status === 'could_not_run' || cause !== undefined;
+}
+
+function uncoveredResult([name, paths]: [string, string[]]): work.CheckResult {
+  const note = `The change touches ${pathList(paths)}.`;
+  return { name, status: 'could_not_run', cause: 'uncovered', exit_code: null, output: '', note };
 }
 
 /** Returns all projects of a commit that its guessed checks leave out. */
@@ -40,6 +68,9 @@ export function listUncovered(
   return [...findUncovered({ projects: checked, changed: paths, paths, reported: reportedText(run) }).keys()];
 }
 
-function reportedText({ outcomes, texts }: CommitRun): string {
-  return [...texts.values(), ...outcomes.values().flatMap(({ inFiles }) => inFiles?.names ?? [])].join('\n');
+function reportedText({ outcomes, texts }: CommitRun, checks?: ReadonlySet<string>): string {
+  return [...outcomes]
+    .filter(([{ name }]) => checks?.has(name) ?? true)
+    .flatMap(([check, { inFiles }]) => [texts.get(check), ...(inFiles?.names ?? [])])
+    .join('\n');
 }

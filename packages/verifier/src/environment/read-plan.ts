@@ -7,6 +7,7 @@ import {
   RULES_FILE,
   type RulesFile,
   rulesFileNotices,
+  unmatchedPathNotices,
 } from '@whoosh/repository-rules';
 import { assert, canonicalJson } from '@whoosh/stdx';
 import { type Repository } from '../git/repository.ts';
@@ -36,6 +37,7 @@ export async function readCommitRules(repository: Repository, commit: string): P
   const notices = [
     ...misnamed.map((path) => `WHOOSH does not read \`${path}\`. Move its rules to \`${RULES_FILE}\`.`),
     ...rulesFileNotices(source),
+    ...unmatchedPathNotices(file, paths),
   ];
   return {
     file,

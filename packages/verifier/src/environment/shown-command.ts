@@ -57,11 +57,19 @@ export function resultOf(exitCode: number | null, output: string): CommandResult
 }
 
 export function stepOf(
-  step: Pick<Step, 'name' | 'run' | 'isGuessed'>,
+  step: Pick<Step, 'name' | 'run' | 'isGuessed' | 'isOptional'>,
   { exitCode, output }: CommandResult,
 ): Step {
-  const { name, run, isGuessed } = step;
-  return { name, run, isGuessed, status: exitCode === 0 ? 'passed' : 'failed', exitCode, output };
+  const { name, run, isGuessed, isOptional } = step;
+  return {
+    name,
+    run,
+    isGuessed,
+    ...(isOptional && { isOptional }),
+    status: exitCode === 0 ? 'passed' : 'failed',
+    exitCode,
+    output,
+  };
 }
 
 export function endsPreparation(step: Step): boolean {

@@ -36,6 +36,8 @@ export interface Step {
   readonly run: string;
   readonly status: 'passed' | 'cached' | 'failed';
   readonly isGuessed: boolean;
+  /** See `Tool.isOptional`. */
+  readonly isOptional?: boolean;
   readonly exitCode: number | null;
   /** The end of its output, or what is missing. */
   readonly output: string;

@@ -65,7 +65,9 @@ export async function prove(
   if (head === undefined || testChecks.length === 0 || !touchesTests(change))
     return withoutRuns(
       change,
-      'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
+      results.some((result) => result.is_not_needed)
+        ? 'No check that runs tests has these files in its "paths".'
+        : 'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
     );
   const couldNotRun = (check: Check): boolean =>
     results.some((result) => result.name === check.name && isSetupProblem(result) && !result.tests?.passed);

@@ -11,7 +11,7 @@ import { cannotLoad } from './domain/runs/failure-causes.ts';
 import { commitEdits, readChange } from './read-change.ts';
 import { ON_BASE, type ProofOptions, repeatRequest } from './runs.ts';
 
-type Options = Pick<ProofOptions, 'repository' | 'commits' | 'all'>;
+type Options = Pick<ProofOptions, 'repository' | 'commits'>;
 
 /** This function is called when the tests of the change have passed with it. The signal aborts at the end of the suite. */
 export type OnPassed = (suiteEnded: AbortSignal) => Promise<void>;
@@ -21,9 +21,10 @@ export type OnPassed = (suiteEnded: AbortSignal) => Promise<void>;
  * at the first other result. The checks keep each run, and return it when `prove` makes the same request.
  */
 export function startEarly(options: Options, onPassed?: OnPassed): (early: Meanwhile) => Promise<void> {
-  const { repository, commits, all } = options;
-  const testChecks = all.filter((check) => !isStaticCheck(check));
+  const { repository, commits } = options;
   return async (early) => {
+    const all = early.needed;
+    const testChecks = all.filter((check) => !isStaticCheck(check));
     const [check] = testChecks;
     if (check === undefined) return;
     const change = await readChange(repository, commits, { lines: all.map(({ run }) => run), areNew: false });

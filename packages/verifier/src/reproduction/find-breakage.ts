@@ -96,9 +96,13 @@ async function examineChecks(
   history: History,
   order: upkeep.BreakageOrder,
 ): Promise<Finding> {
-  const { checks, all, background } = verifier;
+  const { checks, background } = verifier;
   if (run.outcomes.size === 0) return unknown(['The checks could not run.', ...run.missing].join(' '));
-  const outcomes = outcomesOf(run);
+  // A nested project that cannot run here must not keep the branch from ever passing.
+  const judged = [...run.outcomes].filter(([{ nestedIn }, it]) => nestedIn === undefined || !isCutShort(it));
+  const counted = new Map(judged.length > 0 ? judged : run.outcomes);
+  const others = verifier.all.filter((check) => !counted.has(check)).map(({ name }) => name);
+  const outcomes = outcomesOf({ ...run, outcomes: counted });
   const findings: Finding[] = [];
   for (const suspect of suspectsOf(run, order.known).slice(0, EXAMINED_CHECKS_MAX)) {
     // The failed step explains it.
@@ -115,12 +119,15 @@ async function examineChecks(
   if (open.length > 0) return unknown(open.join(' '));
   if (outcomes.some(([, { exitCode }]) => exitCode !== 0)) return { verdict: 'known' };
   for (let count = 1; order.is_red_in_ci && count < RUNS_AGAINST_CI; count += 1) {
-    const again = await checks.runOn({ commit: history.head, checks: all }, background);
+    const again = await checks.runOn({ commit: history.head, checks: [...counted.keys()] }, background);
     const [flaky] = suspectsOf(again, []);
     if (flaky?.isCutShort) return unknown(describeUndecided(outcomesOf(again)).join(' '));
     if (flaky !== undefined) return describe('flaky', flaky, flaky.failing.tests);
   }
-  return { verdict: 'passed' };
+  return {
+    verdict: 'passed',
+    ...(others.length > 0 && { note: `Not checked: ${pathList(others)} cannot run.` }),
+  };
 }
 
 /** All checks pass without these known failures. A revert can have removed them. One that a file still names has only not run. */

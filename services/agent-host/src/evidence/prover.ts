@@ -106,7 +106,7 @@ export class Prover {
     return this.#roundChecks.plan !== this.#prepared.read.plan;
   }
 
-  async #prove(commits: Commits, change: Change, { head, results }: CheckRun): Promise<Findings> {
+  async #prove(commits: Commits, change: Change, { head, results, needed }: CheckRun): Promise<Findings> {
     const { task, git, log } = this.#round;
     const { workspace } = this.#prepared;
     const background = {
@@ -129,7 +129,7 @@ export class Prover {
       const known = { ...task.request?.upkeep, reproduction: task.reproduction };
       if (known.update) await fetchUpdate(git.repository, known.update);
       return await this.#roundChecks.withChecks(plan, (checks) =>
-        runProof({ ...options, checks, all: plan.checks }, results, known),
+        runProof({ ...options, checks, all: needed }, results, known),
       );
     } catch (error) {
       endOfWork(this.#round).throwIfAborted();

@@ -117,10 +117,12 @@ export class RoundChecks implements AsyncDisposable {
     const plan = await planOfChange(repository, head, read, this.#step !== undefined);
     const commits = { head, base: await branch.origin(head) };
     // The runs of a recognised environment plan end with its environment, before the proof.
-    const meanwhile =
-      plan === read.plan ? startEarly({ repository, commits, all: plan.checks }, onPassed) : undefined;
+    const meanwhile = plan === read.plan ? startEarly({ repository, commits }, onPassed) : undefined;
     const run = await this.withChecks(plan, (checks) =>
-      checks.run({ ...commits, order, meanwhile }, workspace),
+      checks.run(
+        { ...commits, order, meanwhile, required: this.#round.task.request?.upkeep?.failing?.check },
+        workspace,
+      ),
     );
     this.#last = { head, order, run };
     this.#plan = plan;

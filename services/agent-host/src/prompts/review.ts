@@ -1,4 +1,5 @@
 import { type proof, work } from '@whoosh/contracts';
+import { NOT_NEEDED } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Check } from '@whoosh/repository-rules';
 import { outcomesPrompt } from './acceptance.ts';
@@ -138,8 +139,11 @@ function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.
 function hostResults(record: work.RoundRecord, reviewed: string): string[] {
   const { head, checks, acceptance = [], proof: found } = record;
   const about = head === reviewed ? '' : ` The results are about the earlier commit ${head}.`;
-  const rows = checks.map(({ name, status, new_failures: failures = [] }) =>
-    [`- \`${name}\`: ${STATUS_WORDS[status]}`, ...failures.map((test) => `  - fails: ${test}`)].join('\n'),
+  const rows = checks.map(({ name, status, is_not_needed: isNotNeeded, new_failures: failures = [] }) =>
+    [
+      `- \`${name}\`: ${isNotNeeded ? NOT_NEEDED : STATUS_WORDS[status]}`,
+      ...failures.map((test) => `  - fails: ${test}`),
+    ].join('\n'),
   );
   const parts =
     rows.length === 0

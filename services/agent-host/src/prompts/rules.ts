@@ -82,8 +82,9 @@ export function checksBlock(checks: readonly Check[]): string {
   return `\`\`\`sh\n${limited(checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``;
 }
 
-function commandOf({ name, run }: Check): string {
-  return name === run ? run : `# ${name}\n${run}`;
+function commandOf({ name, run, paths, prepare, nestedIn }: Check): string {
+  const scope = paths && `# Needed only for a change that concerns: ${nestedIn ?? paths.join(', ')}`;
+  return [name !== run && `# ${name}`, scope, prepare, run].filter(Boolean).join('\n');
 }
 
 function listOf(patterns: readonly string[]): string {

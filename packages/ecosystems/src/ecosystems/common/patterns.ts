@@ -19,3 +19,38 @@ export function namePattern(names: readonly string[]): RegExp {
 export function testNamePattern(ending: string): RegExp {
   return new RegExp(String.raw`(^|/)(test|test-[^/]*|[^/]*[._-](test|spec))\.${ending}$`);
 }
+
+/** Workspaces name their members as in `./packages/*`, `apps/**` and `!apps/old`. */
+export function isListedFolder(folder: string, globs: readonly string[]): boolean {
+  const matching = globs.filter((glob) => matchesFolder(folder.split('/'), glob.replace(/^!/, '')));
+  return matching.length > 0 && !matching.some((glob) => glob.startsWith('!'));
+}
+
+function matchesFolder(names: readonly string[], glob: string): boolean {
+  // These are the numbers of names that the parts so far can match, in ascending order.
+  let counts = [0];
+  for (const part of glob.split('/').filter((it) => it !== '' && it !== '.')) {
+    const [least = Infinity] = counts;
+    counts =
+      part === '**'
+        ? [...names.keys(), names.length].filter((count) => count >= least)
+        : counts.filter((count) => matchesName(names[count], part)).map((count) => count + 1);
+  }
+  return counts.includes(names.length);
+}
+
+function matchesName(name: string | undefined, part: string): boolean {
+  return (/^\{(.*)\}$/.exec(part)?.[1]?.split(',') ?? [part]).some((choice) => {
+    const [start = '', ...rest] = choice.split('*');
+    return rest.length === 0 ? name === start : name?.startsWith(start) && name.endsWith(rest.at(-1) ?? '');
+  });
+}
+
+/** Returns `a/c` for `a/b` and `../c/`. A path never leads above the root. */
+export function resolvePath(folder: string, path: string): string {
+  const names: string[] = [];
+  for (const name of `${folder}/${path}`.split('/'))
+    if (name === '..') names.pop();
+    else if (name !== '' && name !== '.') names.push(name);
+  return names.join('/');
+}

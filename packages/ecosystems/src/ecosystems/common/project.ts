@@ -4,8 +4,17 @@ import { type ToolNeed } from './tool-needs.ts';
 export interface Project {
   /** A file ending of its language, such as `.py`. A project without one covers everything below its folder. */
   readonly extension?: string;
-  /** Glob patterns of the projects below the folder that its checks include. */
+  /** Glob patterns of the projects below the folder that its checks include. `!` excludes. */
   readonly members?: readonly string[];
+  /**
+   * Returns undefined unless a folder below belongs to its workspace. Otherwise returns the checks for the tests there that `checks` do not run.
+   * Without this function, `members` are the workspace.
+   *
+   * @param path the member's path from this folder
+   */
+  readonly memberChecks?: (member: Folder, path: string) => readonly ProjectCheck[] | undefined;
+  /** A project below the folder that is no member needs this command before each of its own. */
+  readonly leaveWorkspace?: string;
   /** The file that shows the project. */
   readonly evidence: string;
   readonly tools: readonly ToolNeed[];

@@ -14,7 +14,7 @@ export const GO: Program = {
 export const GOFMT_CHECK = /^test -z "\$\(gofmt( -s)? -l( -s)? \.\)"$/;
 
 export const goRecogniser: Recogniser = {
-  marker: /^go\.mod$/,
+  marker: /^go\.(mod|work)$/,
   reads: /^go\.(mod|work)$/,
   recognise(folder) {
     const evidence = folder.find('go.work', 'go.mod');
@@ -30,7 +30,8 @@ export const goRecogniser: Recogniser = {
         : { steps: ['go mod download'], key: ['**/go.mod', '**/go.sum', 'go.work'] },
       ownSetup: /\bgo +(mod|get)\b/,
       extension: '.go',
-      members: folder.has('go.work') ? ['**'] : [],
+      members: usedModules(folder.text('go.work')),
+      ...(evidence === 'go.work' && { leaveWorkspace: 'export GOWORK=off' }),
       checks: [{ name: 'go test', run: `go test ${packages}` }],
       lintLine: (command) => (/^go vet\b/.test(command) || GOFMT_CHECK.test(command) ? command : undefined),
       // Go makes its module cache read-only, and then the home folder cannot be deleted.
@@ -38,3 +39,9 @@ export const goRecogniser: Recogniser = {
     };
   },
 };
+
+/** Reads `use ./api`, and the same in parentheses with one folder on each line. */
+function usedModules(work: string): string[] {
+  const uses = work.replaceAll(/\/\/.*/g, '').matchAll(/^[ \t]*use\b[ \t]*(\([^)]*|.*)/gm);
+  return [...uses].flatMap(([, folders = '']) => folders.match(/[^\s("`]+/g) ?? []);
+}

@@ -8,6 +8,7 @@ import {
 } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { javaLintLine, jdkRange, OPENJDK, wrapperOr } from '../jvm/project.ts';
+import { isListedFolder } from '../common/patterns.ts';
 
 export const GRADLE: Program = {
   name: 'gradle',
@@ -15,11 +16,15 @@ export const GRADLE: Program = {
   lineLength: 1,
 };
 
+const SETTINGS = ['settings.gradle', 'settings.gradle.kts'];
+/** These builds hold the plugins of the main build, which compiles them. */
+const PLUGINS = ['buildSrc/**', 'build-logic/**', 'gradle/**'];
 const WRAPPER = 'gradle/wrapper/gradle-wrapper.properties';
 
 export const gradleRecogniser: Recogniser = {
   marker: /^(build|settings)\.gradle(\.kts)?$/,
-  reads: /^(([^/]+\/)?build\.gradle(\.kts)?|gradle\/wrapper\/gradle-wrapper\.properties)$/,
+  reads:
+    /^(([^/]+\/)?build\.gradle(\.kts)?|settings\.gradle(\.kts)?|gradle\/wrapper\/gradle-wrapper\.properties)$/,
   recognise(folder) {
     const evidence = folder.find(
       'build.gradle.kts',
@@ -42,6 +47,7 @@ export const gradleRecogniser: Recogniser = {
     const apart = isApart ? [toolchainJdk(toolchain, folder.pathOf(evidence))] : [];
     const range = isApart ? runsOn : (toolchain ?? `${jdkRange(Number(target ?? 8))} ${runsOn}`);
     const command = `${folder.has('gradlew') ? wrapperOr('gradlew', 'gradle') : 'gradle'} --no-daemon --console=plain`;
+    const members = [...PLUGINS, ...includedProjects(SETTINGS.map((path) => folder.text(path)).join('\n'))];
     return {
       evidence,
       tools: [
@@ -56,7 +62,11 @@ export const gradleRecogniser: Recogniser = {
       lintLine: (line) => javaLintLine(/^(\.\/)?gradlew?$/, command, line),
       ownSetup: /\bgradlew?\b/,
       extension: '.java',
-      members: ['**'],
+      members,
+      memberChecks: (member, path) =>
+        isListedFolder(path, member.has(...SETTINGS) && !members.includes(path) ? PLUGINS : members)
+          ? []
+          : undefined,
       checks: [
         {
           name: 'gradle test',
@@ -90,4 +100,27 @@ function jdksOfGradle(version: string | undefined): string {
   if (isBelow(8, 5)) return '<18';
   if (isBelow(9, 0)) return '<22';
   return isBelow(9, 1) ? '>=17 <25' : '>=17';
+}
+
+/** `include ':a:b'` includes the folders `a` and `a/b`. Settings that compute their projects can include any folder. */
+function includedProjects(settings: string): string[] {
+  const code = settings.replaceAll(/(?<!:)\/\/.*/g, '');
+  const literal = /\binclude[\s(]*(?:['"][\w:./-]+['"](?:\s*,\s*)?)+(?! *\+)/g;
+  const names =
+    code
+      .match(literal)
+      ?.join(' ')
+      .match(/(?<=['"])[\w:./-]+(?=['"])/g) ?? [];
+  if (
+    names.length === 0
+      ? /\bplugins\b|\binclude\b|\bapply\b/.test(code)
+      : /\binclude\b|[pP]rojectDir|\bapply\W+from/.test(code.replaceAll(literal, ''))
+  )
+    return ['**'];
+  return names.flatMap((name) =>
+    name
+      .split(':')
+      .filter(Boolean)
+      .map((_, index, all) => all.slice(0, index + 1).join('/')),
+  );
 }

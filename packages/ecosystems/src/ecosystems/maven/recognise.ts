@@ -1,6 +1,8 @@
 import { anyVersion, type Program, versionInRange } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { javaLintLine, jdkRange, OPENJDK, wrapperOr } from '../jvm/project.ts';
+import { type Folder } from '../common/project.ts';
+import { resolvePath } from '../common/patterns.ts';
 
 export const MAVEN: Program = { name: 'maven', version: 'mvn --version', lineLength: 1 };
 
@@ -36,8 +38,22 @@ export const mavenRecogniser: Recogniser = {
       lintLine: (command) => javaLintLine(/^(\.\/)?mvnw?$/, mvn, command),
       ownSetup: /\bmvnw?\b/,
       extension: '.java',
-      members: folder.text('pom.xml').includes('<module>') ? ['**'] : [],
+      members: listModules(folder),
       checks: [{ name: 'mvn test', run, reports: [`**/${REPORTS}`] }],
     };
   },
 };
+
+/** Follows the modules of modules. A set also visits what is added during the loop. */
+function listModules(folder: Folder): string[] {
+  const modules = new Set(['']);
+  for (const parent of modules) {
+    const pom = folder.text(`${parent}pom.xml`).replaceAll(/<!--[^]*?(?:-->|$)/g, '');
+    for (const [, name = ''] of pom.matchAll(/<(?:module|subproject)>([^<]+)</g))
+      modules.add(`${resolvePath(parent, name.trim().replace(/\/[^/]*\.xml$/, ''))}/`);
+  }
+  // A module whose file is not read can have any modules.
+  return [...modules]
+    .filter(Boolean)
+    .map((path) => (folder.text(`${path}pom.xml`) === '' ? `${path}**` : path));
+}

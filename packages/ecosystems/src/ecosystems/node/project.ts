@@ -1,11 +1,18 @@
-import { keysAt, textAt, textsAt, valueAt } from '../common/parsed-data.ts';
-import { anyPattern } from '../common/patterns.ts';
+import { keysAt, textAt, valueAt } from '../common/parsed-data.ts';
+import { anyPattern, isListedFolder } from '../common/patterns.ts';
 import { type Folder, type LintRules, type Project, type ProjectCheck } from '../common/project.ts';
 import { versionInRange } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { nodeLinters, splitTestScript } from './linters.ts';
 import { managerNames, type PackageManager } from './package-manager.ts';
 import { NODEJS } from './versions.ts';
+import {
+  checksOfSharedRunner,
+  checksWithoutScript,
+  RUNNER_SETTINGS,
+  runsMember,
+  workspaceGlobs,
+} from './workspace.ts';
 
 /** Matches `a.test.ts` and `core/tests/a.js`. */
 const TEST_FILE = /(\.(test|spec)|\/(tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
@@ -23,7 +30,7 @@ export function packageJsonRecogniser(
   const marker = /^package\.json$/;
   return {
     marker,
-    reads: anyPattern([marker, reads]),
+    reads: anyPattern([marker, new RegExp(`^${anyPattern(RUNNER_SETTINGS).source}$`), reads]),
     recognise(folder, lint) {
       const manager = folder.has('package.json') ? describe(folder) : undefined;
       return manager && describeProject(folder, manager, lint);
@@ -57,6 +64,13 @@ function describeProject(folder: Folder, manager: PackageManager, lint: LintRule
     ),
     extension: '.js',
     members: listMembers(folder, manifest),
+    memberChecks(member, path) {
+      if (!isListedFolder(path, workspaceGlobs(folder))) return undefined;
+      if (checks.some(({ run }) => runsMember(folder, run, member, path))) return [];
+      const own = checksOf(member, manager, lint, false);
+      const hasTestFiles = member.paths.some((file) => TEST_FILE.test(`/${file}`));
+      return own.length === 0 && hasTestFiles ? checksWithoutScript(folder, member, manager) : own;
+    },
     checks: checks.map((check) => ({ ...check, file: folder.pathOf('package.json') })),
     ...nodeLinters(folder, manager, lint, checks),
   };
@@ -65,11 +79,18 @@ function describeProject(folder: Folder, manager: PackageManager, lint: LintRule
 /** Without arguments, `node --test` searches all folders, and does not name the files that it runs. */
 function listMembers(folder: Folder, manifest: unknown): string[] {
   if (/^node(?: --\S+)* --test(?: --\S+)*$/.test(textAt(manifest, 'scripts', 'test') ?? '')) return ['**'];
-  return [
-    ...textsAt(manifest, 'workspaces'),
-    ...textsAt(manifest, 'workspaces', 'packages'),
-    ...textsAt(folder.yaml('pnpm-workspace.yaml'), 'packages'),
-  ];
+  return workspaceGlobs(folder);
+}
+
+/** Without such a member, the command for all members would pass and run nothing. A manifest that is not read can have the script. */
+function hasTestedMember(folder: Folder): boolean {
+  const globs = workspaceGlobs(folder);
+  return folder.paths.some(
+    (path) =>
+      path.endsWith('/package.json') &&
+      isListedFolder(path.slice(0, path.lastIndexOf('/')), globs) &&
+      (folder.text(path) === '' || runsTests(textAt(folder.json(path), 'scripts', 'test'))),
+  );
 }
 
 function checksOf(
@@ -85,11 +106,11 @@ function checksOf(
   let test: string;
   if (name !== undefined) {
     test = name === 'test' ? (manager.testScript ?? `${manager.name} test`) : `${manager.name} run ${name}`;
-  } else if (isWorkspace && hasTestFiles) {
+  } else if (isWorkspace && hasTestFiles && hasTestedMember(folder)) {
     test = manager.testMembers;
   } else if (manager.testWithoutScript !== undefined && hasTestFiles) {
     test = manager.testWithoutScript;
-  } else return [];
+  } else return isWorkspace && hasTestFiles ? checksOfSharedRunner(folder, manager) : [];
   // After the first failure, the other tests would have no result to compare with the base.
   const stopsEarly = /\b(mocha|jest)\b[^&|;]* (--bail|-b)( [^&|;]*)?$/.test(script);
   const run = stopsEarly ? `${test}${manager.beforeOptions ?? ''} --no-bail` : test;

@@ -22,7 +22,7 @@ const LAYER: HomeLayer = {
 export const python: PartialEcosystem = {
   name: 'Python',
   programs: [PYTHON],
-  source: { ending: /\.py$/ },
+  source: { searchPath: 'sys.path', ending: /\.py$/ },
   files: {
     manifests: ['pyproject.toml', 'setup.py', 'setup.cfg', 'Pipfile'],
     collected: anyPattern([testNamePattern('py'), /(^|\/)(test_[^/]*|conftest)\.py$/]),

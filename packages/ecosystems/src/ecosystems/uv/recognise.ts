@@ -10,6 +10,7 @@ import {
   projectExtras,
   testGroups,
 } from '../python/requirements.ts';
+import { uvWorkspace } from './workspace.ts';
 
 export const UV: Program = { name: 'uv', version: 'uv --version', lineLength: 2 };
 
@@ -35,6 +36,7 @@ export const uvRecogniser: Recogniser = {
     const line = /^(\d+\.\d+)\.\d+/m.exec(folder.text('.python-version'))?.[1];
     return {
       ...project,
+      ...uvWorkspace(folder, project.checks),
       evidence: 'uv.lock',
       tools: [python, { ...versionInRange(UV, '>=0.9', folder.pathOf('uv.lock')), reason: undefined }],
       install: {

@@ -24,7 +24,8 @@ export interface Judged {
 }
 
 export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Judged {
-  const failedSteps = head.steps?.filter(({ status }) => status === 'failed') ?? [];
+  const failedSteps =
+    head.steps?.filter(({ status, isOptional }) => status === 'failed' && !isOptional) ?? [];
   const broken = brokenSteps(failedSteps, base.steps);
   const isBroken = (step: Step): boolean => broken.some(({ name }) => name === step.name);
   const blocking = findBlockingStep(failedSteps);

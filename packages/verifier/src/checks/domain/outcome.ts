@@ -53,6 +53,8 @@ export const Outcome = z.object({
   gap: z.enum(['time', 'program', 'tests', 'rest', 'chain']).optional(),
   /** Whether the runner has found tests, and skipped all of them. */
   isSkipped: z.boolean().optional(),
+  /** Whether this is the outcome of the check's failed `prepare`. */
+  isUnprepared: z.boolean().optional(),
   obstacle: Obstacle.optional(),
   /** The beginning of the error of the first failed test. */
   firstError: z.string().optional(),

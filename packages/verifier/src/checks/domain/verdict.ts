@@ -7,6 +7,7 @@ import { type CheckCause } from '@whoosh/contracts/check-verdicts';
 import { hasRunnerMessage } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
+import { endOfOutput } from '../../environment/domain/end-of-output.ts';
 import { isPass, hasNoTests } from './judge-run.ts';
 import { quoteError, sharedObstacle } from './obstacle.ts';
 import { countTests, type Outcome, type Tests } from './outcome.ts';
@@ -129,6 +130,10 @@ function judgeFailure(
 ): Verdict {
   if (base === undefined)
     return failed(['WHOOSH does not know whether it also fails on the base commit.', ...onBase].join(' '));
+  if (head.isUnprepared) {
+    const note = `The install of its project has failed. The end of its output: “${endOfOutput(head.output)}”`;
+    return base.isUnprepared ? notChecked(head, [note]) : failed(`${note} It passes on the base commit.`);
+  }
   const lists = compareTests(head, base);
   if (hasCheckPassed(check, base) || hasNoTests(base)) {
     const early = head.exitCode === 0 && head.gap === 'rest' ? ` ${GAPS.rest[1]}` : '';

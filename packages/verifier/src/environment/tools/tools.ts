@@ -140,7 +140,12 @@ function specsOf(tools: readonly Tool[]): string[] {
   return [...new Set(tools.map(({ spec }) => spec))].toSorted();
 }
 
-function describe(tools: readonly Tool[]): Pick<Step, 'name' | 'run' | 'isGuessed'> {
+function describe(tools: readonly Tool[]): Pick<Step, 'name' | 'run' | 'isGuessed' | 'isOptional'> {
   const run = `micromamba create ${specsOf(tools).join(' ')}`;
-  return { name: 'tools', run, isGuessed: tools.every((tool) => tool.isGuessed) };
+  return {
+    name: 'tools',
+    run,
+    isGuessed: tools.every((tool) => tool.isGuessed),
+    isOptional: tools.every((tool) => tool.isOptional),
+  };
 }

@@ -1,4 +1,5 @@
 import { type work } from '@whoosh/contracts';
+import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { unmet } from '@whoosh/verifier/domain';
 
 /** Whether a review of the candidate holds for the result of its round: the result must have nothing that the reviewer should have known. */
@@ -11,7 +12,7 @@ export function isReviewValid(
     return false;
   const { checks, proof, acceptance, answers = [] } = result;
   return (
-    checks.every(({ status }) => status === 'passed' || status === 'failed_before') &&
+    checks.filter(isNeeded).every(({ status }) => status === 'passed' || status === 'failed_before') &&
     proof?.weakened.length === 0 &&
     (proof.verdict === 'proven' || proof.kind !== 'fix') &&
     unmet(acceptance).length === 0 &&

@@ -27,6 +27,7 @@ const CHECKS = {
   failed: ['bad', 'A check fails'],
   unknown: ['wait', 'The checks have no clear result'],
   none: ['quiet', 'The repository has no checks'],
+  not_needed: ['quiet', 'The change needs no check'],
 } as const;
 const PROOFS = {
   proven: ['good', 'A test fails without the change and passes with it'],
@@ -79,10 +80,12 @@ function linesOf({ checks, proof, review, notices }: Evidence): Line[] {
   const findings = review?.findings.length ? ` (${plural(review.findings.length, 'finding')})` : '';
   return [
     checks &&
-      line(CHECKS[checks.verdict], {
+      line(CHECKS[checks.verdict === 'none' && checks.items.length > 0 ? 'not_needed' : checks.verdict], {
         commit: checks.commit,
         note: checks.items
-          .map(({ name, status }) => (status === 'passed' ? name : `${name}: ${plain(status)}`))
+          .map(({ name, status, is_not_needed: isNotNeeded }) =>
+            status === 'passed' ? name : `${name}: ${isNotNeeded ? 'not needed' : plain(status)}`,
+          )
           .join(' · '),
         output: failed?.output.trimEnd().split('\n').slice(-OUTPUT_LINES_SHOWN).join('\n'),
       }),

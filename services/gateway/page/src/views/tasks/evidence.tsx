@@ -1,6 +1,12 @@
 /** The checks, the proof and the review. Only a pass on the newest commit is green. */
 import type { proof as proofs, taskDetails, work } from '@whoosh/contracts';
-import { causeOf, CHECK_CAUSES, describeTests, PROOF_CAUSES } from '@whoosh/contracts/check-verdicts';
+import {
+  causeOf,
+  CHECK_CAUSES,
+  describeTests,
+  PROOF_CAUSES,
+  NOT_NEEDED,
+} from '@whoosh/contracts/check-verdicts';
 import type { ComponentChildren } from 'preact';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 import { Prose } from '../../parts/prose.tsx';
@@ -46,7 +52,17 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
           {notice}
         </p>
       ))}
-      <Part name="Checks" head={head} of={checks} verdict={checks && CHECKS[checks.verdict]}>
+      <Part
+        name="Checks"
+        head={head}
+        of={checks}
+        verdict={
+          checks &&
+          (checks.verdict === 'none' && checks.items.length > 0
+            ? ['None needed', 'quiet']
+            : CHECKS[checks.verdict])
+        }
+      >
         <ul>
           {checks?.items.map((check, index) => (
             <Check key={index} check={check} />
@@ -134,6 +150,12 @@ function Part({ name, head, of, verdict, children }: PartProps) {
 function Check({ check }: { check: work.CheckResult }) {
   const { name, status, output, note, new_failures: failures = [] } = check;
   const cause = causeOf(check);
+  if (check.is_not_needed)
+    return (
+      <li>
+        <code>{name}</code> <small>{NOT_NEEDED}</small>
+      </li>
+    );
   return (
     <li>
       <details>

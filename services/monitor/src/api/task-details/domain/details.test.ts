@@ -31,6 +31,8 @@ test.each([
   ['unknown', [PASSED, { ...PASSED, status: 'could_not_run' }], true],
   ['unknown', [{ ...PASSED, status: 'failed_before' }], true],
   ['unknown', [{ ...PASSED, has_no_tests: true }], true],
+  ['passed', [PASSED, { ...PASSED, status: 'could_not_run', is_not_needed: true }], true],
+  ['none', [{ ...PASSED, status: 'could_not_run', is_not_needed: true }], true],
   ['unknown', [], true],
   ['none', [], false],
 ] as const)('the checks are %s for %j', (verdict, checks, hasChecks) => {

@@ -1,5 +1,6 @@
 /** The checks, the proof and the review of an attempt. Each names its commit, because a later push makes it outdated. */
 import { type taskDetails } from '@whoosh/contracts';
+import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { type Instant } from '@whoosh/stdx';
 import {
   findSubmitted,
@@ -21,7 +22,8 @@ export function checksVerdict(
 ): NonNullable<Evidence['checks']>['verdict'] {
   if (checks.length === 0) return hasChecks ? 'unknown' : 'none';
   if (checks.some(({ status }) => status === 'failed')) return 'failed';
-  return checks.every((check) => check.status === 'passed' && check.has_no_tests !== true)
+  if (!checks.some(isNeeded)) return 'none';
+  return checks.filter(isNeeded).every((check) => check.status === 'passed' && check.has_no_tests !== true)
     ? 'passed'
     : 'unknown';
 }

@@ -12,7 +12,7 @@ export interface AttemptRecord {
   readonly read: number;
 }
 
-export type CheckOutcome = Pick<work.CheckResult, 'name' | 'status' | 'has_no_tests'>;
+export type CheckOutcome = Pick<work.CheckResult, 'name' | 'status' | 'has_no_tests' | 'is_not_needed'>;
 
 export interface ResultRecord {
   readonly id: string;

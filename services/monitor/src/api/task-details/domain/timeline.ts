@@ -1,5 +1,6 @@
 /** What has happened to a task, in a person's words. */
 import { taskDetails } from '@whoosh/contracts';
+import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Task } from '../../../tasks/domain/task.ts';
@@ -134,7 +135,8 @@ function commitLink(task: Task, commit: string): Pick<Entry, 'url'> {
   return home === undefined ? {} : { url: `${home}/commit/${commit}` };
 }
 
-function checksEntries({ id, attempt, at, checks }: ResultRecord): Entry[] {
+function checksEntries({ id, attempt, at, checks: all }: ResultRecord): Entry[] {
+  const checks = all.filter(isNeeded);
   if (checks.length === 0) return [];
   const base = { key: `checks-${id}`, attempt, at, kind: 'checks' } as const;
   const names = (some: typeof checks): string =>

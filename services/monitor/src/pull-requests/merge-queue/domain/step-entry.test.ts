@@ -258,3 +258,8 @@ test.each<[string, Partial<LastFacts>]>([
     entry: expect.objectContaining({ state: 'removed', reason: expect.stringContaining(reason) }),
   });
 });
+
+test('a check that the change does not need keeps no entry from being merged', () => {
+  const other = { ...check('could_not_run'), cause: 'no_tests', is_not_needed: true } as const;
+  expect(step({ checks: [check('passed'), other] })).toEqual(step({ checks: [check('passed')] }));
+});

@@ -4,7 +4,7 @@
  * with an action is decided once more, on facts that are read directly before it.
  */
 import { mergeQueue, type work } from '@whoosh/contracts';
-import { lacksCheck } from '@whoosh/contracts/check-verdicts';
+import { isNeeded, lacksCheck } from '@whoosh/contracts/check-verdicts';
 import { type Check, type MergeOutcome, type PullRequest, type MergeStyle } from '@whoosh/forge';
 import { codeSpan, sanitizeLine, someOf } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
@@ -130,7 +130,9 @@ function stepTurn(before: Entry, facts: Facts): Step {
   if (base === undefined) return { entry: before };
   const remove = (reason: string): Step => ({ entry: removed(before, reason, now) });
   const named = (status: work.CheckResult['status']) =>
-    (checks ?? []).filter((check) => check.status === status && !lacksCheck(check)).map(({ name }) => name);
+    (checks ?? [])
+      .filter((check) => check.status === status && isNeeded(check) && !lacksCheck(check))
+      .map(({ name }) => name);
   const [failed, unknown] = [named('failed'), named('could_not_run')];
   if (unknown.length > 0 && failed.length === 0)
     return remove(`${listOf(unknown)} could not run. The text of the pull request says why`);

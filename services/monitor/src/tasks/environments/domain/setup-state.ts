@@ -1,6 +1,12 @@
 /** What a result says about the setup of its repository. Only trusted code on the tip of the default branch says anything. */
 import { type tasks, type work } from '@whoosh/contracts';
-import { type CheckCause, isBlocking, isPassed, isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import {
+  type CheckCause,
+  isBlocking,
+  isPassed,
+  isSetupProblem,
+  isNeeded,
+} from '@whoosh/contracts/check-verdicts';
 import { type Run } from './run.ts';
 
 export interface SetupState {
@@ -56,7 +62,10 @@ function judge(
 ): SetupState | undefined {
   const problem = checks.find(isSetupProblem);
   if (problem !== undefined) return { branch, cause: problem.cause };
-  return isComplete && checks.every(hasWorked) ? { branch, cause: null } : undefined;
+  // A check that has not run can still have the problem.
+  return isComplete && checks.every(isNeeded) && checks.every(hasWorked)
+    ? { branch, cause: null }
+    : undefined;
 }
 
 /** A failed test beside passing ones is a defect of the code, and not of the setup. */

@@ -1,5 +1,5 @@
 /** When the failed update of a bot gets a repair. */
-import { causeOf, CHECK_CAUSES, isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
+import { causeOf, CHECK_CAUSES, isPassed, isUndecided, isNeeded } from '@whoosh/contracts/check-verdicts';
 import { type PullCommit, type PullRequest } from '@whoosh/forge';
 import { checkDetails } from '@whoosh/pull-request-text';
 import { sha256Hex } from '@whoosh/stdx';
@@ -65,7 +65,8 @@ export function afterUpdateCheck(
     return ended('stopped', {
       reason: 'It is not checked, because WHOOSH knows no checks. `checks` in `.whoosh.yaml` can name them.',
     });
-  const open = checks.find(isUndecided) ?? checks.find((check) => !isPassed(check));
+  if (!checks.some(isNeeded)) return ended('stopped', { reason: 'No check is needed for its files.' });
+  const open = checks.find(isUndecided) ?? checks.find((check) => isNeeded(check) && !isPassed(check));
   if (open !== undefined) {
     const cause = causeOf(open);
     const why = cause

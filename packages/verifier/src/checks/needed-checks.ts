@@ -1,0 +1,70 @@
+/** Chooses the checks that a change needs. */
+import { type work } from '@whoosh/contracts';
+import {
+  type Check,
+  concerns,
+  isWithin,
+  REFERENCE,
+  type Reference,
+  referencedPaths,
+} from '@whoosh/repository-rules';
+import { type Repository } from '../git/repository.ts';
+
+/** A project that leads to more folders and files counts as using all. */
+const REFERENCED_MAX = 200;
+
+/** The guessed `paths` of a project know only its manifests, so its sources are searched too before its check is left out. */
+export async function findNeeded(
+  repository: Repository,
+  checks: readonly Check[],
+  head: string,
+  changed: readonly string[],
+): Promise<Check[]> {
+  const searched = new Map<string, Promise<boolean>>();
+  const uses = (folder: string) =>
+    searched.getOrInsertComputed(folder, () => usesAny(repository, head, folder, changed));
+  const needed: Check[] = [];
+  for (const check of checks)
+    if (concerns(check, changed) || (check.nestedIn !== undefined && (await uses(check.nestedIn))))
+      needed.push(check);
+  return needed;
+}
+
+async function usesAny(
+  repository: Repository,
+  head: string,
+  folder: string,
+  changed: readonly string[],
+): Promise<boolean> {
+  const seen = new Set<string>();
+  let next = [folder];
+  while (next.length > 0) {
+    for (const path of next) seen.add(path);
+    // An import can leave out the ending of its file.
+    const isChanged = next.some((it) =>
+      changed.some((path) => isWithin(path, it) || path.startsWith(`${it}.`)),
+    );
+    if (isChanged || seen.size > REFERENCED_MAX) return true;
+    const places = [...next.map((it) => `:(literal)${it}`), ':(exclude)*.md'];
+    const output = await repository.run(['grep', '-IEoz', '-e', REFERENCE, head, '--', ...places], {
+      accept: [0, 1],
+    });
+    const references = [...output.matchAll(/^\w+:([^\0]*)\0(.*)/gm)].map(
+      ([, file = '', text = '']): Reference => [file, text],
+    );
+    next = [...new Set(next.flatMap((it) => referencedPaths(it, references))).difference(seen)];
+  }
+  return false;
+}
+
+/** A client of an earlier release reads this as a check that has run no test, which blocks nothing and is no pass. */
+export function notNeededResult({ name }: Check): work.CheckResult {
+  return {
+    name,
+    status: 'could_not_run',
+    cause: 'no_tests',
+    is_not_needed: true,
+    exit_code: null,
+    output: '',
+  };
+}
