@@ -22,9 +22,9 @@ export const OTHER_MESSAGES: Runner['messages'] = {
   errorLine: /^[#\s]*g?make(?:\[\d+\])?: \*\*\*/,
   // Examples: `g++ -c a_test.cc`, `[ 50%] Building a_test.c.o` and `PASS a.test.js`.
   progressLine: /^\s*(?:\S*(?:cc|\+\+|clang) |\[ *\d+%\]|ok\b|PASS|✔|✓)/,
-  // Examples: Testcontainers' `Could not find a valid Docker environment`, and `Redis is not running`.
+  // Example: `Redis is not running`.
   unreachable:
-    /valid Docker environment|working container runtime|ServerSelection\w*Error|\b(?:database|postgres\w*|mysql|redis|mongo\w*) is (?:not (?:running|available|reachable)|unavailable|unreachable|down)/i,
+    /ServerSelection\w*Error|\b(?:database|postgres\w*|mysql|redis|mongo\w*) is (?:not (?:running|available|reachable)|unavailable|unreachable|down)/i,
 };
 
 /** Examples: `cmake -S . -B out` and `npm run build`. */

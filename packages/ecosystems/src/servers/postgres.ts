@@ -9,7 +9,7 @@ import {
 } from './server.ts';
 
 const ADMIN = 'postgres';
-const FIRST_WITH_ICU = 16;
+const FIRST_WITH_ICU = 17;
 const OPTIONS =
   '-c fsync=off -c synchronous_commit=off -c full_page_writes=off -c dynamic_shared_memory_type=mmap';
 
@@ -26,8 +26,8 @@ function commands(settings: ServerSettings, version: string, extension?: string)
       ? []
       : [`CREATE DATABASE ${name(database)} OWNER ${name(user)}`]),
   ];
-  const execute = (lines: readonly string[], inDatabase: string) =>
-    `${printLines(lines)} | postgres --single -D {data}/db ${OPTIONS} -c exit_on_error=on -- "$(${printLines([inDatabase])})" >/dev/null`;
+  const execute = (lines: readonly string[], inDatabase: string, isStrict = true) =>
+    `${printLines(lines)} | postgres --single -D {data}/db ${OPTIONS} -c exit_on_error=${isStrict} -- "$(${printLines([inDatabase])})" >/dev/null`;
   // The image sorts by en_US, which few machines have. ICU comes nearest.
   const icu = Number(version) >= FIRST_WITH_ICU ? ' --locale-provider=icu --icu-locale=en-US' : '';
   const locale = `$(locale -a | grep -iEm1 '^en_US.utf-?8$' || echo "$(locale -a | grep -iEm1 '^C.utf-?8$' || echo C)${icu}")`;
@@ -35,7 +35,12 @@ function commands(settings: ServerSettings, version: string, extension?: string)
     run: [
       `TZ=UTC initdb -D {data}/db -N -U ${ADMIN} -E UTF8 --locale=${locale} --auth-local=trust --auth-host=${password ? 'md5' : 'trust'} >/dev/null`,
       execute(statements, ADMIN),
-      ...(extension === undefined ? [] : [execute([`CREATE EXTENSION ${extension}`], database)]),
+      // A strict run also ends at errors that the extension's script catches. So it only confirms the result.
+      ...(extension === undefined
+        ? []
+        : [false, true].map((isStrict) =>
+            execute([`CREATE EXTENSION IF NOT EXISTS ${extension}`], database, isStrict),
+          )),
       `exec postgres -D {data}/db -p {port} -k {data} -h 127.0.0.1${withIpv6(',::1')} ${OPTIONS}`,
     ].join(' && '),
     ready: `pg_isready -h {data} -p {port} -U ${ADMIN}`,
