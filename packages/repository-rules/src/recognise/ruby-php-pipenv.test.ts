@@ -14,7 +14,7 @@ describe('Ruby', () => {
     [{ ...spec, Gemfile: "gem 'minitest'\n# gem 'rspec'" }, ['minitest']],
     [{ ...spec, ...unit, Rakefile: 'Rake::TestTask.new(:test) do |t|' }, ['rspec', 'rake test']],
     [{ ...unit, Rakefile: 'Rake::TestTask.new(:unit)' }, ['minitest']],
-    [{ 'test/test_helper.rb': '' }, []],
+    [{ 'test/test_helper.rb': '', 'tests/fixtures/a_test.rb': '' }, []],
   ])('%j is checked with %j', (files, names) => {
     expect(planOf(files).checks.map(({ name }) => name)).toEqual(names);
   });

@@ -8,6 +8,8 @@ import { FETCH_BUNDLER, GEM_BUILD_TOOLS, RUBY } from './tools.ts';
 const GEMSPEC = /^[\w.-]+\.gemspec$/;
 const SPEC_FILE = /^spec\/.*_spec\.rb$/;
 const TEST_FILE = /^tests?\/(?:.*\/)?(?:test_(?!helper)[^/]*|[^/]*_(?:test|spec))\.rb$/;
+/** Tools in other languages keep Ruby files there as their input. */
+const TEST_DATA = /\/(?:_*fixtures?_*|(?:test_?)?data|resources|samples|examples)\//;
 /** Examples: `Rake::TestTask.new do |t|`, `Minitest::TestTask.create` and `task :test`. */
 const TEST_TASK =
   /TestTask\.(?:new|create)(?: *(?:do\b|\{|$)|[ (]+[:'"]?test\b)|^task[ (]+[:'"]?test\b(?!:\w)/m;
@@ -24,7 +26,7 @@ export const rubyRecogniser: Recogniser = {
     const gemspecs = folder.paths.filter((path) => GEMSPEC.test(path));
     const manifests = ['Gemfile', ...gemspecs].map((path) => folder.text(path)).join('\n');
     const gems = new Set(
-      manifests.matchAll(/^[^#\n]*?(?:\bgem|_dependency)[ (]+['"]([\w.-]+)/gm).map(([, name = '']) => name),
+      manifests.matchAll(/^[^#\n]*?(?:\bgem|_dependency)[ (]+['"](\w[\w.-]*)/gm).map(([, name = '']) => name),
     );
     const isRails = isRailsApplication(folder);
     const checks = findChecks(folder, gems);
@@ -78,7 +80,9 @@ export const rubyRecogniser: Recogniser = {
 
 /** Minitest has specs too, so `spec/` alone does not show RSpec. */
 function testFolders(folder: Folder, gems: ReadonlySet<string>): { all: string[]; ofMinitest: string[] } {
-  const files = folder.paths.filter((path) => SPEC_FILE.test(path) || TEST_FILE.test(path));
+  const files = folder.paths.filter(
+    (path) => (SPEC_FILE.test(path) || TEST_FILE.test(path)) && !TEST_DATA.test(path),
+  );
   const all = [...new Set(files.map((path) => path.replace(/\/.*/s, '')))];
   const named = [...gems, folder.text('spec/spec_helper.rb')].join();
   const usesRspec = folder.has('.rspec') || /rspec/i.test(named) || !/minitest/.test(named);

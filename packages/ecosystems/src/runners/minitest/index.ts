@@ -10,9 +10,8 @@ export const minitest: Runner = {
   choice: { by: 'name', files: /\.rb$/ },
   readers: [readMinitest],
   names: {
-    // The title "adds two" becomes `MathTest#test_adds_two`, or in a spec `math#test_0001_adds two`.
+    // The title "adds two" becomes `MathTest#test_adds_two` in Rails.
     isMadeOf: (reported, title) =>
-      reported.replace(' › ', '#').endsWith(`#test_${title.replaceAll(/\s+/g, '_')}`) ||
-      reported.replace(/#test_\d{4}_/, ' ').endsWith(` ${title}`),
+      reported.replace(' › ', '#').endsWith(`#test_${title.replaceAll(/\s+/g, '_')}`),
   },
 };

@@ -10,9 +10,12 @@ import { findAll, hasLine, type Reader, sumOf } from '../report.ts';
 export const readMinitest: Reader = (lines) => {
   const summaries = findAll(lines, /^\d+ runs, \d+ assertions, .*/);
   if (summaries.length === 0) return undefined;
+  // The number of a spec is left out, because it changes when a test is added above.
   const failures = lines.flatMap((line, index) =>
     /^(?: +\d+\) )?(?:Failure|Error):$/.test(line)
-      ? findAll(lines.slice(index + 1, index + 2), /^(.+#.+?)(?: \[.*\])?:$/).map((name) => ({ name }))
+      ? findAll(lines.slice(index + 1, index + 2), /^(.+#.+?)(?: \[.*\])?:$/).map((name) => ({
+          name: name.replace(/#test_\d{4}_/, '#'),
+        }))
       : [],
   );
   const failed = sumOf(summaries, /(\d+) failures/) + sumOf(summaries, /(\d+) errors/);

@@ -33,6 +33,10 @@ call_user_func(function () {
             foreach (iterator_to_array($test->getElementsByTagName('error')) as $error) {
                 if (preg_match('/^PHPUnit.*(Risky|OutputError|Cover)/', $error->getAttribute('type'))) $test->removeChild($error);
             }
+            foreach ($test->getElementsByTagName('*') as $problem) {
+                // The first line only repeats the name.
+                if (preg_match('/\n(.+)/', $problem->textContent, $line)) $problem->setAttribute('message', $line[1]);
+            }
             $tests .= $document->saveXML($test) . "\n";
         }
         file_put_contents($report, "<testsuites>\n$tests</testsuites>");

@@ -22,7 +22,12 @@ export const readPhpunit: Reader = (lines) => {
       ? blockAfter(lines, index, /^(?:--$|Tests: \d)/).split('\n')
       : [],
   );
-  const failed = findAll(lists, /^\d+\) ([\w\\]+(?:::\w+(?: with data set (?:#\d+|".*?"(?= \(|$)))?|$))/);
+  const listed = findAll(lists, /^\d+\) ([\w\\]+(?:::\w+(?: with data set (?:#\d+|".*?"(?= \(|$)))?|$))/);
+  // With `--testdox`, the failures can lack a list, and can be repeated after the time.
+  const failed =
+    listed.length > 0
+      ? listed
+      : findAll(blockAfter(lines, 0, /^Time: /).split('\n'), /^ ✘ (.+?)(?: +\[?[\d.]+ ms\]?)?$/);
   // Since version 10, a warning is no result of a test.
   const others = count('Skipped', 'Incomplete') + (Number(version) < 10 ? count('Warnings') : 0);
   const [, done, all] = PROGRESS.exec(lines.findLast((line) => PROGRESS.test(line)) ?? '') ?? [];
@@ -32,7 +37,6 @@ export const readPhpunit: Reader = (lines) => {
   return {
     passed: Math.max(0, sumOf(summaries, /(\d+)/) - count('Failures', 'Errors') - others),
     failures: failed.map((name) => ({ name })),
-    // With `--testdox`, the failures have no list.
     isComplete: summaries.length > 0 && failed.length === count('Failures', 'Errors'),
     isStopped: summaries.length === 0 || isCut,
   };

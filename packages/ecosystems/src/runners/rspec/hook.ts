@@ -1,3 +1,5 @@
+export const EXITED = 'An example has ended RSpec with exit.';
+
 /** The hook adds no formatter, because that would replace the project's own output. */
 export const HOOK = String.raw`module WhooshReport
   # RSpec names an example without a title only while it runs, and differently when it fails. So its line of code is the title.
@@ -33,6 +35,7 @@ export const HOOK = String.raw`module WhooshReport
     def finish
       return super unless @whoosh_file
       # When a test calls exit, RSpec reports the examples so far as a whole run.
+      STDERR.puts "\n${EXITED}" if $!.is_a?(SystemExit)
       errors = [*@whoosh_errors, *($! if $!.is_a?(SystemExit))]
       tests = (@whoosh_titles || {}).map do |example, title|
         groups = example.example_group.parent_groups.reverse

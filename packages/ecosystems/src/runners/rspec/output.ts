@@ -1,4 +1,5 @@
 import { findAll, hasLine, type Reader, sumOf } from '../report.ts';
+import { EXITED } from './hook.ts';
 
 /**
  * The output names only failures, as commands that run them again.
@@ -18,6 +19,6 @@ export const readRspec: Reader = (lines) => {
     passed: sumOf(summaries, /(\d+) example/) - failed - sumOf(summaries, /(\d+) pending/),
     failures,
     isComplete: failures.length === failed,
-    isStopped: hasLine(summaries, /outside of examples/),
+    isStopped: hasLine(summaries, /outside of examples/) || lines.includes(EXITED),
   };
 };
