@@ -94,6 +94,9 @@ export const CHECK_CAUSES = {
     nextStep: 'List the checks of the whole repository under `checks` in `.whoosh.yaml`.',
   },
 } as const satisfies Record<string, CauseRule>;
+/** This sentence can follow the next step of a repository that is not set up. */
+export const SETUP_OFFER = 'Or comment `@whoosh setup`, and an agent proposes the file.';
+
 export type CheckCause = keyof typeof CHECK_CAUSES;
 
 interface Result {

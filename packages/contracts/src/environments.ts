@@ -125,6 +125,23 @@ export const startSetup = call('monitor', 'run.start_setup', {
     'Prepares a checkout of the default branch as a task would, and runs its checks, without a model. Returns the open run when the repository has one',
 });
 
+export const AgentSetup = z.object({
+  state: z
+    .enum(['started', 'running', 'proposed', 'set_up'])
+    .describe('Only `started` has begun new work. `proposed`: its pull request is open'),
+  text: z.string().describe('The answer for a person, in Markdown'),
+  url: z.string().nullable().describe('The issue of the work, or its pull request'),
+});
+export type AgentSetup = z.infer<typeof AgentSetup>;
+
+export const requestAgentSetup = call('monitor', 'repository.request_setup', {
+  request: z.strictObject({ repository_id: Id }),
+  reply: AgentSetup,
+  errors: ['not_found', 'failed_precondition'],
+  description:
+    'Lets an agent write the `.whoosh.yaml` of a repository that is not set up, as `@whoosh setup` does. A repository has one such task at a time',
+});
+
 export const listRuns = call('monitor', 'run.list', {
   request: z.strictObject({
     repository_id: Id,
@@ -198,6 +215,7 @@ export const RunHead = z.object({
     .object({ proof: ProofOrder.optional() })
     .optional()
     .describe('The base or its environment has changed. The run checks a merge of the commit with the base'),
+  is_setup: z.boolean().optional().describe('The run verifies the `.whoosh.yaml` of the commit itself'),
   breakage: BreakageOrder.optional().describe('Examines the tip of the default branch'),
   pull: z
     .object({

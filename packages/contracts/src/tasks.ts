@@ -214,6 +214,7 @@ export type CommandName = z.infer<typeof CommandName>;
 export const TaskRequest = z.object({
   goal: TaskGoal,
   asks_for: AsksFor.optional(),
+  is_setup: z.boolean().optional().describe('With the goal `change`: the agent writes only `.whoosh.yaml`'),
   since: Since.optional().describe('For a reproduction: where the search for the first bad commit begins'),
   follows: z
     .object({ plan: Id.optional(), reproduction: Id.optional() })
@@ -339,6 +340,7 @@ export const TaskView = z.object({
   step: StepLink.optional().describe('Set when its issue is a step of a brief'),
   goal: TaskGoal.optional(),
   asks_for: AsksFor.optional(),
+  is_setup: z.boolean().optional().describe('With the goal `change`: the agent writes only `.whoosh.yaml`'),
   branch: z.string().nullable().optional().describe('Where the agents of this attempt push their commits'),
   pull_request: PullRequestView.nullable()
     .optional()

@@ -14,7 +14,11 @@ export const ASKS_FOR = ['plan', 'reproduction'] as const;
 
 export interface WorkRules {
   /** These fields of a request ask for the work. A service that does not know the kind grants the rights of its goal. */
-  readonly request: { readonly goal: (typeof GOALS)[number]; readonly asks_for?: (typeof ASKS_FOR)[number] };
+  readonly request: {
+    readonly goal: (typeof GOALS)[number];
+    readonly asks_for?: (typeof ASKS_FOR)[number];
+    readonly is_setup?: true;
+  };
 
   /** `branch`: the branch that gets the commits. `commit`: the head of a person's pull request when they asked, or else the base. */
   readonly checkout: 'branch' | 'commit';
@@ -39,6 +43,8 @@ export interface WorkRules {
   readonly timedAs: 'change' | 'answer' | 'review' | 'trial';
 
   readonly opensPullRequest: boolean;
+  /** The change is only the environment in `.whoosh.yaml`. Its checks are those of the change itself, so only a person merges it. */
+  readonly writesEnvironment: boolean;
   /** The result is an answer. So the work can run on a closed or blocked issue, and replaces no pull request. */
   readonly onlyAnswers: boolean;
   /** The result is a review of a person's whole pull request. */
@@ -88,6 +94,7 @@ const DEFAULTS = {
   followsEarlierResults: false,
   timedAs: 'change',
   opensPullRequest: false,
+  writesEnvironment: false,
   onlyAnswers: false,
   givesVerdict: false,
   writesTaskPlan: false,
@@ -185,6 +192,15 @@ const TABLE = {
     opensPullRequest: true,
     leadsProject: true,
   },
+  /** The agent writes the `.whoosh.yaml` of a repository that is not set up, and the host verifies it. */
+  setup: {
+    ...CHANGE,
+    request: { goal: 'change', is_setup: true },
+    environment: 'optional',
+    followsEarlierResults: false,
+    writesEnvironment: true,
+    evidence: {},
+  },
   /** Upkeep repairs a default branch whose checks fail. */
   branch_repair: { ...CHANGE, evidence: { asksForTest: true, repairsBase: true } },
   /** Upkeep repairs the failed dependency update of a bot, on a branch of its own. */
@@ -213,6 +229,7 @@ export const STEP_RULES: Readonly<Record<StepKind, WorkRules>> = {
 interface RequestFields {
   readonly goal?: WorkRules['request']['goal'] | undefined;
   readonly asks_for?: WorkRules['request']['asks_for'] | undefined;
+  readonly is_setup?: boolean | undefined;
   readonly gesture?: string;
   readonly pull?: object | undefined;
   readonly upkeep?: { readonly source: string; readonly update?: object | undefined } | undefined;
@@ -240,7 +257,7 @@ export function workKind(fields: WorkFields | null | undefined): WorkKind {
   const source = upkeep?.source ?? fields?.upkeep_source;
   switch (goal) {
     case 'change':
-      if (source === undefined) return 'change';
+      if (source === undefined) return request.is_setup === true ? 'setup' : 'change';
       if (upkeep ? upkeep.update !== undefined : source === FAILED_UPDATES) return 'update_repair';
       return source === RED_BRANCH ? 'branch_repair' : 'schedule';
     case 'review':

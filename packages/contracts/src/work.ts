@@ -11,6 +11,9 @@ import { FAILURE_CAUSES, PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView 
 import { text } from './text.ts';
 import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
+import { VerifiedSetup } from './verified-setup.ts';
+
+export * from './verified-setup.ts';
 
 const GitObjectId = z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/);
 const ATTEMPT = z.int32().min(1).describe('Of the task. A result of an earlier attempt is rejected');
@@ -410,6 +413,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .optional()
       .describe('The tools and commands that WHOOSH has recognised in the files of the repository'),
     answers: z.array(Answer).max(WORK_ITEMS_MAX).default([]),
+    setup: VerifiedSetup.optional().describe('For a request with `is_setup`: about `head`'),
     times: RoundTimes.optional(),
     base: RoundBase.optional(),
     feedback: z.int32().min(0).describe('The number of the newest feedback that the agent has read'),

@@ -1064,6 +1064,7 @@ export interface TaskResults {
   reproduction: Json | null;
   round: number;
   screenshots: Generated<Json>;
+  setup: Json | null;
   submitted_at: Timestamp;
   summary: string;
   task_id: string;

@@ -7,6 +7,7 @@ const FLOORS: Floors = {
     'index.ts',
     'domain.ts',
     'local',
+    'setup',
     'verify.ts',
     'find-proof.ts',
     'reproduction',

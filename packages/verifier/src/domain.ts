@@ -23,3 +23,4 @@ export { encodePaths } from './git/domain/path-bytes.ts';
 export { type Change } from './proof/domain/change/change.ts';
 export { type Claim, kindOf } from './proof/domain/kind.ts';
 export { storedName } from './reproduction/domain/failures.ts';
+export { type SetupVerdict } from './setup/domain/judge-setup.ts';

@@ -43,3 +43,4 @@ export { findBreakage } from './reproduction/find-breakage.ts';
 export { reproduce } from './reproduction/reproduce.ts';
 export { InvalidInput, VerifierError } from './verifier-error.ts';
 export { findBrokenTests, openVerifier, verifyChange } from './verify.ts';
+export { examineSetup, verifySetup } from './setup/verify-setup.ts';

@@ -12,6 +12,7 @@ type SetupRun = environments.RunView;
 interface Options {
   readonly pullRequest?: true;
   readonly last?: true;
+  readonly agent?: true;
 }
 
 const EVERY_MS = 2_000;
@@ -23,6 +24,7 @@ export function addSetupCommand(repos: Command, run: Run): void {
       .argument('<owner/name>')
       .option('--pull-request', 'open a pull request with the proposed .whoosh.yaml, without asking')
       .option('--last', 'show the last run instead of starting one')
+      .option('--agent', 'instead, let an agent propose a .whoosh.yaml, within the budget of a task')
       .description('install the default branch and run its checks, without a model'),
     setUp,
   );
@@ -32,6 +34,7 @@ async function setUp(context: Context, [fullName]: readonly string[], options: O
   const { rest, terminal, isJson } = context;
   const { id, full_name: repository } = await findRepository(rest, fullName);
   const path = `/api/v1/repositories/${id}`;
+  if (options.agent) return await askAgent(context, path, options);
   const { id: runId } = options.last
     ? await findLastRun(context, path)
     : await rest.send<SetupRun>('POST', `${path}/setup`, {}, randomUUID());
@@ -63,7 +66,20 @@ async function setUp(context: Context, [fullName]: readonly string[], options: O
   } finally {
     if (isJson) context.print({ ...run, pull_request: offer }, '');
   }
+  if (run.status !== 'passed')
+    say(`To let an agent write the file, run \`whoosh repos setup ${repository} --agent\`.`);
   if (run.status !== 'passed') throw new CliError(EXIT.failed, verdictText(run));
+}
+
+async function askAgent(context: Context, path: string, { last }: Options): Promise<void> {
+  if (last) throw new CliError(EXIT.usage, '--agent starts new work, so it cannot be used with --last.');
+  const answer = await context.rest.send<environments.AgentSetup>(
+    'POST',
+    `${path}/setup/agent`,
+    {},
+    randomUUID(),
+  );
+  context.print(answer, answer.url === null ? answer.text : `${answer.text}\n${answer.url}`);
 }
 
 async function findLastRun({ rest }: Context, path: string): Promise<environments.RunSummary> {

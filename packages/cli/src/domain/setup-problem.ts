@@ -10,7 +10,7 @@ export function setupProblemText({
   return (
     problem && {
       text: `not set up, because ${problem.reason}`,
-      advice: `${problem.next_step} The command \`whoosh repos setup ${name}\` tries again, and shows the output.`,
+      advice: `${problem.next_step} The command \`whoosh repos setup ${name}\` tries again, and shows the output. With \`--agent\`, an agent proposes the file.`,
     }
   );
 }

@@ -29,6 +29,7 @@ export const WORK_EXAMPLES: Readonly<Record<WorkKind, Example>> = {
     step: { brief_id: ID, brief_attempt: 1, step: 1, kind: 'trial' },
   },
   brief: { kind: 'brief' },
+  setup: { request: { ...LABEL, goal: 'change', is_setup: true } },
   branch_repair: { request: { ...MENTION, goal: 'change', ...upkeep('red-branch') } },
   update_repair: {
     request: {
@@ -50,13 +51,14 @@ export const WORK_EXAMPLES: Readonly<Record<WorkKind, Example>> = {
 /** The part of an example that the view of its task shows. */
 export function viewFields(
   work: WorkKind,
-): Pick<TaskView, 'kind' | 'step' | 'goal' | 'asks_for' | 'upkeep_source'> {
+): Pick<TaskView, 'kind' | 'step' | 'goal' | 'asks_for' | 'is_setup' | 'upkeep_source'> {
   const { kind = 'work', step, request } = WORK_EXAMPLES[work];
   return {
     kind,
     step,
     goal: request?.goal,
     asks_for: request?.asks_for,
+    is_setup: request?.is_setup,
     upkeep_source: request?.upkeep?.source,
   };
 }

@@ -9,6 +9,7 @@ export {
 } from './gate-tests.ts';
 export { type DocumentKind, type Documents, type Plan, type Problem, type Step } from './plan.ts';
 export { type PlanReading, readPlan } from './read-plan.ts';
+export { findForbiddenEdits } from './environment-edits.ts';
 export { ENVIRONMENT_KEYS, layersOf } from './steps.ts';
 export { readManifest } from './manifest.ts';
 export { readSteps } from './steps.ts';

@@ -12,7 +12,7 @@ const LINK_MODE = '120000';
 export interface ChangeRules {
   readonly repository: WorkRepository;
   readonly checkout: Checkout;
-  readonly whyHeldBack: (path: string) => 'protected' | 'plan' | undefined;
+  readonly whyHeldBack: (path: string) => LeftOutReason | undefined;
 }
 
 export interface AllowedTree {

@@ -6,6 +6,7 @@ import { executeRound } from './change/executor.ts';
 import { planRound } from './plan.ts';
 import { reproduceRound } from './reproduction.ts';
 import { trialRound } from './trial/trial-round.ts';
+import { setupRound } from './setup.ts';
 
 /** What the executor does in each kind of work. A kind without this role has null. */
 const EXECUTORS: Readonly<Record<WorkKind, ((round: Round) => Promise<ExecutorResult>) | null>> = {
@@ -18,6 +19,7 @@ const EXECUTORS: Readonly<Record<WorkKind, ((round: Round) => Promise<ExecutorRe
   reproduction: reproduceRound,
   trial: trialRound,
   brief: null,
+  setup: setupRound,
   branch_repair: executeRound,
   update_repair: executeRound,
   first_review: null,

@@ -36,6 +36,8 @@ const PROOF_WORDS: Readonly<Record<proof.ProofResult, string>> = {
 const ONLY_THE_STEP =
   'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
 
+const ONLY_THE_FILE =
+  'The checks above are those from before the change, and this checkout lacks the new environment, so do not run the tests. Judge whether the commands of the file do only what the tests need.';
 const CHECKS_RUN =
   '# The checks\n\nThe new and changed tests pass. WHOOSH runs the whole suite now, so you need not. A removed or weakened test is a blocking finding, unless the task needs it.';
 
@@ -96,6 +98,7 @@ export function reviewPrompt({
     ...projectPrompt(task, true),
     ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
     ...(checks.length === 0 ? [] : [`# The checks of this repository\n\n${checksBlock(checks)}`]),
+    ...(workRules(task).writesEnvironment ? [ONLY_THE_FILE] : []),
     ...earlierReviewItemsPrompt(wishes, []),
     ...declinedWishes(wishes, task.rounds),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${diffPrompt(diff, from, to)}`,

@@ -18,10 +18,7 @@ const COMMAND_CHARACTERS_MAX = 150;
 export function stoppingFailure(steps: readonly StepResult[]): string | undefined {
   const step = steps.find(({ status, isGuessed }) => status === 'failed' && !isGuessed);
   if (step === undefined) return undefined;
-  const fence = '`'.repeat(
-    Math.max(3, ...[...step.output.matchAll(/`+/g)].map(([marks]) => marks.length + 1)),
-  );
-  return `The ${step.name} of the repository failed${howOf(step)}, so no agent was started. The end of its output:\n\n${fence}\n${step.output}\n${fence}`;
+  return `The ${step.name} of the repository failed${howOf(step)}, so no agent was started. The end of its output:\n\n${fenced(step.output)}`;
 }
 
 /** @param told the steps that the notices of the checks name already */
@@ -51,4 +48,9 @@ function titleOf({ name, run }: StepResult): string {
 
 function howOf({ exitCode }: StepResult): string {
   return exitCode === null ? '' : ` with exit code ${exitCode}`;
+}
+
+export function fenced(text: string): string {
+  const fence = '`'.repeat(Math.max(3, ...[...text.matchAll(/`+/g)].map(([marks]) => marks.length + 1)));
+  return `${fence}\n${text}\n${fence}`;
 }

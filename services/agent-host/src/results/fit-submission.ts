@@ -41,6 +41,13 @@ export function fitResult({
         notices: fitList(result.base.notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
       },
     }),
+    ...(result.setup && {
+      setup: {
+        ...result.setup,
+        commands: fitList(result.setup.commands, work.SETUP_ITEMS_MAX, work.SETUP_ITEM_CHARACTERS_MAX),
+        unrun_files: fitList(result.setup.unrun_files, work.SETUP_ITEMS_MAX, work.SETUP_ITEM_CHARACTERS_MAX),
+      },
+    }),
     ...(result.plan && { plan: fitPlan(result.plan) }),
     ...(result.reproduction && { reproduction: fitReproduction(result.reproduction) }),
     ...(result.screenshots && {

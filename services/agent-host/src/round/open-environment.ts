@@ -15,13 +15,22 @@ const MINUTE_MS = 60_000;
 export async function openEnvironment(
   round: Round,
   plan: EnvironmentPlan,
-  { limits }: RepositoryRules,
+  rules: RepositoryRules,
   base: string | undefined,
 ): Promise<Environment> {
+  return createEnvironment(await environmentOptions(round, plan, rules, base));
+}
+
+export async function environmentOptions(
+  round: Round,
+  plan: EnvironmentPlan,
+  { limits }: RepositoryRules,
+  base: string | undefined,
+): Promise<EnvironmentOptions> {
   const { git, cache, isolation, installs, profile, run, transcript, report, log } = round;
   // The install of the default branch can contain what only the secrets of the repository give access to.
   const isTrusted = round.task.request?.pull?.is_trusted !== false;
-  return createEnvironment({
+  return {
     plan,
     cache,
     isolation,
@@ -38,7 +47,7 @@ export async function openEnvironment(
     gitConfig: git.gitConfig,
     timeoutMs: limits.turnMinutes * MINUTE_MS,
     signal: endOfWork(round),
-  });
+  };
 }
 
 async function defaultBranchOf(

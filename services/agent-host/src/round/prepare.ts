@@ -17,7 +17,7 @@ import { mcpNotices } from '../coding-agent/mcp-notices.ts';
 import { type Approach, chooseApproach } from './domain/approach.ts';
 import { type IssueFile } from '../prompts/issue-files.ts';
 import { withProposals } from '../rules/proposals.ts';
-import { whyHeldBack } from '../rules/protected-files.ts';
+import { whyHeldBack, whyHeldBackInSetup } from '../rules/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
 import { SetupFailure } from '../results/round-failure.ts';
 import { stoppingFailure } from '../prompts/steps.ts';
@@ -99,7 +99,9 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     checkout,
     name: task.branch,
     base: new BaseBranch(git, task, [...(left?.bases ?? []), base]),
-    whyHeldBack: (path) => whyHeldBack(path, rules, task.project !== undefined),
+    whyHeldBack: kind.writesEnvironment
+      ? whyHeldBackInSetup
+      : (path) => whyHeldBack(path, rules, task.project !== undefined),
     secrets: round.secrets,
     pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: kind.pushesTo !== null },
   };

@@ -1,5 +1,6 @@
 import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
+import { RULES_FILE } from '@whoosh/repository-rules';
 import { type RepositoryRules } from './repository-rules.ts';
 
 /** Instructions, hooks and tool servers that coding agents load by themselves. */
@@ -28,4 +29,9 @@ export function whyHeldBack(
 /** Whether coding agents read this file as an instruction. It comes from the base branch, never from the working branch. */
 export function isInstruction(path: string): boolean {
   return matchesAny(path, INSTRUCTIONS);
+}
+
+/** A person has asked for a change of this one file, so no rule protects it. */
+export function whyHeldBackInSetup(path: string): 'beyondSetup' | undefined {
+  return path === RULES_FILE ? undefined : 'beyondSetup';
 }

@@ -22,6 +22,7 @@ import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
 import { trySetup } from './try-setup.ts';
+import { NEEDS_SANDBOX } from '../results/setup-evidence.ts';
 
 export interface RunOptions {
   readonly env: Readonly<StartEnv>;
@@ -110,6 +111,7 @@ async function workOnBranch(
   };
   report({ state: 'planning', notes: 'fetches the repository' });
   await using isolation = await openIsolation({ env, folder, limit, isTrusted, log });
+  if (head?.is_setup && !isolation.isConfined && !isIsolated(env)) return failedRun(NEEDS_SANDBOX);
   const common = { cache: openCache(env, log), isolation, run: session.agentId, signal, log };
   await using opened = await openRepository({ ...common, folder, remote, facts: work.git, branches });
   const commit = (await opened.repository.fetch([branch, branches.own, work.git.default_branch])).get(branch);

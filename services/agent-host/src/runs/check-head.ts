@@ -18,6 +18,7 @@ import { trustedInstalls } from '../installs/trusted-installs.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
+import { checkSetup } from './check-setup.ts';
 
 /** The install for a head is a run of its own on the default branch, so this process never has a secret. */
 export async function checkHead(
@@ -44,6 +45,13 @@ export async function checkHead(
   const isTip = branch === baseBranch;
   const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
   const checked = renewal ? await mergeForChecks(repository, head, base) : head;
+  if (work.head?.is_setup)
+    return await checkSetup(run, repository, checked, {
+      ...emptyReport(run),
+      branch: baseBranch,
+      commit: head,
+      merged_into: mergedInto,
+    });
   const plan = isTip ? rules.plan : await planOfChange(repository, checked, rules, order !== undefined);
   await using verifier = openVerifier({
     ...options,

@@ -95,7 +95,12 @@ describe('the table of routes', () => {
   test('names a GET path for the result of each change that a client must not repeat', () => {
     const readable = new Set(ROUTES.filter(({ method }) => method === 'get').map(({ path }) => path));
     // Agents repeat their requests, which then have no second effect. The same holds for these three.
-    const repeatable = new Set(['analyzeTask', 'introduceRepository', 'proposeRulesFile']);
+    const repeatable = new Set([
+      'analyzeTask',
+      'introduceRepository',
+      'proposeRulesFile',
+      'requestAgentSetup',
+    ]);
     const changes = ROUTES.filter(
       ({ method, answer, lenient, operation }) =>
         method !== 'get' && answer.by === 'call' && !lenient && !repeatable.has(operation),
@@ -128,6 +133,7 @@ describe('the table of routes', () => {
       createIssue: { write: 'repository' },
       controlUpkeep: { write: 'repository' },
       runCommand: { write: 'repository' },
+      requestAgentSetup: { write: 'repository' },
       cancelTask: { write: 'task' },
       retryTask: { write: 'task' },
       replyToTask: { write: 'task' },

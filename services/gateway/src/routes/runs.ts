@@ -14,6 +14,13 @@ export const RUN_ROUTES: readonly Route[] = [
     status: 202,
     message: 'The run has been requested',
   }),
+  callRoute('post', '/api/v1/repositories/{repoID}/setup/agent', environments.requestAgentSetup, {
+    ...ofRepository,
+    who: 'service-or-admin',
+    operation: 'requestAgentSetup',
+    limited: { write: 'repository' },
+    message: 'The state of the setup',
+  }),
   callRoute('get', '/api/v1/repositories/{repoID}/runs', environments.listRuns, {
     ...ofRepository,
     who: 'people',

@@ -8,8 +8,9 @@ import { type Shared } from '../tasks/shared.ts';
 import { JudgedComments } from './comment-store.ts';
 import { hiddenPartComment, refusalComment } from './domain/notices.ts';
 import { commentIdOf, digestOf, type UserComment } from './domain/user-comment.ts';
+import { asksForSetup } from './domain/commands.ts';
 
-export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log'>;
+export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log' | 'onSetupCommand'>;
 
 export interface Conversation {
   readonly due: AttemptKey & { readonly giteaId: number };
@@ -38,7 +39,7 @@ export interface Recipient {
 
 /** Returns false when a comment must be routed again, because its reaction has failed. */
 export async function routeComments(
-  { db, forge, access, comments, log }: RouterDeps,
+  { db, forge, access, comments, log, onSetupCommand }: RouterDeps,
   { due, remote, all }: Conversation,
   recipient: Recipient,
 ): Promise<boolean> {
@@ -48,7 +49,12 @@ export async function routeComments(
   const receipts = new Map<UserComment, Receipt>();
   for (const comment of others.filter((each) => known.get(each)?.sha256 !== digestOf(each))) {
     const refusal = await access.refusalOf(due.giteaId, comment.author.login);
-    receipts.set(comment, refusal === undefined ? await recipient.receive(comment, known) : {});
+    const isSetup =
+      refusal === undefined &&
+      comment.updatedAt <= comment.createdAt &&
+      asksForSetup(comment.body, await access.account.names());
+    if (isSetup) await onSetupCommand(due.taskId, comment);
+    receipts.set(comment, refusal === undefined && !isSetup ? await recipient.receive(comment, known) : {});
     const hidden = receipts.get(comment)?.emoji === 'eyes' && hiddenPartComment(comment);
     if (hidden) await comments.ensure(due, hidden);
     const answer =

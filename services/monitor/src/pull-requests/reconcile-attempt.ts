@@ -1,8 +1,9 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
-import { WORK_KINDS } from '@whoosh/contracts/work-kinds';
+import { WORK_KINDS, workRules } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { canonicalJson, type Instant } from '@whoosh/stdx';
+import { environments } from '@whoosh/contracts';
 import { OPEN_INTERVAL_MS } from '../base/domain/planned-time.ts';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { opensNoPullRequest } from '../tasks/domain/request.ts';
@@ -126,6 +127,7 @@ async function reconcileCurrent(
   if (pull !== undefined) {
     await deps.mergeQueue.end(due, pull);
     await closeIssue(context, pull);
+    await tryMergedSetup(deps, task, pull);
     await showEnd(deps, context, pull);
     await storePullRequest(deps, task, await readState(context.remote, pull));
   }
@@ -217,6 +219,26 @@ async function closeIssue({ task, remote: { issues } }: AttemptContext, pull: Pu
     await issues.close(task.number);
 }
 
+/** Only a run on the default branch shows that the repository is set up now. It calls no model. */
+async function tryMergedSetup(
+  { bus }: Pick<ReconcileDeps, 'bus'>,
+  { repositoryId: id, work }: Task,
+  pull: PullRequest,
+): Promise<void> {
+  if (
+    id === null ||
+    !pull.isMerged ||
+    work?.pullRequest?.state === 'merged' ||
+    !workRules(work).writesEnvironment
+  )
+    return;
+  await bus.call(
+    environments.startSetup,
+    { repository_id: id },
+    { principal: { kind: 'system', id: 'monitor', role: 'service' } },
+  );
+}
+
 /** Tells the author of a comment on closed work how it can go on, once per attempt. */
 async function answerWhileClosed(
   deps: ReconcileDeps,
@@ -235,7 +257,7 @@ function hasWork(task: Task): task is AttemptContext['task'] {
 
 /** Stores the present state of a task's pull request. */
 export async function readPullRequest(
-  deps: Pick<ReconcileDeps, 'db' | 'forge' | 'writer' | 'taskType' | 'clock'>,
+  deps: Pick<ReconcileDeps, 'bus' | 'db' | 'forge' | 'writer' | 'taskType' | 'clock'>,
   giteaId: number,
   taskId: string,
 ): Promise<void> {
@@ -244,7 +266,9 @@ export async function readPullRequest(
   if (known === null || known === undefined || known.state === 'merged') return;
   const remote = deps.forge.repository(giteaId);
   const pull = await remote.pulls.find(known.number);
-  if (pull !== undefined) await storePullRequest(deps, task, await readState(remote, pull));
+  if (pull === undefined) return;
+  await tryMergedSetup(deps, task, pull);
+  await storePullRequest(deps, task, await readState(remote, pull));
 }
 
 /** Feedback starts a round at once, and its agent gets the stored base when Gitea is slow. So a new base is stored before any feedback. */

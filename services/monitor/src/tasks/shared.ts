@@ -14,6 +14,11 @@ export interface Shared extends Service {
   readonly tokens: () => readonly string[];
   readonly taskType: TaskType;
   readonly comments: StatusComments;
+  /** Hands a comment with `@whoosh setup` to the intake, which answers it. */
+  readonly onSetupCommand: (
+    taskId: string,
+    comment: Readonly<Record<'number' | 'entry', number>>,
+  ) => Promise<void>;
   readonly installation: string;
   readonly branchPrefix: string;
   readonly filesMax: number;

@@ -290,6 +290,7 @@ export function taskView(task: Task): tasks.TaskView {
     provider_wait_ended_at: task.providerWaitEndedAt === null ? null : isoTime(task.providerWaitEndedAt),
     ...(task.work?.request && { goal: task.work.request.goal }),
     ...(task.work?.request?.asks_for && { asks_for: task.work.request.asks_for }),
+    ...(task.work?.request?.is_setup && { is_setup: true }),
     ...(task.work?.request?.upkeep && { upkeep_source: task.work.request.upkeep.source }),
     branch: task.work?.branch ?? null,
     pull_request: task.work?.pullRequest ?? task.plan,

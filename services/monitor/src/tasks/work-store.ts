@@ -39,6 +39,7 @@ export interface NewResult extends AttemptKey {
   readonly checks: readonly contract.CheckResult[];
   readonly hasChecks: boolean;
   readonly recognised: readonly string[];
+  readonly setup?: contract.VerifiedSetup | undefined;
   readonly findings: readonly contract.Finding[];
   readonly answers: readonly contract.Answer[];
   readonly base?: contract.RoundBase | undefined;
@@ -88,6 +89,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       proof: optionalJson(result.proof),
       trial: optionalJson(result.trial),
       base: optionalJson(result.base),
+      setup: optionalJson(result.setup),
       times: optionalJson(result.times),
       acceptance: optionalJson(result.acceptance),
       plan: optionalJson(result.plan),
@@ -158,6 +160,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     findings: row.findings as contract.Finding[],
     answers: row.answers as contract.Answer[],
     base: (row.base as contract.RoundBase | null) ?? undefined,
+    setup: (row.setup as contract.VerifiedSetup | null) ?? undefined,
     times: (row.times as contract.RoundTimes | null) ?? undefined,
     at: row.submitted_at.getTime(),
     isPublished: row.published_at !== null,

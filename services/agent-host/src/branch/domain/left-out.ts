@@ -7,6 +7,7 @@ import { isInstruction } from '../../rules/protected-files.ts';
 
 const REASONS = {
   protected: `a person must make this change. \`paths.allowed\` in \`${RULES_FILE}\` can allow it, unless \`paths.protected\` names it`,
+  beyondSetup: `a setup changes only \`${RULES_FILE}\``,
   upkeep: 'only a person may change `upkeep`',
   plan: 'no step may change a plan or its acceptance tests',
   lfs: 'they belong into Git LFS, and git-lfs did not store them',

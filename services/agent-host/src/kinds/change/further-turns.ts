@@ -1,5 +1,15 @@
 /** Further turns in one round, by their reason. */
-const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, reproduced: 1, update: 1, moved: 5 };
+const TURNS_MAX = {
+  checks: 3,
+  problems: 1,
+  hooks: 2,
+  proof: 1,
+  reproduced: 1,
+  update: 1,
+  moved: 5,
+  setup: 5,
+  weakSetup: 1,
+};
 
 /** Decides whether the agent gets a further turn. */
 export class FurtherTurns {

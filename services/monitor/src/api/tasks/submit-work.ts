@@ -57,6 +57,7 @@ export function submitResult(deps: SubmitWorkDeps): HandlerOf<typeof workContrac
       const place = {
         baseBranch: work.baseBranch,
         isStep: step !== undefined,
+        writesEnvironment: workRules(work).writesEnvironment,
         isOnPull: work.request?.pull !== undefined,
       };
       await recordSetup(deps, repositoryId, setupAfterRound({ ...result, hasChecks }, place));

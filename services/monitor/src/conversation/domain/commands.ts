@@ -1,4 +1,4 @@
-/** The commands `@whoosh plan`, `go`, `reproduce` and `brief`. */
+/** The commands `@whoosh plan`, `go`, `reproduce`, `brief` and `setup`. */
 import { type tasks } from '@whoosh/contracts';
 import { WORK_KINDS, type WorkKind } from '@whoosh/contracts/work-kinds';
 import { mentions, ownWords } from './own-words.ts';
@@ -25,6 +25,30 @@ export function commandsIn(body: string, names: readonly string[]): IssueCommand
         ? { name: word.toLowerCase() as tasks.CommandName, ...(since && { since }) }
         : [];
     });
+}
+
+const SETUP_LINE = /^(@[\w.-]*\w)[,:]?\s+set[ -]?up[.!]?$/i;
+
+function isSetupLine(line: string, names: readonly string[]): boolean {
+  return line.length <= LINE_CHARACTERS_MAX && mentions(SETUP_LINE.exec(line.trim())?.[1] ?? '', names);
+}
+
+/** Unlike the other commands, `setup` is about the repository, and leaves the work on its issue alone. */
+export function asksForSetup(body: string, names: readonly string[]): boolean {
+  return (
+    mentions(body, names) &&
+    ownWords(body)
+      .split('\n')
+      .some((line) => isSetupLine(line, names))
+  );
+}
+
+export function withoutSetupCommand(body: string, names: readonly string[]): string {
+  return body
+    .split('\n')
+    .filter((line) => !isSetupLine(line, names))
+    .join('\n')
+    .trim();
 }
 
 export const KIND_OF_COMMAND: Readonly<Record<tasks.CommandName, WorkKind>> = {

@@ -13,7 +13,7 @@ import * as requestedIssueStore from './store.ts';
 type Dependencies = CreateIssueDeps & Pick<Service, 'writer' | 'newId'>;
 
 /** The job continues a request that has not ended after this time. It is longer than the deadline of a call. */
-const INTERRUPTED_AFTER_MS = 30_000;
+export const INTERRUPTED_AFTER_MS = 30_000;
 
 /** Stores the request of a person, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
 export function createRequestedIssue(deps: Dependencies): HandlerOf<typeof contract.createIssue> {

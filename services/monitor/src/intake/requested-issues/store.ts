@@ -108,6 +108,23 @@ export async function ofIssue(
   return row && toRequest(row);
 }
 
+/** The newest request for a setup by an agent that has not failed. Other requests for one wait until the transaction ends. */
+export async function lockNewestSetup(
+  trx: Transaction<DB>,
+  repositoryId: string,
+): Promise<StoredRequest | undefined> {
+  await sql`select pg_advisory_xact_lock(hashtext('monitor setups'), hashtext(${repositoryId}))`.execute(trx);
+  const row = await trx
+    .selectFrom('requested_issues')
+    .selectAll()
+    .where('repository_id', '=', repositoryId)
+    .where('command', '=', 'setup')
+    .where((where) => where.or([where('labelled_at', 'is not', null), where('due_at', 'is not', null)]))
+    .orderBy('created_at', 'desc')
+    .executeTakeFirst();
+  return row && toRequest(row);
+}
+
 /** Takes an interrupted request, so that nobody else continues it too. After a failure, it is due again. */
 export async function takeDue(db: Connection, now: Instant): Promise<StoredRequest[]> {
   const due = db

@@ -23,7 +23,7 @@ import {
 } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import * as triggerEventStore from './store.ts';
-import { commandsIn, KIND_OF_COMMAND } from '../../conversation/domain/commands.ts';
+import { asksForSetup, commandsIn, KIND_OF_COMMAND } from '../../conversation/domain/commands.ts';
 
 export type AuthorizerDeps = Pick<Shared, 'bus' | 'db' | 'access'>;
 
@@ -39,7 +39,8 @@ export type Authorized =
   | 'ignored'
   | 'thanks'
   | 'pending'
-  | 'for_brief';
+  | 'for_brief'
+  | 'setup';
 
 /** Authorizes the trigger events of one reading, and reads the pull request only once. */
 export class Authorizer {
@@ -60,6 +61,10 @@ export class Authorizer {
   ): Promise<Authorized> {
     const { issue, names, ownPull, repository, key } = this.#discussion;
     const isMention = triggerEvent.kind === 'mention';
+    if (await this.#isSetupCommand(triggerEvent, known))
+      return triggerEvent.userComments.some(({ body }) => commandsIn(body, names).length > 0)
+        ? 'several_commands'
+        : 'setup';
     const isPlanned =
       workRules(task).leadsProject &&
       (await triggerEventStore.findPartOfBrief(this.#deps.db, key)) === 'issue';
@@ -127,6 +132,21 @@ export class Authorizer {
     if (isFromBefore(toReading(issue, repository).text, known && { ...known, entry: 0 }, triggerEvent))
       return 'safe';
     return (await issueTextStore.isEdited(db, key)) ? 'edited' : 'unknown';
+  }
+
+  /** Without write access, or after an edit, the command is refused as any other mention is. */
+  async #isSetupCommand(
+    triggerEvent: TriggerEvent,
+    known: triggerEventStore.JudgedTriggerEvent | undefined,
+  ): Promise<boolean> {
+    const { user, userComments } = triggerEvent;
+    // Only the texts of users with write access are parsed completely.
+    const texts = userComments.filter(({ body }) => /set.?up/i.test(body));
+    if (texts.length === 0 || (await this.refusalOf(user)) !== undefined) return false;
+    return (
+      texts.some(({ body }) => asksForSetup(body, this.#discussion.names)) &&
+      !(await this.#isEdited(triggerEvent, known))
+    );
   }
 
   /** A brief can end before it reads a mention. So the mention stays open until then, and is authorized again. */

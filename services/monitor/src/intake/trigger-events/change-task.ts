@@ -1,6 +1,6 @@
 /** Changes the task of an issue or pull request because of a trigger event. */
 import { type tasks } from '@whoosh/contracts';
-import { WORK_KINDS } from '@whoosh/contracts/work-kinds';
+import { WORK_KINDS, workRules } from '@whoosh/contracts/work-kinds';
 import { waitingComment } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type TriggerEventAction, type Task } from '../../tasks/domain/task.ts';
@@ -82,6 +82,7 @@ export async function prepareStart(
   const comment = issueCommand ? undefined : requestComment(command, command.mention, thread);
   const request: tasks.TaskRequest = {
     ...(issueCommand ? requestOf(issueCommand) : rules.request),
+    ...(rules.opensPullRequest && workRules(task).writesEnvironment && WORK_KINDS.setup.request),
     gesture: triggerEvent,
     by,
     ...(comment && { comment }),

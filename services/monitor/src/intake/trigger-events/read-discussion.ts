@@ -30,7 +30,10 @@ export async function readDiscussion(
   const key = { repositoryId: repository.id, number };
   const remote = forge.repository(repository.giteaId);
   const stored = await triggerEventStore.findOwnPull(db, key);
-  if (stored === 'followed' && deps.reviewer === undefined) {
+  // The reconciliation hands `@whoosh setup` over as a waiting trigger event.
+  const isAsked =
+    stored === 'followed' && (await triggerEventStore.list(db, key)).some(({ state }) => state === 'waiting');
+  if (stored === 'followed' && !isAsked && deps.reviewer === undefined) {
     const { assignees = [], labels = [], state } = (await remote.issues.find(number)) ?? {};
     if (state !== 'closed' && assignees.length === 0 && !labels.some(isChorusLabel)) return 'quiet';
   }
@@ -59,7 +62,7 @@ export async function readDiscussion(
   }
   const comments = await readTimelineComments(remote, number, timeline, {
     own: [own],
-    withReviews: ownPull !== 'followed',
+    withReviews: ownPull !== 'followed' || isAsked,
   });
   return {
     key,

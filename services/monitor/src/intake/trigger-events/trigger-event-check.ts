@@ -30,6 +30,7 @@ import { type Discussion } from './read-discussion.ts';
 import { Authorizer, type AuthorizerDeps, type AuthorizedCommand } from './authorizer.ts';
 import * as triggerEventStore from './store.ts';
 import { turnIntoBrief } from '../requested-issues/turn-into-brief.ts';
+import { answerSetupCommand } from './setup-command.ts';
 
 export interface TriggerEventCheckDeps extends AuthorizerDeps, ChangeTaskDeps, AnswerDeps {
   readonly bus: Bus;
@@ -167,6 +168,8 @@ export class TriggerEventCheck {
       } else if (authorized === 'ignored') await triggerEventStore.save(db, key, { entry, state: 'done' });
       else if (authorized === 'thanks')
         await triggerEventStore.save(db, key, { entry, state: 'done', reaction: { comment: entry } });
+      else if (authorized === 'setup')
+        this.#refused.push(await answerSetupCommand(this.#deps, this.#discussion, triggerEvent));
       else if (typeof authorized === 'string') this.#refuse(authorized, triggerEvent);
       else commands.push(authorized);
     }

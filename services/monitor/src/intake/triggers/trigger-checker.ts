@@ -214,9 +214,12 @@ export class TriggerChecker {
     const mayBeStep = isOwn || content.author === (await read.ownUser())?.login;
     const { db, forge, clock } = this.#deps;
     const stepKind = mayBeStep ? await findStepKind(db, id, content.number ?? 0) : undefined;
-    const { requester, command } = (isOwn && (await ofIssue(db, id, content.number ?? 0))) || {};
+    const requested = mayBeStep ? await ofIssue(db, id, content.number ?? 0) : undefined;
+    const { requester, command } = (isOwn && requested) || {};
+    // The issue of a setup stays one when a person sets its label again.
+    const asked = requested?.command === 'setup' ? WORK_KINDS.setup : WORK_KINDS.change;
     const request = {
-      ...(stepKind === undefined ? WORK_KINDS.change : STEP_RULES[stepKind]).request,
+      ...(stepKind === undefined ? asked : STEP_RULES[stepKind]).request,
       gesture: 'label',
       by: isOwn ? loginOf(requester) : user,
     } as const;

@@ -1,5 +1,5 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
-import { type proof, type taskPlans } from '@whoosh/contracts';
+import { type proof, type taskPlans, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
@@ -22,6 +22,7 @@ import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
+import { setupOffer, setupText } from './setup-text.ts';
 
 const TITLE_CHARACTERS_MAX = 200;
 /** The judgement decides whether a pull request is a draft, not the title that an agent has chosen. */
@@ -32,6 +33,7 @@ const SCREENSHOTS_SHOWN_MAX = 2;
 
 export interface DescribedResult extends ResultText {
   readonly description?: string | undefined;
+  readonly setup?: work.VerifiedSetup | undefined;
   readonly planDifferences?: taskPlans.PlanDifferences | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
 }
@@ -62,6 +64,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
   const title = sanitizeLine(chosen, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
   const body = paragraphs(
     ...summary(parts),
+    setupText(newest),
     ...story(done),
     laterHeadNote(evidence),
     screenshots(done, evidence),
@@ -88,7 +91,7 @@ function paragraphs(...parts: readonly string[]): string {
 }
 
 /** The table, and directly below it all that limits what it says. */
-function summary({ evidence, readiness, warnings, cost, results }: DescriptionParts): string[] {
+function summary({ issue, evidence, readiness, warnings, cost, results }: DescriptionParts): string[] {
   const criteria = criteriaVerdict(evidence.criteria, CELL);
   const differences = results.findLast(isDone)?.planDifferences;
   const rows = [
@@ -108,7 +111,15 @@ function summary({ evidence, readiness, warnings, cost, results }: DescriptionPa
   const passed = evidence.checks?.filter(({ status }) => status === 'passed') ?? [];
   const inTable = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
   const notices = evidence.notices.filter((notice) => !inTable.includes(notice));
-  return [notCheckedLead(evidence.checks), table.join('\n'), warningList([...warnings, ...notices])];
+  // The checks of a setup do not run on the base.
+  const checks = workRules(issue.work).writesEnvironment ? undefined : evidence.checks;
+  const lead = notCheckedLead(checks);
+  return [
+    lead,
+    table.join('\n'),
+    warningList([...warnings, ...notices]),
+    lead === '' ? setupOffer(checks) : '',
+  ];
 }
 
 function differenceLines({ unplanned, unchanged }: taskPlans.PlanDifferences): string[] {

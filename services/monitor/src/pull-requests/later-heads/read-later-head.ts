@@ -5,6 +5,7 @@
 import { type acceptance, type environments } from '@whoosh/contracts';
 import { type Connection, transaction } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Service } from '../../base/service.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { newHeadRun } from '../../tasks/environments/new-head-run.ts';
@@ -226,6 +227,7 @@ async function startRun(
     base_branch: present.baseBranch,
     earlier_heads: listEarlierHeads(head, submitted.newest.head, before),
     ...(order && { acceptance: order }),
+    ...(workRules(task).writesEnvironment && { is_setup: true }),
     ...(head.renewal && { renewal: { proof: proofOrder(reading, head.renewal) } }),
   };
   const run = await newHeadRun(remote, task, wanted, clock.now());

@@ -11,8 +11,8 @@ export interface RequestedIssue {
   readonly title: string;
   readonly body: string;
   readonly requester: Requester;
-  /** `plan`: the new issue gets a plan first. `brief`: the issue exists, and becomes a brief. */
-  readonly command?: 'plan' | 'brief' | undefined;
+  /** `plan`: the new issue gets a plan first. `brief`: the issue exists, and becomes a brief. `setup`: an agent writes `.whoosh.yaml`. */
+  readonly command?: 'plan' | 'brief' | 'setup' | undefined;
 }
 
 const BRIEF_PREFIX = 'Design Brief: ';

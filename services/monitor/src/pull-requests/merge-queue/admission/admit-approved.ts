@@ -2,6 +2,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Review } from '@whoosh/forge';
 import { readRulesFile } from '@whoosh/repository-rules';
+import { workRules } from '@whoosh/contracts/work-kinds';
 import { hasMarker } from '../../../base/domain/marker.ts';
 import { type Shared } from '../../../tasks/shared.ts';
 import { approvalId, judgeApprovals, type Vote } from './domain/approvals.ts';
@@ -22,6 +23,13 @@ export function admitApproved(deps: ApprovalDeps): AdmissionRule {
     const rules = readRulesFile(await branches.findFile(RULES_FILE, pull.baseBranch));
     if (typeof rules === 'string') return { refusal: `\`${RULES_FILE}\` on its base branch is invalid` };
     if (rules.merge !== 'approved') return { refusal: 'its base branch does not have `merge: approved`' };
+    if (workRules(context.task).writesEnvironment) {
+      const body =
+        '**Not merged**: this pull request decides what runs for every later change, so a person must merge it.';
+      await deps.comments.ensure(context.due, { topic: 'approval_of_setup', body, pullRequest: pull.number });
+      return { refusal: 'only a person merges a setup' };
+    }
+
     const { admission, ignored } = judgeApprovals({
       votes: await readVotes(deps, context.due.giteaId, reviews),
       commits,

@@ -25,9 +25,17 @@ interface Round {
 /** A step of a project can bring its own environment, and the pull request of a person can have any base commit. */
 export function setupAfterRound(
   { outcome, checks, hasChecks, base }: Round,
-  task: { readonly baseBranch: string; readonly isStep: boolean; readonly isOnPull: boolean },
+  task: {
+    readonly baseBranch: string;
+    readonly isStep: boolean;
+    readonly isOnPull: boolean;
+    readonly writesEnvironment?: boolean;
+  },
 ): SetupState | undefined {
   if (task.isStep || task.isOnPull || base?.is_empty === true) return undefined;
+  // The checks of a proposed environment say nothing about the base.
+  if (task.writesEnvironment)
+    return outcome === 'no_change' ? judge(task.baseBranch, checks, checks.length > 0) : undefined;
   return judge(
     base?.branch ?? task.baseBranch,
     checks,
@@ -43,7 +51,8 @@ export function setupAfterRun({
   if (kind !== 'setup' || report === null || report.base_state !== undefined) return undefined;
   const { branch, checks, steps } = report;
   if (head !== undefined) {
-    const isIgnored = head.pull?.is_trusted === false || head.acceptance !== undefined;
+    const isIgnored =
+      head.pull?.is_trusted === false || head.acceptance !== undefined || head.is_setup === true;
     // A run on the tip itself reports no checks, although the repository has some.
     return isIgnored ? undefined : judge(head.base_branch, checks, head.branch !== head.base_branch);
   }

@@ -51,7 +51,7 @@ export function RepositoryProblems({ repository }: { repository: Repository }) {
           <p class="reason">Not set up, because {setup.reason}.</p>
           <Prose
             mediaType="text/markdown"
-            text={`${setup.next_step} The command \`whoosh repos setup ${repository.full_name}\` tries again, and shows the output.`}
+            text={`${setup.next_step} The command \`whoosh repos setup ${repository.full_name}\` tries again, and shows the output. Under **Setup**, an agent can propose the file.`}
           />
         </>
       )}

@@ -8,6 +8,7 @@ import { Chip } from '../../../parts/chip.tsx';
 import { Dialog } from '../../../parts/dialog.tsx';
 import { inline } from '../../../live/markdown.ts';
 import { SetupReport } from './setup-report.tsx';
+import { AgentSetup } from './agent-setup.tsx';
 
 type Run = environments.RunView;
 
@@ -69,6 +70,7 @@ export function SetupDialog({ api, repository, onClose }: Props) {
             </small>
           )}
         </p>
+        <AgentSetup api={api} repositoryId={repository.id} />
         {run?.report && <SetupReport report={run.report} />}
         {run?.report && <Offer key={run.id} api={api} run={run} />}
       </div>

@@ -1,0 +1,21 @@
+import * as z from 'zod';
+import { text } from './text.ts';
+
+export const SETUP_ITEMS_MAX = 100;
+export const SETUP_ITEM_CHARACTERS_MAX = 1_000;
+
+const Share = z.object({ run: z.int().min(0), found: z.int().min(0) });
+
+/** What the host has seen when it verified the `.whoosh.yaml` of an agent. */
+export const VerifiedSetup = z.object({
+  commands: z
+    .array(text(SETUP_ITEM_CHARACTERS_MAX))
+    .max(SETUP_ITEMS_MAX)
+    .describe('Each with the name of its step, in their order'),
+  tests: Share.describe(
+    'The tests that WHOOSH finds in the files, and those of them that a check has reported',
+  ),
+  files: Share.describe('The same for test files'),
+  unrun_files: z.array(text(SETUP_ITEM_CHARACTERS_MAX)).max(SETUP_ITEMS_MAX),
+});
+export type VerifiedSetup = z.infer<typeof VerifiedSetup>;

@@ -1,0 +1,106 @@
+/** The runs of a round that sets a repository up: that of the present environment plan, and those of the agent's file. */
+import { join } from 'node:path';
+import { proposedRulesFile, RULES_FILE } from '@whoosh/repository-rules';
+import { findForbiddenEdits } from '@whoosh/repository-rules/plans';
+import { examineSetup, listUncovered, readCommitRules, verifySetup } from '@whoosh/verifier';
+import { type SetupVerdict } from '@whoosh/verifier/domain';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { type SetupStart } from '../prompts/setup.ts';
+import { type SetupEvidence, setupEvidence } from '../results/setup-evidence.ts';
+import { environmentOptions } from '../round/open-environment.ts';
+import { type Prepared } from '../round/prepare.ts';
+import { type Round } from '../round/round.ts';
+import { RoundChecks } from './round-checks.ts';
+
+/** A file that is refused before its run has only problems. */
+export interface JudgedFile {
+  readonly problems: readonly string[];
+  readonly verdict?: SetupVerdict;
+  readonly evidence?: SetupEvidence;
+}
+
+export class SetupChecks implements AsyncDisposable {
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #folder: string;
+  readonly #verdicts = new Map<string, Promise<SetupVerdict>>();
+
+  constructor(round: Round, prepared: Prepared) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#folder = join(round.folder.path, 'setup');
+  }
+
+  /** Runs the checks of the base as a task would. */
+  async examineBase(): Promise<SetupStart & { readonly isSetUp: boolean }> {
+    const { repository } = this.#round.git;
+    const { base: commit, read, workspace } = this.#prepared;
+    const { plan } = read;
+    await using roundChecks = new RoundChecks(this.#round, this.#prepared);
+    const run = await roundChecks.withChecks(plan, (checks) =>
+      checks.runOn({ commit, checks: plan.checks }, workspace),
+    );
+    const verdict = await examineSetup(repository, commit, plan, run);
+    const isCovered = listUncovered(plan, await repository.paths(commit), run).length === 0;
+    return {
+      verdict,
+      proposed: proposedRulesFile(read.source, plan),
+      leftOut: plan.workflows?.leftOut ?? [],
+      isSetUp: verdict.problems.length === 0 && !verdict.isWeak && isCovered,
+    };
+  }
+
+  /** Verifies the file of the present head, once for each commit. */
+  async judgeHead(): Promise<JudgedFile> {
+    const { repository } = this.#round.git;
+    const { branch, read: before, rules, workspace } = this.#prepared;
+    const { head } = branch;
+    const problems = await this.#findProblems();
+    if (problems.length > 0) return { problems };
+    const read = await readCommitRules(repository, head);
+    if (typeof read === 'string') return { problems: [`The file is invalid: ${read}.`] };
+    if (!read.file.checks?.length) return { problems: ['The file has no `checks`.'] };
+
+    await workspace.stopBackground();
+    const options = {
+      ...(await environmentOptions(this.#round, read.plan, rules, undefined)),
+      repository,
+      folder: this.#folder,
+    };
+    const verdict = await this.#verdicts.getOrInsertComputed(head, () => verifySetup(options, head));
+    const evidence = setupEvidence(before.plan, read.plan, {
+      ...verdict,
+      warnings: [...verdict.warnings, ...read.notices],
+    });
+    return { problems: verdict.problems, verdict, evidence };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await deleteFolder(this.#folder);
+  }
+
+  async #findProblems(): Promise<string[]> {
+    const { repository } = this.#round.git;
+    const { branch, publisher, checkout } = this.#prepared;
+    const origin = await branch.origin(branch.head);
+    // A file that changes `upkeep`, or is a link, is in no commit.
+    const isHeldBack = branch.leftOut('upkeep').length > 0;
+    const written = await repository.read(
+      isHeldBack ? (await checkout.snapshot()).tree : branch.head,
+      RULES_FILE,
+    );
+    const onBase = await repository.read(origin, RULES_FILE);
+    if (written === undefined || written === onBase)
+      return [`\`${RULES_FILE}\` is missing, unchanged, or ignored by git.`];
+    // What a person has pushed to the pull request is no edit of the agent, as long as the agent leaves it alone.
+    const { known = origin } = publisher.pushed;
+    const pushed = await repository.read(known, RULES_FILE);
+    const ofPeople = new Set(
+      findForbiddenEdits(await repository.read(await branch.origin(known), RULES_FILE), pushed),
+    ).difference(new Set(findForbiddenEdits(pushed, written)));
+    return [
+      ...findForbiddenEdits(onBase, written).filter((edit) => !ofPeople.has(edit)),
+      ...(await publisher.problems(branch.head)).map((problem) => `It cannot be pushed, because ${problem}.`),
+    ];
+  }
+}

@@ -1,0 +1,221 @@
+/** Lets the agent write the environment in `.whoosh.yaml`. Only a file that the host has verified is pushed. */
+import { type work } from '@whoosh/contracts';
+import { RULES_FILE } from '@whoosh/repository-rules';
+import { fenced } from '../prompts/steps.ts';
+import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
+import { sanitizeCommitText } from '../branch/domain/sanitize-commit-text.ts';
+import { type JudgedFile, SetupChecks } from '../evidence/setup-checks.ts';
+import { isIsolated } from '../machine/open-isolation.ts';
+import { followUp, laterReviewItemsPrompt, resumedPrompt, unansweredNotice } from '../prompts/follow-ups.ts';
+import { refusedSetupPrompt, setupPrompt, type SetupStart, weakSetupPrompt } from '../prompts/setup.ts';
+import { reviewItemsToAnswer } from '../prompts/task.ts';
+import { type ExecutorAnswer } from '../results/answer.ts';
+import { withoutEmptyFixes } from '../results/claimed-fixes.ts';
+import { findingReviewItems } from '../results/finding-review-items.ts';
+import { type ExecutorResult } from '../results/fit-submission.ts';
+import { NEEDS_SANDBOX, type SetupEvidence } from '../results/setup-evidence.ts';
+import { prepare, type Prepared } from '../round/prepare.ts';
+import { failureOf } from '../round/reason-of.ts';
+import { type Round, RoundFailure } from '../round/round.ts';
+import { Conversation } from '../turns/conversation.ts';
+import { ReviewItems } from '../turns/review-items.ts';
+import { startTurns } from '../turns/start-turns.ts';
+import { type Turns } from '../turns/turns.ts';
+import { FurtherTurns } from './change/further-turns.ts';
+import { Merges } from './change/merges.ts';
+import { recordChange } from './change/record-change.ts';
+import { roundBase } from './change/round-base.ts';
+import { saveProgress } from './change/save-work.ts';
+
+export async function setupRound(round: Round): Promise<ExecutorResult> {
+  if (!round.isolation.isConfined && !isIsolated(round.env)) throw new RoundFailure(NEEDS_SANDBOX);
+  await using prepared = await prepare(round, { willPush: true });
+  await using checks = new SetupChecks(round, prepared);
+  const start = prepared.hasCommits
+    ? undefined
+    : await round.timer.measure('checks', () => checks.examineBase());
+  if (start?.isSetUp && round.task.feedback.length === 0) return alreadySetUp(start);
+  await using turns = await startTurns(round, prepared, 'executing');
+  return await new SetupWriter(round, prepared, checks, turns).work(start);
+}
+
+function alreadySetUp({ verdict: { checks, reach } }: SetupStart): ExecutorResult {
+  const summary = `This repository is set up already: its checks pass, and report ${reach.files.run} of ${reach.files.found} test files. No model was called, and you can close this issue.`;
+  return {
+    outcome: 'no_change',
+    is_answer: true,
+    head: null,
+    summary,
+    checks: [...checks],
+    has_checks: true,
+    notices: [],
+    answers: [],
+    feedback: 0,
+  };
+}
+
+/** It runs no git hooks, because they need the environment that does not work yet. */
+class SetupWriter {
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #checks: SetupChecks;
+  readonly #points: ReviewItems;
+  readonly #conversation: Conversation;
+  readonly #merges: Merges;
+  readonly #turns = new FurtherTurns();
+  #answer: ExecutorAnswer = { outcome: 'no_change', summary: '', answers: [] };
+  #hasOwnChange: boolean;
+
+  constructor(round: Round, prepared: Prepared, checks: SetupChecks, turns: Turns) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#checks = checks;
+    this.#points = new ReviewItems(round);
+    this.#conversation = new Conversation(turns, { points: this.#points, log: round.log });
+    this.#merges = new Merges(round, prepared, {
+      onChange: () => undefined,
+      saveProgress: () => this.#save(),
+    });
+    this.#hasOwnChange = prepared.branch.head !== prepared.start;
+  }
+
+  async work(start: SetupStart | undefined): Promise<ExecutorResult> {
+    const { task, git, signal, log } = this.#round;
+    const { base, files, pushWarning } = this.#prepared;
+    try {
+      const feedback = [...findingReviewItems(task), ...(await this.#points.forPrompt())];
+      const reasons = { start, feedback, files, pushWarning, paths: await git.repository.paths(base) };
+      await this.#take(
+        this.#conversation.isResumed ? resumedPrompt(feedback) : setupPrompt(task, reasons),
+        reviewItemsToAnswer(task, feedback),
+      );
+      return await this.#result(await this.#finish());
+    } catch (cause) {
+      if (signal.aborted) throw cause;
+      return { ...(await this.#result(undefined)), outcome: 'failed', ...failureOf(cause, log) };
+    }
+  }
+
+  /** Merges, verifies and pushes. Returns undefined when the agent proposes nothing. */
+  async #finish(): Promise<SetupEvidence | undefined> {
+    const { branch, publisher, hasCommits, start } = this.#prepared;
+    let hasWorked = hasCommits;
+    for (;;) {
+      if (await this.#takeFeedback()) continue;
+      const { outcome } = this.#answer;
+      // After a file that works, "no_change" means that this file stays.
+      if (outcome === 'question' || (outcome !== 'done' && !hasWorked)) return undefined;
+      const task = await this.#round.readTask();
+      await this.#merges.hasOtherBase(task);
+      const merge = await this.#merges.takeInAll(task, this.#hasOwnChange);
+      if (merge !== undefined) {
+        await this.#resolve(merge);
+        continue;
+      }
+      if (outcome !== 'done' && branch.head === start) return undefined;
+
+      const judged = await this.#round.timer.measure('checks', () => this.#checks.judgeHead());
+      hasWorked ||= judged.problems.length === 0;
+      if ((await this.#correct(judged)) || (await this.#takeFeedback())) continue;
+      await publisher.cleanHistory();
+      if (await publisher.push(() => this.#save())) return judged.evidence;
+      if (!this.#turns.take('moved'))
+        throw new RoundFailure(`Other people push to ${task.branch} all the time, so the agent cannot.`);
+    }
+  }
+
+  /** Returns whether the agent had a further turn. Throws when a refused file gets none. */
+  async #correct({ problems, verdict }: JudgedFile): Promise<boolean> {
+    const { branch, hasCommits } = this.#prepared;
+    if (problems.length === 0) {
+      if (!verdict?.isWeak || hasCommits || !this.#turns.take('weakSetup')) return false;
+      await this.#take(weakSetupPrompt(verdict));
+    } else if (this.#turns.take('setup', `${branch.head} ${problems.join()}`))
+      await this.#take(refusedSetupPrompt(problems, verdict));
+    else {
+      const file = await this.#round.git.repository.read(branch.head, RULES_FILE);
+      const failed =
+        verdict?.steps.findLast(({ status }) => status === 'failed') ??
+        verdict?.checks.find(({ status }) => status !== 'passed');
+      const parts = [
+        `WHOOSH has refused the agent's \`${RULES_FILE}\`, so nothing was pushed. ${problems.join(' ')}`,
+        file && `The last version of the file:\n\n${fenced(file.trimEnd())}`,
+        failed?.output && `The end of the output:\n\n${fenced(failed.output.trimEnd())}`,
+      ];
+      throw new RoundFailure(parts.filter(Boolean).join('\n\n'));
+    }
+    return true;
+  }
+
+  async #resolve(merge: MergeConflicts): Promise<void> {
+    const { branch } = this.#prepared;
+    await this.#take(followUp(conflictPrompt(merge)));
+    if (!branch.isMerging) return;
+    await branch.abandonMerge();
+    this.#merges.giveUp(this.#round.task, merge);
+  }
+
+  async #takeFeedback(): Promise<boolean> {
+    const points = await this.#points.forPrompt();
+    if (points.length > 0) await this.#take(laterReviewItemsPrompt(points), points);
+    return points.length > 0;
+  }
+
+  async #take(prompt: string, points: readonly work.Feedback[] = []): Promise<void> {
+    const { branch } = this.#prepared;
+    const before = branch.head;
+    await this.#save();
+    this.#answer = await this.#conversation.ask(prompt, points);
+    const { title = this.#round.task.title, summary } = this.#answer;
+    await branch.commit(`${sanitizeCommitText(title)}\n\n${sanitizeCommitText(summary)}\n`);
+    this.#hasOwnChange ||= branch.head !== before;
+    await recordChange(this.#round, before, branch.head);
+    await this.#save();
+  }
+
+  #save(): Promise<void> {
+    return saveProgress(this.#round, this.#prepared, this.#conversation.sessionId);
+  }
+
+  async #result(pushed: SetupEvidence | undefined): Promise<ExecutorResult> {
+    const { branch, hasCommits } = this.#prepared;
+    const {
+      outcome,
+      title,
+      summary,
+      answers,
+      changed_tests: reason,
+    } = this.#conversation.answer ?? this.#answer;
+    const common = {
+      summary,
+      notices: [
+        ...(pushed?.notices ?? []),
+        ...(await branch.notices()),
+        ...this.#merges.notices,
+        ...this.#points.notices,
+        ...this.#conversation.unanswered.map(unansweredNotice),
+      ],
+      answers: withoutEmptyFixes(answers, pushed !== undefined && this.#hasOwnChange),
+      feedback: this.#points.newestRead,
+    };
+    if (pushed === undefined)
+      return {
+        ...common,
+        outcome: outcome === 'question' ? outcome : 'no_change',
+        head: null,
+        checks: [],
+        has_checks: false,
+      };
+    return {
+      ...pushed,
+      ...common,
+      outcome: 'done',
+      head: branch.head,
+      has_checks: true,
+      proof: { ...pushed.proof, ...(reason && { weakened_reason: reason }) },
+      base: { ...roundBase(this.#prepared, undefined), notices: pushed.notices },
+      ...(title && { title }),
+      ...(hasCommits && this.#hasOwnChange && { description: summary }),
+    };
+  }
+}

@@ -1,0 +1,59 @@
+/** What people read about a proposed `.whoosh.yaml` that the host has run. */
+import { type proof, type work } from '@whoosh/contracts';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { type SetupVerdict } from '@whoosh/verifier/domain';
+
+export interface SetupEvidence {
+  readonly checks: work.CheckResult[];
+  readonly notices: string[];
+  readonly proof: proof.Proof;
+  readonly setup: work.VerifiedSetup;
+}
+
+export const NEEDS_SANDBOX =
+  'WHOOSH verifies a setup only in a sandbox or a container, and this agent has none. An operator can run `whoosh up --sandbox`.';
+
+type Plan = Pick<EnvironmentPlan, 'checks' | 'install' | 'secrets'>;
+
+export function setupEvidence(
+  before: Plan,
+  plan: Plan,
+  { steps, checks, reach, warnings }: SetupVerdict,
+): SetupEvidence {
+  const lost = before.checks.flatMap(({ name, run, paths, isGuessed }) => {
+    const kept = plan.checks.find((check) => check.run.trim() === run.trim());
+    if (kept !== undefined && String(kept.paths ?? paths) === String(paths)) return [];
+    const fate = kept?.paths ? `now runs only for ${pathList(kept.paths)}` : 'is removed or replaced';
+    return { isGuessed, text: `The ${isGuessed ? 'recognised ' : ''}check ${pathList([name])} ${fate}.` };
+  });
+  const secrets =
+    plan.install === undefined || plan.secrets.length === 0
+      ? []
+      : [
+          `After the merge, \`install\` gets the secrets ${pathList(plan.secrets)}. Read it, and also \`tools\`, \`env\` and \`path\`, which decide what it runs.`,
+        ];
+  return {
+    checks: [...checks],
+    notices: [...secrets, ...warnings, ...lost.map(({ text }) => text)],
+    proof: {
+      verdict: 'no_test',
+      cause: 'configuration',
+      kind: 'feature',
+      is_kind_claimed: false,
+      tests: [],
+      weakened: lost.filter(({ isGuessed }) => !isGuessed).map(({ text }) => text),
+    },
+    setup: {
+      commands: [
+        ...steps.map(({ name, run }) => `# ${name}\n${run.trim()}`),
+        ...plan.checks.map(
+          ({ run, paths }) => `# check${paths ? ` for ${paths.join(', ')}` : ''}\n${run.trim()}`,
+        ),
+      ],
+      tests: reach.tests,
+      files: reach.files,
+      unrun_files: [...reach.unrunFiles],
+    },
+  };
+}
