@@ -108,5 +108,8 @@ test('a nested project is checked when a project changes that only its sources n
     },
   );
   const change = await changesOf(origin);
-  expect((await change({ 'web/m.js': '' })).results).toBe('npm test (web): passed, npm test (x/y): failed');
+  expect(await change({ 'web/m.js': '' })).toMatchObject({
+    results: 'npm test (web): passed, npm test (x/y): failed',
+    ran: expect.not.stringContaining('(web) again'),
+  });
 });

@@ -27,7 +27,10 @@ export function isStaticCheck({ name, run, isLinter }: Pick<Check, 'name' | 'run
 
 /** Returns the wanted checks, and the earlier ones that can build something for them. */
 export function neededFor(all: readonly Check[], wanted: readonly Check[]): Check[] {
-  const isNeeded = (check: Check): boolean => !isStaticCheck(check) || mayBuild(check.run);
+  // The tests of main projects build nothing for a nested project that stands apart from them.
+  const areApart = wanted.every(({ nestedIn, paths }) => nestedIn !== undefined && paths !== undefined);
+  const isNeeded = (check: Check): boolean =>
+    isStaticCheck(check) ? mayBuild(check.run) : !areApart || check.nestedIn !== undefined;
   return all.filter(
     (check, index) =>
       wanted.includes(check) || (isNeeded(check) && all.slice(index).some((later) => wanted.includes(later))),
