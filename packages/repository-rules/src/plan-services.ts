@@ -1,4 +1,3 @@
-import { Document } from 'yaml';
 import { chooseServer } from '@whoosh/ecosystems/servers';
 import { type RulesFile } from './file/rules-file.ts';
 import { type Service } from './plan.ts';
@@ -20,15 +19,4 @@ export function planServices(declared: RulesFile['services']): {
     return { name, ...kind.commands(server, version), server, tools: kind.packages(version) };
   });
   return { services, recognised };
-}
-
-/** The value of `services` for a YAML file, in which each server takes one line. */
-export function serviceEntries(services: readonly Service[]): Record<string, unknown> {
-  return Object.fromEntries(
-    services.map(({ name, run, ready, server }): [string, unknown] => {
-      if (server === undefined) return [name, { run, ready }];
-      const isBare = Object.keys(server).length === 1;
-      return [name, isBare ? server.server : new Document().createNode(server, { flow: true })];
-    }),
-  );
 }

@@ -1,4 +1,4 @@
-import { type ServerEntry } from './file/rules-file.ts';
+import { type ServerSettings } from '@whoosh/ecosystems/servers';
 import { type LeftOutReason } from './workflows/left-out.ts';
 
 /** A step is guessed when WHOOSH has recognised it in the files, and `.whoosh.yaml` does not set it. */
@@ -32,7 +32,10 @@ export interface Service {
   /** `port`: it accepts connections. Otherwise a shell line that succeeds when the service is ready. */
   readonly ready: string;
   /** The entry from which WHOOSH has made `run` and `ready`. */
-  readonly server?: ServerEntry;
+  readonly server?: ServerSettings & {
+    readonly port?: number | undefined;
+    readonly host?: string | undefined;
+  };
   /** The packages of such a server. They are installed apart from the tools of the project. */
   readonly tools?: readonly string[];
 }

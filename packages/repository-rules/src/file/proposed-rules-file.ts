@@ -1,7 +1,7 @@
 import { parseDocument, stringify } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
 import { type EnvironmentPlan } from '../plan.ts';
-import { serviceEntries } from '../plan-services.ts';
+import { serviceEntries } from './service-entries.ts';
 import { readRulesFile } from './read-rules-file.ts';
 
 const STYLE = { lineWidth: 0 };
