@@ -81,14 +81,16 @@ class SetupWriter {
 
   async work(start: SetupStart | undefined): Promise<ExecutorResult> {
     const { task, git, signal, log } = this.#round;
-    const { base, files, pushWarning } = this.#prepared;
+    const { base, files, pushWarning, hasCommits, session } = this.#prepared;
     try {
+      const merge =
+        hasCommits && session === undefined ? await this.#merges.takeInBase(task, false) : undefined;
       const feedback = [...findingReviewItems(task), ...(await this.#points.forPrompt())];
       const reasons = { start, feedback, files, pushWarning, paths: await git.repository.paths(base) };
-      await this.#take(
-        this.#conversation.isResumed ? resumedPrompt(feedback) : setupPrompt(task, reasons),
-        reviewItemsToAnswer(task, feedback),
-      );
+      const first = this.#conversation.isResumed ? resumedPrompt(feedback) : setupPrompt(task, reasons);
+      const conflicts = merge ? `\n\n# Conflicts\n\n${followUp(conflictPrompt(merge))}` : '';
+      await this.#take(first + conflicts, reviewItemsToAnswer(task, feedback));
+      if (merge !== undefined) await this.#endMerge(merge);
       return await this.#result(await this.#finish());
     } catch (cause) {
       if (signal.aborted) throw cause;
@@ -109,7 +111,8 @@ class SetupWriter {
       await this.#merges.hasOtherBase(task);
       const merge = await this.#merges.takeInAll(task, this.#hasOwnChange);
       if (merge !== undefined) {
-        await this.#resolve(merge);
+        await this.#take(followUp(conflictPrompt(merge)));
+        await this.#endMerge(merge);
         continue;
       }
       if (outcome !== 'done' && branch.head === start) return undefined;
@@ -147,9 +150,9 @@ class SetupWriter {
     return true;
   }
 
-  async #resolve(merge: MergeConflicts): Promise<void> {
+  /** Abandons a merge whose conflicts the agent has not resolved in its turn. */
+  async #endMerge(merge: MergeConflicts): Promise<void> {
     const { branch } = this.#prepared;
-    await this.#take(followUp(conflictPrompt(merge)));
     if (!branch.isMerging) return;
     await branch.abandonMerge();
     this.#merges.giveUp(this.#round.task, merge);
