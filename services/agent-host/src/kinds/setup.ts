@@ -34,7 +34,8 @@ export async function setupRound(round: Round): Promise<ExecutorResult> {
   const start = prepared.hasCommits
     ? undefined
     : await round.timer.measure('checks', () => checks.examineBase());
-  if (start?.isSetUp && round.task.feedback.length === 0) return alreadySetUp(start);
+  const hasWishes = round.task.feedback.length > 0 || round.task.request?.comment !== undefined;
+  if (start?.isSetUp && !hasWishes) return alreadySetUp(start);
   await using turns = await startTurns(round, prepared, 'executing');
   return await new SetupWriter(round, prepared, checks, turns).work(start);
 }

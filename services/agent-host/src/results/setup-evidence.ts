@@ -24,7 +24,10 @@ export function setupEvidence(
   const lost = before.checks.flatMap(({ name, run, paths, isGuessed }) => {
     const kept = plan.checks.find((check) => check.run.trim() === run.trim());
     if (kept !== undefined && String(kept.paths ?? paths) === String(paths)) return [];
-    const fate = kept?.paths ? `now runs only for ${pathList(kept.paths)}` : 'is removed or replaced';
+    const loss = plan.checks.some((check) => check.name === name)
+      ? 'now runs another command'
+      : 'is removed or replaced';
+    const fate = kept?.paths ? `now runs only for ${pathList(kept.paths)}` : loss;
     return { isGuessed, text: `The ${isGuessed ? 'recognised ' : ''}check ${pathList([name])} ${fate}.` };
   });
   const secrets =
