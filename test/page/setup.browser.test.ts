@@ -86,6 +86,8 @@ test('a setup shows the output of its failed check as text, and offers the file 
   await click(`Setup of ${REPOSITORY}`);
   await click('Open a pull request with this file');
   await page.getByRole('link', { name: /^Pull request #/ }).waitFor();
+  await click('Let an agent set it up');
+  await page.getByRole('alert').getByText('only in a sandbox or a container').waitFor();
   await expectUsable('setup');
   const pulls = await whoosh.gitea.send<{ body: string }[]>('GET', `/repos/${REPOSITORY}/pulls`);
   expect(pulls.map(({ body }) => body)).toEqual([expect.stringContaining('total is 1, not 0')]);
