@@ -1,4 +1,4 @@
-import { fetchesTools } from '@whoosh/ecosystems';
+import { fetchesTools, type ToolNeed } from '@whoosh/ecosystems';
 import { pathList } from '@whoosh/stdx';
 import { chooseProjects } from './choose-projects.ts';
 import { type RulesFile } from './file/rules-file.ts';
@@ -10,7 +10,7 @@ import {
   type Install,
   type RepositoryFiles,
 } from './plan.ts';
-import { planLinters } from './plan-linters.ts';
+import { planLinters, type RunningCommand } from './plan-linters.ts';
 import { planServices } from './plan-services.ts';
 import { listSources, withFile } from './plan-sources.ts';
 import { planTools } from './plan-tools.ts';
@@ -35,12 +35,20 @@ export function planEnvironment(
   return planProjects(file, files, chooseProjects(file, findProjects(files)), today);
 }
 
+/** What a translated plan has beside its projects. */
+interface OfWorkflows {
+  /** A tool with a version goes before those of all other files. */
+  readonly tools: readonly ToolNeed[];
+  readonly commands: readonly RunningCommand[];
+}
+
 /** As `planEnvironment`, for these projects. */
 export function planProjects(
   file: RulesFile,
   files: RepositoryFiles,
   found: readonly FoundProject[],
   today: string,
+  ofWorkflows: OfWorkflows = { tools: [], commands: [] },
 ): EnvironmentPlan {
   const projects = found.slice(0, PROJECTS_MAX);
   // The guessed setup completes the guessed install, so it is no use after an install of the repository.
@@ -48,7 +56,7 @@ export function planProjects(
     ({ ownSetup }) => file.install === undefined && !ownSetup?.test(file.setup || ''),
   );
   const root = new RepositoryFolder(files, '');
-  const linted = planLinters(file, root, projects, installed);
+  const linted = planLinters(file, root, projects, installed, ofWorkflows.commands);
   const shared = projects.filter(({ isOnDemand }) => !isOnDemand);
   const sharedInstalls = installed.filter(({ isOnDemand }) => !isOnDemand);
   const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
@@ -64,7 +72,9 @@ export function planProjects(
     ),
   ];
   const { tools, recognised, sources } = planTools(file.tools, [
+    ...ofWorkflows.tools.filter(({ reason }) => reason !== undefined),
     ...needsOf(shared),
+    ...ofWorkflows.tools,
     ...needsOf(projects).map((need) => ({ ...need, isOptional: true })),
   ]);
   const planned = planServices(file.services);
@@ -95,6 +105,7 @@ export function planProjects(
           project,
           file,
           installed.some((it) => it === projects[index]),
+          ofWorkflows.commands.length > 0,
         ),
       ),
       ...linted.recognised,
@@ -157,7 +168,6 @@ function installOnDemand(
   return joinSteps(own, (it) => [...(it.install?.steps ?? []), ...(setup === false ? [] : (it.setup ?? []))]);
 }
 
-/** After the failure of one project the others go on, and the line fails at its end. */
 function joinSteps(
   projects: readonly FoundProject[],
   stepsOf: (project: FoundProject) => readonly string[] | undefined,
@@ -166,6 +176,11 @@ function joinSteps(
     const steps = stepsOf(project) ?? [];
     return steps.length === 0 ? [] : [inFolder(project.folder, steps.join(' && '))];
   });
+  return joinIndependent(lines);
+}
+
+/** After the failure of one line the others go on, and the result fails at its end. */
+export function joinIndependent(lines: readonly string[]): string {
   if (lines.length < 2) return lines.join('');
   return `{ failed=0; ${lines.map((line) => `${line} || failed=1; `).join('')}test $failed = 0; }`;
 }
@@ -228,9 +243,14 @@ function describeLimits(found: readonly FoundProject[], files: RepositoryFiles):
   ];
 }
 
-function describe(project: FoundProject, file: RulesFile, isInstalled: boolean): string[] {
+function describe(
+  project: FoundProject,
+  file: RulesFile,
+  isInstalled: boolean,
+  hasOtherTests: boolean,
+): string[] {
   const checks = project.checks.map(({ name }) => `\`${name}\``).join(' and ');
-  const hasTests = project.checks.some(({ isLinter }) => !isLinter);
+  const hasTests = hasOtherTests || project.checks.some(({ isLinter }) => !isLinter);
   const uses = [
     ...(isInstalled && project.install !== undefined ? ['installs the dependencies'] : []),
     ...(isInstalled && file.setup !== false && (project.setup ?? []).length > 0

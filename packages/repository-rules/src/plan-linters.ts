@@ -8,6 +8,12 @@ const LINTERS_MAX = 8;
 const NAMED_MAX = 7;
 const NAME_CHARACTERS_MAX = 60;
 
+/** A command that the environment plan runs already. */
+export interface RunningCommand {
+  readonly command: string;
+  readonly folder: string | undefined;
+}
+
 export interface PlannedLinters {
   /** The projects, with the linters that can run after their own checks. */
   readonly projects: readonly FoundProject[];
@@ -21,6 +27,7 @@ export function planLinters(
   root: Folder,
   projects: readonly FoundProject[],
   installed: readonly FoundProject[],
+  running: readonly RunningCommand[],
 ): PlannedLinters {
   const ofManifests = projects.flatMap(({ linters = [] }) => linters);
   const folders = new Map([root, ...projects.map(({ folder }) => folder)].map((it) => [it.name, it]));
@@ -32,6 +39,7 @@ export function planLinters(
     Number(projects.some((it) => it.isNested && it.folder.name === folder));
   for (const linter of linters.toSorted((a, b) => rank(a) - rank(b))) {
     const { command, folder, standsAlone } = linter;
+    if (running.some((it) => it.folder === folder && plain(it.command) === plain(command))) continue;
     const lines = projects
       .filter((project) => project.folder.name === folder && LINT_RULES.isPlain(command))
       .map((project) => ({ project, run: project.lintLine?.(command, installed.includes(project)) }));
@@ -55,6 +63,10 @@ export function planLinters(
     })),
     recognised: notRun.size === 0 ? [] : [describe([...notRun.values()], declared !== undefined)],
   };
+}
+
+function plain(command: string): string {
+  return LINT_RULES.withoutLauncher(command).replaceAll(/ run(?= )|["']/g, '');
 }
 
 function describe(linters: readonly Linter[], hasOwnChecks: boolean): string {

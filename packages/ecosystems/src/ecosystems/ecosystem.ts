@@ -2,6 +2,7 @@
 import { type BuildFormat } from './build-format.ts';
 import { type Folder, type Linter, type LintRules, type Project } from './common/project.ts';
 import { type Program } from './common/tool-needs.ts';
+import { type WorkflowFacts } from './common/workflow.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -22,6 +23,7 @@ export interface PartialEcosystem {
   readonly files?: FileFacts;
   readonly buildFormat?: BuildFormat;
   readonly commands?: CommandFacts;
+  readonly workflow?: WorkflowFacts;
   readonly machine?: MachineFacts;
   readonly home?: HomeFacts;
   readonly output?: OutputFacts;

@@ -3,7 +3,14 @@ export { keysAt, textAt, textsAt, valueAt } from './common/parsed-data.ts';
 export { isListedFolder, resolvePath } from './common/patterns.ts';
 export { type Folder, type Linter, type Project, type ProjectCheck } from './common/project.ts';
 export { commandsOf, quote } from './common/shell.ts';
-export { anyVersion, pinnedVersion, printVersion, type Program, type ToolNeed } from './common/tool-needs.ts';
+export {
+  anyVersion,
+  pinnedVersion,
+  printVersion,
+  type Program,
+  type ToolNeed,
+  versionInRange,
+} from './common/tool-needs.ts';
 export { type Ecosystem, type HomeLayer } from './ecosystem.ts';
 export { TOOL_VERSIONS } from './general/general.ts';
 export { RECOGNISED } from './list.ts';
@@ -15,3 +22,5 @@ export * from './queries/machine.ts';
 export * from './queries/network.ts';
 export * from './queries/output.ts';
 export * from './queries/programs.ts';
+export * from './queries/workflows.ts';
+export { type CommandTranslation, type ToolWish } from './common/workflow.ts';

@@ -39,7 +39,7 @@ const Spec = z
     'write a package of conda-forge, such as `jq`, `python=3.12` or, in quotes, `"nodejs>=20,<23"`',
   );
 
-const VariableName = z
+export const VariableName = z
   .string()
   .max(100)
   .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'a name has letters, digits and `_`, and does not begin with a digit')

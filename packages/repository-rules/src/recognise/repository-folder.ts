@@ -40,7 +40,7 @@ export class RepositoryFolder implements Folder {
   }
 
   yaml(path: string): unknown {
-    return parseOrUndefined((text) => parseYaml(text, { logLevel: 'error' }), this.text(path));
+    return parseOrUndefined((text) => parseYaml(text, { logLevel: 'error', merge: true }), this.text(path));
   }
 
   toml(path: string): unknown {

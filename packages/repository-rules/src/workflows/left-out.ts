@@ -6,6 +6,8 @@ export const LEFT_OUT_REASONS = {
   publishes: 'it deploys or publishes',
   action: 'WHOOSH does not run this action',
   machine: 'it changes the machine, or needs another one',
+  container: 'WHOOSH starts no containers, and has no substitute for it',
+  download: 'it downloads from a host that is no package registry',
   package: 'WHOOSH knows no such package at conda-forge',
   expression: 'it needs a value that only CI has',
   unreadable: 'WHOOSH cannot read it',
@@ -15,7 +17,9 @@ export const LEFT_OUT_REASONS = {
   condition: 'it does not run for a change',
   optional: 'its failure does not count in CI',
   repeated: 'the same tests run already',
-  no_tests: 'it runs no tests',
+  matrix: 'WHOOSH takes one entry of a matrix',
+  no_tests: 'WHOOSH finds no tests in it that it can run',
+  after_tests: 'it comes after the tests',
   not_needed: 'the tests do not need it',
 } as const;
 

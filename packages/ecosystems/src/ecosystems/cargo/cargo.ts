@@ -3,9 +3,11 @@ import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
 import { isOwnCrate } from './own-crate.ts';
 import { cargoRecogniser, RUST } from './recognise.ts';
+import { workflow } from './workflow.ts';
 
 export const cargo: Ecosystem = {
   name: 'Cargo',
+  workflow,
   recogniser: cargoRecogniser,
   programs: [RUST],
   source: { ending: /\.rs$/, isCompiled: true },

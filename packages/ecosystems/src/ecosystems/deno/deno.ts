@@ -1,8 +1,10 @@
 import { type PartialEcosystem } from '../ecosystem.ts';
 import { node } from '../node/node.ts';
+import { workflow } from './workflow.ts';
 
 export const deno: PartialEcosystem = {
   name: 'Deno',
+  workflow,
   basedOn: node,
   programs: [{ name: 'deno', version: 'deno --version', lineLength: 1, versionFiles: ['.dvmrc'] }],
   files: { manifests: ['deno.json', 'deno.jsonc'], locks: ['deno.lock'] },

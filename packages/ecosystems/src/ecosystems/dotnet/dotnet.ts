@@ -1,8 +1,10 @@
 import { type PartialEcosystem } from '../ecosystem.ts';
 import { DOTNET_SDK } from './sdk.ts';
+import { workflow } from './workflow.ts';
 
 export const dotnet: PartialEcosystem = {
   name: '.NET',
+  workflow,
   programs: [DOTNET_SDK],
   source: { ending: /\.[cf]s$/ },
   files: {

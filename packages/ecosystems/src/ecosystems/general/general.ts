@@ -1,5 +1,6 @@
 import { keepLines } from '../common/settings.ts';
 import { type PartialEcosystem } from '../ecosystem.ts';
+import { workflow } from './workflow.ts';
 
 /** The file in which asdf and mise pin any program, with lines such as `ruby 3.3.0`. */
 export const TOOL_VERSIONS = '.tool-versions';
@@ -7,9 +8,12 @@ export const TOOL_VERSIONS = '.tool-versions';
 /** What belongs to no language: the system, conda, the version managers asdf and mise, task runners, and conventions. */
 export const general: PartialEcosystem = {
   name: 'General tools',
+  workflow,
   programs: [
     { name: 'terraform', version: 'terraform version', lineLength: 1 },
     { name: 'shellcheck', version: 'shellcheck --version', lineLength: 2 },
+    { name: 'just', version: 'just --version', lineLength: 1 },
+    { name: 'go-task', aliases: ['task'], version: 'task --version', lineLength: 1 },
     { name: 'jq', version: 'jq --version', lineLength: 1 },
   ],
   buildFormat: { names: ['*.xml', '*.toml', '*.cfg', '*.ini'], isDeclarative: true },

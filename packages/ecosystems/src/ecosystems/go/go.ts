@@ -3,11 +3,13 @@ import { keepLines } from '../common/settings.ts';
 import { GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
 import { GO, GOFMT_CHECK, goRecogniser } from './recognise.ts';
+import { workflow } from './workflow.ts';
 
 const keep = keepLines(/^GO(?:PROXY|SUMDB|NOSUMDB|NOPROXY|PRIVATE|TOOLCHAIN)=/);
 
 export const go: Ecosystem = {
   name: 'Go',
+  workflow,
   recogniser: goRecogniser,
   programs: [GO],
   source: { ending: /\.go$/, isCompiled: true },

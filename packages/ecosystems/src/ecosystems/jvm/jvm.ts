@@ -1,10 +1,12 @@
 import { type PartialEcosystem } from '../ecosystem.ts';
 import { javaOptions } from './options.ts';
 import { JAVA_LINTER, OPENJDK } from './project.ts';
+import { workflow } from './workflow.ts';
 
 /** What the build tools for Java, Kotlin and Scala share. */
 export const jvm: PartialEcosystem = {
   name: 'Java',
+  workflow,
   programs: [OPENJDK],
   source: { ending: /\.(?:java|kt|scala|groovy)$/, isCompiled: true },
   files: { manifests: ['build.sbt'], ignored: ['*.class'] },

@@ -1,9 +1,11 @@
 import { type Ecosystem } from '../ecosystem.ts';
 import { buildFormat } from './build-format.ts';
 import { findMakeLinters, MAKE, makeRecogniser } from './recognise.ts';
+import { workflow } from './workflow.ts';
 
 export const make: Ecosystem = {
   name: 'make',
+  workflow,
   recogniser: makeRecogniser,
   programs: [MAKE],
   files: { build: buildFormat.names },

@@ -3,6 +3,7 @@ import { GITHUB_RELEASES, GITHUB_SOURCES, GOOGLE_STORAGE } from '../common/stora
 import { type PartialEcosystem } from '../ecosystem.ts';
 import { buildFormat } from './build-format.ts';
 import { BUN, NODEJS } from './versions.ts';
+import { workflow } from './workflow.ts';
 
 /** The scripts and workflows of any project may name these package managers. */
 const MANAGERS = ['npm', 'pnpm', 'yarn', 'bun'];
@@ -10,6 +11,7 @@ const MANAGERS = ['npm', 'pnpm', 'yarn', 'bun'];
 /** What all package managers for package.json share. */
 export const node: PartialEcosystem = {
   name: 'Node.js',
+  workflow,
   programs: [NODEJS, BUN],
   source: { ending: /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/, isEmbedded: true },
   files: {

@@ -2,9 +2,11 @@ import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
 import { phpRecogniser } from './recognise.ts';
 import { PHP } from './tools.ts';
+import { workflow } from './workflow.ts';
 
 export const php: Ecosystem = {
   name: 'PHP',
+  workflow,
   recogniser: phpRecogniser,
   programs: [PHP],
   source: { ending: /\.php$/ },

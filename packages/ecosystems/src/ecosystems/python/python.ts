@@ -3,6 +3,7 @@ import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
 import { type HomeLayer, type PartialEcosystem } from '../ecosystem.ts';
 import { PYTHON } from './project.ts';
 import { findToxLinters } from './tox.ts';
+import { workflow } from './workflow.ts';
 
 const PIP_SCRIPT = '#!/bin/sh\nexec "${0%/*}/python3" -m pip "$@"\n';
 
@@ -21,6 +22,7 @@ const LAYER: HomeLayer = {
 /** What uv, Poetry and pip share. */
 export const python: PartialEcosystem = {
   name: 'Python',
+  workflow,
   programs: [PYTHON],
   source: { searchPath: 'sys.path', ending: /\.py$/ },
   files: {

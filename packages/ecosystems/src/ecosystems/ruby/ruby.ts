@@ -3,9 +3,11 @@ import { type Ecosystem } from '../ecosystem.ts';
 import { home } from './home.ts';
 import { rubyRecogniser } from './recognise.ts';
 import { RUBY } from './tools.ts';
+import { workflow } from './workflow.ts';
 
 export const ruby: Ecosystem = {
   name: 'Ruby',
+  workflow,
   recogniser: rubyRecogniser,
   programs: [RUBY],
   source: { ending: /\.e?rb$/ },

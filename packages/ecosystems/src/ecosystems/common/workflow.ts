@@ -1,0 +1,87 @@
+import { type Folder, type Project } from './project.ts';
+
+type Texts = Readonly<Record<string, string>>;
+
+/** How the steps of a CI workflow use the tools of one language. */
+export interface WorkflowFacts {
+  /** The `extension` of its projects. */
+  readonly extension?: string;
+  /** Matches the whole names of its programs. */
+  readonly programs?: RegExp;
+  readonly actions?: readonly Action[];
+  /** The image of a job with this name has the program, in the version of its tag. */
+  readonly image?: { readonly name: RegExp; readonly program: string };
+  /** Matches the beginning of a command that runs tests with a runner that has no folder. */
+  readonly tests?: RegExp;
+  /** Matches a command that looks like a run of tests, and runs none. */
+  readonly skipsTests?: RegExp;
+  /** Matches a command that tests only some members of a workspace. */
+  readonly choosesMembers?: RegExp;
+  /** Matches the beginning of a command that publishes a package. */
+  readonly publishes?: RegExp;
+  /** Matches a program and its options before the command that it runs, such as `coverage run --branch`. */
+  readonly wrapper?: RegExp;
+  /** Matches an option that changes the working folder, such as ` -C web`. Its first group is the folder. */
+  readonly folderOption?: RegExp;
+  /** Returns the shell text of the scripts or targets that a command starts. */
+  readonly scripts?: (words: readonly string[], folder: Folder) => readonly string[];
+  /** Returns undefined for a command that runs as it is written. */
+  readonly translate?: (command: string, context: CommandContext) => CommandTranslation | undefined;
+}
+
+export interface ToolWish {
+  /** The name of a `Program`. */
+  readonly program: string;
+  readonly version?: string | undefined;
+}
+
+export interface Action {
+  /** Matches `owner/name@version`. */
+  readonly uses: RegExp;
+  readonly translate: (
+    inputs: Texts,
+    context: { readonly version: string; readonly root: Folder },
+  ) => ActionTranslation;
+}
+
+export interface ActionTranslation {
+  readonly tools?: readonly ToolWish[];
+  /** A script that does the rest of what the action does. */
+  readonly run?: string | undefined;
+}
+
+export interface CommandContext {
+  readonly folder: Folder;
+  /** Recognises the project of this language in the folder. */
+  readonly findProject: () => Project | undefined;
+  /** The lines that the job has installed with so far. */
+  readonly installed: readonly string[];
+}
+
+export interface CommandTranslation {
+  readonly tools?: readonly ToolWish[];
+  readonly env?: Texts;
+  /** These lines only fetch packages, so their result may be cached. */
+  readonly install?: readonly string[];
+  /** These lines take the place of the command in each checkout. */
+  readonly run?: readonly string[];
+  /** Whether the command makes the guessed install of the project needless. */
+  readonly installsProject?: boolean;
+}
+
+/** An action that only provides a program, in the version of one input, or of the file that `INPUT-file` names. */
+export function setupAction(uses: RegExp, program: string, input = ''): Action {
+  return {
+    uses,
+    translate: (inputs, { root }) => {
+      const file = inputs[`${input}-file`]?.replace(/^\.\//, '');
+      const pinned = file && /^v?\d\S*/.exec(root.text(file))?.[0];
+      return { tools: [{ program, version: inputs[input] || pinned }] };
+    },
+  };
+}
+
+/** The translation of a command that also depends on the sources. Its second run finds the packages of the first. */
+export function installTwice(command: string): CommandTranslation {
+  return { install: [command], run: [command], installsProject: true };
+}

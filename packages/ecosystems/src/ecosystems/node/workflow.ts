@@ -1,0 +1,82 @@
+import { keysAt, textAt } from '../common/parsed-data.ts';
+import { type Folder } from '../common/project.ts';
+import {
+  type CommandContext,
+  type CommandTranslation,
+  setupAction,
+  type WorkflowFacts,
+} from '../common/workflow.ts';
+import { fetchManager } from './package-manager.ts';
+
+/** Matches `npm ci --legacy-peer-deps` and a bare `yarn`, but not `npm install jest`. */
+const INSTALL = /^(?:(?:npm|pnpm|yarn|bun) (?:ci|i|install|clean-install)|yarn(?! -+v))(?: -\S+(?: \d+)?)*$/;
+const GLOBAL_INSTALL = /^npm (?=.*\b(?:i|install)\b)(?=.*(?:-g|--global)\b)/;
+
+export const workflow: WorkflowFacts = {
+  extension: '.js',
+  programs: /node|npm|npx|pnpm|yarn|bunx?|corepack|jest|vitest|mocha/,
+  actions: [
+    setupAction(/\/setup-node@|^volta-cli\//, 'nodejs', 'node-version'),
+    setupAction(/\/setup-bun@/, 'bun', 'bun-version'),
+    {
+      uses: /^pnpm\/action-setup@/,
+      translate: ({ version = '' }) => ({
+        run: /^\d[\d.x]*$/.test(version) ? fetchManager(`pnpm@${version}`) : undefined,
+      }),
+    },
+    { uses: /^borales\/actions-yarn@/i, translate: ({ cmd = '' }) => ({ run: `yarn ${cmd}` }) },
+  ],
+  image: { name: /^node$/, program: 'nodejs' },
+  tests:
+    /(?:react-scripts|craco|next|node ace) test|jasmine|tap|borp|uvu|_mocha|tsx .*--test|npm t|node .*\/(?:jest|_?mocha|vitest)(?:\.m?js)?|(?:turbo|nx|lerna) .*\btest\S*/,
+  skipsTests: /^vitest bench|^(?:npm|pnpm|yarn|bun) (?:i|install|add) /,
+  choosesMembers:
+    /^(?:npm|pnpm|yarn|bun|turbo|nx|lerna) (?:.* )?(?:-w|-F|--filter|--scope|-*workspace|affected)\b/,
+  publishes:
+    /(?:npm|pnpm|yarn|bun|lerna|changeset|vsce)(?: -\S+| npm)* publish|semantic-release|release-it|gh-pages/,
+  wrapper: /(?:nyc|c8|cross-env|env-cmd)(?: (?:-[rf] \S+|-\S+))*|dotenvx? (?:\S+ )*?--/,
+  folderOption:
+    /(?<=^(?:npm|pnpm|yarn|bun)\b(?:(?! -- ).)*) (?:--prefix|--cwd|(?<=^pnpm )(?:--dir|-C))[ =]([\w./-]+)/,
+  scripts,
+  translate,
+};
+
+function scripts([program = '', ...words]: readonly string[], folder: Folder): string[] {
+  const named = words.filter((word) => !/^(?:-.*|run|run-script)$/.test(word));
+  const isManager = /^(?:npm|pnpm|yarn|bun)$/.test(program) && !(program === 'bun' && words[0] === 'test');
+  if (!isManager && !/^(?:npm-run-all2?|run-[sp])$/.test(program)) return [];
+  const manifest = folder.json('package.json');
+  const all = keysAt(manifest, 'scripts');
+  const wanted = (isManager ? named.slice(0, 1) : named).flatMap((word) =>
+    all.filter((name) => (word.endsWith('*') ? name.startsWith(word.replace(/\*+$/, '')) : name === word)),
+  );
+  // Without such a script, `yarn jest` starts the program.
+  if (wanted.length === 0 && /^(?:pnpm|yarn)$/.test(program) && !words[0]?.startsWith('-'))
+    return named.length > 0 ? [named.join(' ')] : [];
+  return wanted
+    .flatMap((name) => [`pre${name}`, name, `post${name}`])
+    .flatMap((name) => textAt(manifest, 'scripts', name) ?? []);
+}
+
+/** The scripts of packages can build the sources, so they run in each checkout, as after the guessed install. */
+function translate(
+  command: string,
+  { findProject, installed }: CommandContext,
+): CommandTranslation | undefined {
+  // Corepack writes into the shared installation of Node.js. The install of the project fetches its manager.
+  if (/^corepack (?:enable|prepare|install|use)|^yarn set version/.test(command)) return {};
+  if (GLOBAL_INSTALL.test(command)) return / corepack\b/.test(command) ? {} : { install: [command] };
+  const [manager = ''] = command.split(' ');
+  const project = INSTALL.test(command) ? findProject() : undefined;
+  const steps = project?.install?.steps ?? [];
+  const guessed = steps.at(-1) ?? '';
+  if (!guessed.startsWith(`${manager} `)) return undefined;
+  const option = /--(?:ignore-scripts|skip-builds|mode=skip-build)/.exec(guessed)?.[0] ?? '';
+  const hasManager = manager === 'pnpm' && installed.some((line) => / pnpm@\d/.test(line));
+  const skipsScripts = command.includes(option);
+  return {
+    install: [...(hasManager ? [] : steps.slice(0, -1)), skipsScripts ? command : `${command} ${option}`],
+    run: skipsScripts ? [] : (project?.setup ?? []).map((line) => (INSTALL.test(line) ? command : line)),
+    installsProject: true,
+  };
+}

@@ -1,0 +1,86 @@
+/** What the commands and actions of a CI workflow mean. A function that takes `bare` expects a result of `bareCommand`. */
+import { RUNNERS } from '../../runners/index.ts';
+import { anyPattern } from '../common/patterns.ts';
+import { type Folder } from '../common/project.ts';
+import { type ActionTranslation, type ToolWish, type WorkflowFacts } from '../common/workflow.ts';
+import { collectFacts } from '../list.ts';
+import { LINT_RULES } from './lint-commands.ts';
+
+const ALL = collectFacts((it) => it.workflow);
+const any = (fact: 'tests' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper'): RegExp =>
+  anyPattern(ALL.map((it) => it[fact]));
+const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
+const WRAPPER = new RegExp(`^${any('wrapper').source} +`);
+const RUNNER = beginning(anyPattern([any('tests'), ...RUNNERS.map(({ command }) => command), 'tox']));
+const PUBLISHES = beginning(any('publishes'));
+const [SKIPS_TESTS, CHOOSES_MEMBERS] = [any('skipsTests'), any('choosesMembers')];
+const TASK_RUNNERS = collectFacts((it) => it.commands?.taskRunners);
+const LANGUAGES = ALL.map((facts) => ({ facts, program: beginning(anyPattern([facts.programs])) }));
+
+/** Returns `manage.py test` for `uv run coverage run manage.py test`. */
+export function bareCommand(command: string): string {
+  // The second pattern matches the result of `wrapperOr`.
+  const shorter = LINT_RULES.withoutLauncher(command)
+    .replace(WRAPPER, '')
+    .replace(/^\$\(.*\|\| echo (\w+)\)/, '$1');
+  return shorter === command ? command : bareCommand(shorter);
+}
+
+/** Returns the facts of the language to which the program of a command belongs. */
+export function findLanguage(command: string): WorkflowFacts | undefined {
+  return LANGUAGES.find(({ program }) => program.test(command))?.facts;
+}
+
+/** Returns `manage.py test -v` for `./manage.py test -v`, and undefined when the command starts no test runner. */
+export function runnerCommand(bare: string): string | undefined {
+  return RUNNER.test(bare) && !skipsTests(bare) && !LINT_RULES.isLintCommand(bare)
+    ? bare.replace(/^\S*\//, '')
+    : undefined;
+}
+
+export function skipsTests(bare: string): boolean {
+  return SKIPS_TESTS.test(bare);
+}
+
+export function choosesMembers(bare: string): boolean {
+  return CHOOSES_MEMBERS.test(bare);
+}
+
+export function publishesPackage(bare: string): boolean {
+  return PUBLISHES.test(bare);
+}
+
+/** Returns the words that can name a script or target: `['run', 'test:api']` for `npm run test:api`, and `['ci']` for `./scripts/ci.sh`. */
+export function taskNames(bare: string): string[] {
+  const [program = '', ...words] = bare.replace(/ -- .*/s, '').split(' ');
+  if (TASK_RUNNERS.includes(program)) return words.filter((word) => !/^-|[=/]/.test(word));
+  return /[./]/.test(program) ? [program.replaceAll(/.*\/|\.\w+$/g, '')] : [];
+}
+
+export function findScripts(bare: string, folder: Folder): string[] {
+  return ALL.flatMap(({ scripts }) => scripts?.(bare.split(/ +/), folder) ?? []);
+}
+
+/** Returns `web` and `make test` for `make -C web test`. */
+export function splitFolderOption(command: string): { folder: string; command: string } | undefined {
+  const [option, folder] = ALL.map(({ folderOption }) => folderOption?.exec(command)).find(Boolean) ?? [];
+  return option === undefined || folder === undefined
+    ? undefined
+    : { folder, command: command.replace(option, '') };
+}
+
+export function translateAction(
+  uses: string,
+  inputs: Readonly<Record<string, string>>,
+  root: Folder,
+): ActionTranslation | undefined {
+  const action = ALL.flatMap(({ actions = [] }) => actions).find((it) => it.uses.test(uses));
+  return action?.translate(inputs, { version: uses.replace(/.*@/, ''), root });
+}
+
+/** Returns the program in an image such as `docker.io/node:22-alpine`. */
+export function toolOfImage(reference: string): ToolWish | undefined {
+  const [name = '', tag = ''] = reference.replaceAll(/.*\/|@.*/g, '').split(':');
+  const program = ALL.find(({ image }) => image?.name.test(name))?.image?.program;
+  return program === undefined ? undefined : { program, version: /^[\d.]+/.exec(tag)?.[0] };
+}

@@ -1,0 +1,92 @@
+/** Evaluates `${{ … }}` with GitHub's own library. No secret exists here, so a text that needs one gets a mark in its place. */
+import { data, Evaluator, Lexer, Parser } from '@actions/expressions';
+import { truthy } from '@actions/expressions/result';
+import { keysAt, valueAt } from '@whoosh/ecosystems';
+
+/** The contexts by their names, such as `matrix` and `env`. */
+export type Contexts = Readonly<Record<string, unknown>>;
+export type Texts = Readonly<Record<string, string>>;
+
+const NAMES =
+  'github gitea forge forgejo env vars job jobs steps runner secrets strategy matrix needs inputs'.split(' ');
+/** A variable can repeat another one, so texts could double with each level. */
+const TEXT_CHARACTERS_MAX = 20_000;
+const EXPRESSION = /\$\{\{((?:[^'}$]|'[^']*')*)\}\}/g;
+const MARK = /__missing_(secret|expression)__/;
+const SECRET = /\bsecrets\b|\b(?:github|gitea|forge(?:jo)?)\.token\b/i;
+const ONLY_IN_CI = /\b(?:steps|needs|vars|job|github|gitea|forge(?:jo)?)[.[]|\bhashFiles\b/i;
+/** Such a condition usually holds: it asks whether files have changed, or whether this is no fork. */
+const USUALLY_TRUE =
+  /(?<![!\w])(?:(?:needs|steps)\.[\w-]+\.(?:outputs\.(?!cache-hit|\w*skip)[\w-]+(?: *== *'true'|(?![\w-]| *[=!)]))|(?:result|outcome|conclusion) *== *'success')|github\.repository(?:_owner)? *== *'[^']*')/g;
+const FUNCTIONS = new Map(
+  Object.entries({ success: true, always: true, failure: false, cancelled: false, hashfiles: null }).map(
+    ([name, result]) => [name, { name, minArgs: 0, maxArgs: 255, call: () => data.reviver('', result) }],
+  ),
+);
+
+/** Returns why a filled text is incomplete. */
+export function findMissing(text: string): 'secret' | 'expression' | undefined {
+  return text.includes('__missing_secret__') ? 'secret' : MARK.test(text) ? 'expression' : undefined;
+}
+
+export function withoutMarks(text: string): string {
+  return text.replaceAll(new RegExp(MARK, 'g'), '…');
+}
+
+export function fillText(value: unknown, contexts: Contexts): string {
+  if (typeof value !== 'string')
+    return typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
+  const filled = value.replaceAll(EXPRESSION, (_, source: string) => {
+    const result = evaluate(source, contexts);
+    const isEmpty = result === undefined || result.kind === data.Kind.Null;
+    if (isEmpty && SECRET.test(source)) return '__missing_secret__';
+    return result === undefined || (isEmpty && ONLY_IN_CI.test(source))
+      ? '__missing_expression__'
+      : result.coerceString();
+  });
+  return filled.length > TEXT_CHARACTERS_MAX || filled.includes('${{') ? '__missing_expression__' : filled;
+}
+
+export function fillTexts(mapping: unknown, contexts: Contexts): Texts {
+  const values = fillValue(mapping, contexts);
+  return Object.fromEntries(keysAt(values).map((key) => [key, fillText(valueAt(values, key), contexts)]));
+}
+
+/** A text that is a single expression keeps the type of its result, such as the list of `fromJSON`. */
+export function fillValue(value: unknown, contexts: Contexts): unknown {
+  if (typeof value !== 'string') return value;
+  const [first] = value.matchAll(EXPRESSION);
+  const result = first?.[0] === value.trim() ? evaluate(first[1] ?? '', contexts) : undefined;
+  return result === undefined || result.kind === data.Kind.Null
+    ? fillText(value, contexts)
+    : JSON.parse(JSON.stringify(result, data.replacer));
+}
+
+/** Decides the value of `if` or `continue-on-error`. A missing value counts as empty. */
+export function holds(condition: unknown, contexts: Contexts): boolean {
+  if (typeof condition !== 'string') return Boolean(condition);
+  const source = condition
+    .replaceAll(EXPRESSION, '$1')
+    .replaceAll(USUALLY_TRUE, 'true')
+    .replaceAll(/hashFiles\([^)]*\)/g, "'hash'");
+  const result = evaluate(source, contexts, (text) => text.replaceAll(new RegExp(MARK, 'g'), ''));
+  return result !== undefined && truthy(result);
+}
+
+/** Returns undefined for an invalid expression. */
+function evaluate(
+  source: string,
+  contexts: Contexts,
+  edit = (json: string): string => json,
+): data.ExpressionData | undefined {
+  try {
+    const expression = new Parser(new Lexer(source).lex().tokens, NAMES, [...FUNCTIONS.values()]).parse();
+    const used = NAMES.filter((name) => source.toLowerCase().includes(name)).map((key) => ({
+      key,
+      value: JSON.parse(edit(JSON.stringify(contexts[key] ?? {})), data.reviver) as data.ExpressionData,
+    }));
+    return new Evaluator(expression, new data.Dictionary(...used), FUNCTIONS).evaluate();
+  } catch {
+    return undefined;
+  }
+}

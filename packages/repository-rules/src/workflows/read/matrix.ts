@@ -1,0 +1,59 @@
+import { keysAt, valueAt } from '@whoosh/ecosystems';
+import { type Contexts, fillValue } from './expressions.ts';
+
+/** GitHub has the same limit. */
+const ENTRIES_MAX = 256;
+const VERSION = /^\d+(?:\.\d+)*(?:\.x)?$/;
+/** Matches entries such as `{"version":"3.15-dev"}`, whose tools conda-forge lacks. */
+const UNSTABLE =
+  /nightly|beta|alpha|canary|pypy|-dev"|-rc|\dt"|"(?:head|main|master|tip|next)"|"experimental":true/;
+
+type Entry = Readonly<Record<string, unknown>>;
+
+/** Returns the entries of a matrix, best first: stable before experimental, the newest of a list of versions, and else in their order. */
+export function listEntries(written: unknown, contexts: Contexts): Entry[] {
+  const matrix = fillValue(written, contexts);
+  const list = (key: string): unknown[] =>
+    [fillValue(valueAt(matrix, key), contexts) ?? []]
+      .flat()
+      .slice(0, ENTRIES_MAX)
+      .map((it) => fillValue(it, contexts));
+  const axes = keysAt(matrix).filter((key) => key !== 'include' && key !== 'exclude');
+  let product: Entry[] = axes.length === 0 ? [] : [{}];
+  for (const axis of axes) {
+    const values = newestFirst(list(axis));
+    product = product
+      .flatMap((entry) => values.map((value) => ({ ...entry, [axis]: value })))
+      .slice(0, ENTRIES_MAX);
+  }
+  const excluded = list('exclude');
+  product = product.filter((entry) => !excluded.some((other) => agree(entry, other, keysAt(other))));
+  const added: Entry[] = [];
+  for (const other of list('include').filter((it) => typeof it === 'object')) {
+    const fits = (entry: Entry): boolean =>
+      agree(
+        entry,
+        other,
+        keysAt(other).filter((key) => axes.includes(key)),
+      );
+    if (product.some(fits)) product = product.map((entry) => (fits(entry) ? { ...entry, ...other } : entry));
+    else added.push({ ...other });
+  }
+  const risk = (entry: Entry): number => Number(UNSTABLE.test(JSON.stringify(entry)));
+  const entries = [...product, ...added].toSorted((one, other) => risk(one) - risk(other));
+  return entries.length === 0 ? [{}] : entries;
+}
+
+function agree(entry: Entry, other: unknown, keys: readonly string[]): boolean {
+  const text = (data: unknown, key: string): string =>
+    JSON.stringify([valueAt(data, key)]).replaceAll('"', '');
+  return keys.every((key) => text(entry, key) === text(other, key));
+}
+
+function newestFirst(values: readonly unknown[]): unknown[] {
+  const versions = values.filter((it) => typeof it !== 'object' && VERSION.test(String(it as string)));
+  return [
+    ...versions.toSorted((one, other) => String(other).localeCompare(String(one), 'en', { numeric: true })),
+    ...values.filter((it) => !versions.includes(it)),
+  ];
+}

@@ -1,0 +1,33 @@
+import { type RepositoryFiles } from '../plan.ts';
+import { filesToRead } from '../recognise/find-projects.ts';
+import { chooseJobs } from './choose-jobs.ts';
+import { viewOf } from './plan-from-workflows.ts';
+
+/** Each pass follows one more reference, as from a workflow to an action, and from there to a script. */
+const PASSES_MAX = 10;
+const FOLLOWED_MAX = 150;
+
+class AskedTexts extends Map<string, string> {
+  readonly asked = new Set<string>();
+
+  override get(path: string): string | undefined {
+    this.asked.add(path);
+    return super.get(path);
+  }
+}
+
+/** Reads what the guess and the translation need. Only the translation knows which files a workflow leads to, so it runs until it misses none. */
+export async function readRepositoryFiles(
+  paths: readonly string[],
+  read: (path: string) => Promise<string | undefined>,
+): Promise<RepositoryFiles> {
+  const texts = new AskedTexts();
+  let wanted = filesToRead(paths);
+  const limit = wanted.length + FOLLOWED_MAX;
+  for (let pass = 0; pass < PASSES_MAX && wanted.length > 0; pass += 1) {
+    for (const path of wanted) texts.set(path, (await read(path)) ?? '');
+    chooseJobs(viewOf({ paths, texts }, ''));
+    wanted = paths.filter((path) => texts.asked.has(path) && !texts.has(path)).slice(0, limit - texts.size);
+  }
+  return { paths, texts: new Map(texts) };
+}

@@ -1,0 +1,48 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { job, translate, workflow } from '../../testing/translate.ts';
+
+/** Runs the setup and the check in a real shell. The tests print the variable `A` and the file `out`. */
+async function printed(steps) {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-lines-'));
+  writeFileSync(join(folder.path, 'test.sh'), 'echo "$A"; cat out 2>/dev/null; true');
+  const { plan } = await translate(workflow({ test: job([...steps, 'sh test.sh']) }));
+  const env = { PATH: process.env.PATH, ...plan.env, GITHUB_WORKSPACE: folder.path };
+  const results = [plan.setup?.run ?? '', plan.checks[0].run].map((line) =>
+    spawnSync('sh', ['-c', line], { cwd: folder.path, env, encoding: 'utf8' }),
+  );
+  return results.map(({ status, stdout }) => (status === 0 ? stdout.trim() : 'failed')).join('');
+}
+
+test.each([
+  ['a folder ends with its step', ['mkdir a && cd a\necho 1 > ../out', 'echo 2 >> out'], '1\n2'],
+  ['a variable ends with its step', ['export A=1\nB=$((A + 1))\necho $B > out'], '2'],
+  ['a value stays text', [{ run: 'echo "$B" > out', env: { B: `it's $(false) "x"` } }], `it's $(false) "x"`],
+  [
+    'a value can name the checkout',
+    [{ run: 'echo 1 > "$B"', env: { B: '${{ github.workspace }}/out' } }],
+    '1',
+  ],
+  ['a plain variable is handed on', ['echo "A=x y" >> $GITHUB_ENV'], 'x y'],
+  ['a computed variable is handed on', ['B=2\necho "A=$(echo 1) $B" >> "$GITHUB_ENV"'], '1 2'],
+  [
+    'a file of variables is handed on',
+    ['printf "# note\\nA=x y\\n" > vars', 'cat vars >> $GITHUB_ENV'],
+    'x y',
+  ],
+  [
+    'a folder for PATH is handed on',
+    ['mkdir b\nln -s /bin/sh b/own\necho "$PWD/b" >> $GITHUB_PATH', 'own -c "echo 1" > out'],
+    '1',
+  ],
+  ['a here-document keeps its lines', ['cat > out <<EOF\n1\n2\nEOF\necho 3 >> out # note'], '1\n2\n3'],
+  ['the syntax of bash works', ['if [[ -f test.sh ]]; then\n  echo {1,2} > out\nfi'], '1 2'],
+  ['an alternative does not hide an earlier failure', ['false', 'rm none || touch other'], 'failed'],
+  ['a step may fail where CI allows it', [{ run: 'false', 'continue-on-error': true }, 'echo 1 > out'], '1'],
+  ['a pipe fails as in CI', [{ run: 'false | sort', shell: 'bash' }], 'failed'],
+])('%s', async (_, steps, expected) => {
+  expect(await printed(steps)).toBe(expected);
+});

@@ -1,0 +1,57 @@
+/** Writes the statements of workflows as lines for `sh -c` in the root of the checkout. */
+import { quote } from '@whoosh/ecosystems';
+import { type Texts } from '../read/expressions.ts';
+
+/** One statement, with all that it needs of its step. */
+export interface Line {
+  readonly text: string;
+  readonly file: string;
+  /** Undefined when it is outside of the repository, or known only at run time. */
+  readonly folder: string | undefined;
+  readonly env: Texts;
+  /** The earlier statements that have changed its shell, such as `cd web`. */
+  readonly prelude: readonly string[];
+}
+
+/** Matches what only bash understands, such as `[[`, `<(…)`, `{a,b}` and `${NAME/a/b}`. */
+const BASH =
+  /\[\[|[<>=]\(|<<<|&>|\|&|\$'|\{[^\s{}]*(?:,|\.\.)[^\s{}]*\}|\$\{\w+[/^,[]|\$\{\w+:\d| == |(?:^|[\s(])(?:source|pushd|popd|shopt|declare|mapfile|function|time|echo -e|set -o pipefail) |\$RANDOM|(?<!\$)\(\(/;
+/** The folders of CI, which a value may name although the shell does not expand it otherwise. */
+export const CI_FOLDER = /\$\{(GITHUB_WORKSPACE|RUNNER_TEMP)\}/g;
+
+/**
+ * Joins lines with `&&`. Neighbours share one shell while each only adds to the prelude of the one before it.
+ *
+ * @param common the variables that all commands get from the environment plan
+ */
+export function joinLines(lines: readonly Line[], common: Texts): string {
+  const shells: { prelude: readonly string[]; texts: string[] }[] = [];
+  for (const line of lines) {
+    const own = Object.entries(line.env).filter(([name, value]) => common[name] !== value);
+    const prelude = [
+      ...own.map(([name, value]) => `export ${name}=${quote(value).replaceAll(CI_FOLDER, `'"$&"'`)}`),
+      ...line.prelude,
+    ];
+    const last = shells.at(-1);
+    if (last?.prelude.every((text, index) => prelude[index] === text)) {
+      last.texts.push(...prelude.slice(last.prelude.length), line.text);
+      last.prelude = prelude;
+    } else shells.push({ prelude, texts: [...prelude, line.text] });
+  }
+  return shells
+    .map(({ texts }, index) => {
+      const script = texts.join(' && ');
+      if (BASH.test(script.replaceAll(/'[^']*'|"[^"$]*"/g, "''"))) return `bash -c ${quote(script)}`;
+      return index === shells.length - 1 ? script : `( ${script} )`;
+    })
+    .join(' && ');
+}
+
+/** The line as people read it, such as `npm test (web)`. */
+export function describeLine({ text, folder }: Pick<Line, 'text' | 'folder'>, max: number): string {
+  const line = text
+    .replace(/^"\$\((\S+) --version .*?\)"/, '$1')
+    .replaceAll(/\s+/g, ' ')
+    .trim();
+  return `${line.length > max ? `${line.slice(0, max - 1).toWellFormed()}…` : line}${folder ? ` (${folder.slice(0, max)})` : ''}`;
+}

@@ -1,0 +1,36 @@
+import {
+  anyVersion,
+  pinnedVersion,
+  programNamed,
+  type ToolNeed,
+  type ToolWish,
+  versionInRange,
+} from '@whoosh/ecosystems';
+
+/** Only a need with a version has a `reason`. An input can list several versions, of which the last one is the default. */
+export function findTool(
+  { program: name, version: written = '' }: ToolWish,
+  file: string,
+  today: string,
+): ToolNeed | undefined {
+  const program = programNamed(name);
+  if (program === undefined || program.isFetchedByInstall) return undefined;
+  const version = written.trim().split('\n').at(-1) ?? '';
+  const isLine = /^v?\d/.test(version) && (version.match(/\d+/g)?.length ?? 0) >= program.lineLength;
+  const need =
+    program.resolvePin?.(version, file, today) ??
+    (isLine
+      ? pinnedVersion(program, version, file)
+      : /^[\^~<>=]/.test(version)
+        ? versionInRange(program, version, file)
+        : undefined);
+  return { ...(need ?? anyVersion(program)), file };
+}
+
+/** Returns the packages of a command such as `sudo apt-get -y install libpq-dev`. */
+export function listSystemPackages(words: readonly string[]): string[] {
+  const [program, action, ...names] = words.filter((word) => !/^(?:sudo$|-|[A-Z_]+=)/.test(word));
+  return /^(?:apt(?:-get)? install|apk add)$/.test(`${program} ${action}`)
+    ? names.map((name) => name.replace(/=.*/, ''))
+    : [];
+}
