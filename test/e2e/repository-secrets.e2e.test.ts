@@ -67,6 +67,7 @@ answer done
 const HOST = `import { existsSync } from 'node:fs';
 if (existsSync(${JSON.stringify(join(folder, 'apart'))})) {
   process.env.WHOOSH_AGENT_CACHE_SHARED = 'false';
+  process.env.WHOOSH_AGENT_ISOLATED = 'true';
   process.env.WHOOSH_WORK_DIR += '/' + process.env.CHORUS_AGENT_ID;
 }
 await import(${JSON.stringify(AGENT_HOST)});
@@ -256,6 +257,37 @@ test(
     );
     expect(partly.report?.notices).toContainEqual(expect.stringContaining('No check covers `api`'));
     expect(partly.report?.proposed_file).not.toContain('checks');
+  },
+  LONG_MS,
+);
+
+test(
+  'a setup run in a container chooses the workflow, whose install runs apart and without the secret',
+  async () => {
+    await writeFile(join(folder, 'apart'), '');
+    const steps = ['npm install --offline --no-package-lock', 'mkdir data', 'npm test'].map((run) => ({
+      run,
+    }));
+    const app = await addRepository('app', {
+      '.whoosh.yaml': 'secrets: [REGISTRY_TOKEN]',
+      'package.json': JSON.stringify({
+        scripts: { postinstall: 'test -z "$REGISTRY_TOKEN"', test: 'test -d data' },
+        dependencies: { part: 'file:part' },
+      }),
+      'part/package.json': '{"name": "part", "version": "1.0.0"}',
+      '.github/workflows/ci.yml': JSON.stringify({
+        on: 'push',
+        jobs: { test: { 'runs-on': 'ubuntu-latest', steps } },
+      }),
+    });
+    await whoosh.rest.send('PUT', `/api/v1/repositories/${app}/secrets/REGISTRY_TOKEN`, { value: TOKEN });
+    const { status, report } = await trySetup(app);
+    expect([status, report?.plan?.uses]).toEqual(['passed', 'workflow']);
+    expect(report?.steps.find(({ name }) => name === 'install')?.output).toContain('Restored from the cache');
+    for (const table of ['repository_plan_choices', 'base_results'])
+      expect(
+        (await whoosh.database.query(`select 1 from ${table} where repository_id = $1`, [app])).rowCount,
+      ).toBe(1);
   },
   LONG_MS,
 );

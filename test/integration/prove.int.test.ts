@@ -119,3 +119,15 @@ test('Ctrl-C ends the checks, and leaves no files', async () => {
   await once(child, 'exit');
   expect([child.exitCode, runs(), await processes()]).toEqual([130, [], []]);
 });
+
+test('--plan prints the steps as a file with their sources, and runs nothing', async () => {
+  const { cwd, write, prove } = createCheckout();
+  write({ '.whoosh.yaml': '', Makefile: `test:\n\ttouch ${cwd}/ran\n` });
+  execFileSync('sh', ['-c', 'git add . && git -c user.name=a -c user.email=a@localhost commit -qm b'], {
+    cwd,
+    env: { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null' },
+  });
+  const { code, output } = await prove(['--plan']);
+  expect(output).toContain('# From Makefile\nchecks:\n  - name: make test');
+  expect([code, existsSync(join(cwd, 'ran'))]).toEqual([0, false]);
+});

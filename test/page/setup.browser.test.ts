@@ -15,6 +15,14 @@ import {
 
 const STEP_MS_MAX = 60_000;
 const MAKEFILE = 'test:\n\t@echo "<b>total is 1, not 0</b>"; exit 3\n';
+const WORKFLOW = `on: push
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    services: {cache: {image: 'redis:7', ports: ['6379:6379']}}
+    env: {STAGE: test}
+    steps: [{run: mkdir data}, {run: make test}, {uses: acme/notify@v1}]
+`;
 
 let whoosh: RunningWhoosh;
 let browser: Browser;
@@ -76,10 +84,16 @@ test('a secret is stored, listed without its value, and deleted', async () => {
 
 test('a setup shows the output of its failed check as text, and offers the file as a pull request', async () => {
   await whoosh.gitea.send('POST', `/repos/${REPOSITORY}/contents/Makefile`, { content: btoa(MAKEFILE) });
+  await whoosh.gitea.send('POST', `/repos/${REPOSITORY}/contents/.github/workflows/ci.yml`, {
+    content: btoa(WORKFLOW),
+  });
   await click(`Setup of ${REPOSITORY}`);
   await click('Run setup');
   await page.getByRole('status').getByText('failed', { exact: true }).waitFor();
   await page.locator('details[open]').getByText('<b>total is 1, not 0</b>').waitFor();
+  for (const step of ['mkdir data', 'acme/notify'])
+    await page.locator('.plan-source', { hasText: step }).getByText('.github/workflows/ci.yml').waitFor();
+  await page.getByText('This file is untried').waitFor();
 
   // The result is still there after the window was closed.
   await page.keyboard.press('Escape');

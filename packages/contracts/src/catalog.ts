@@ -6,6 +6,7 @@ import * as claimedWork from './claimed-work.ts';
 import * as councils from './councils.ts';
 import * as deployments from './deployments.ts';
 import * as environments from './environments.ts';
+import * as planChoices from './plan-choices.ts';
 import * as git from './git.ts';
 import * as gitea from './gitea.ts';
 import * as history from './history.ts';
@@ -43,6 +44,7 @@ const AREAS = [
   claimedWork,
   proof,
   environments,
+  planChoices,
   mergeQueue,
   upkeep,
   tokens,

@@ -15,6 +15,7 @@ import {
   NOTICE_CHARACTERS_MAX,
   WORK_ITEMS_MAX,
 } from './work.ts';
+import { PlanView } from './plan-choices.ts';
 
 export const RUN_KINDS = ['install', 'setup'] as const;
 export type RunKind = (typeof RUN_KINDS)[number];
@@ -71,6 +72,11 @@ export const RunReport = z.object({
   proposed_file: text(PROPOSED_FILE_CHARACTERS_MAX)
     .nullable()
     .describe('`.whoosh.yaml` with the recognised steps. Null when there is nothing to add'),
+  plan: PlanView.optional().describe('Only for a setup run'),
+  is_proposal_untried: z
+    .boolean()
+    .optional()
+    .describe('`proposed_file` has the steps of a workflow, and the results are those of the guess'),
   merged_into: z
     .array(Commit)
     .max(BASE_MERGES_MAX)

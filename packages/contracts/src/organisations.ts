@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { ById, Id, Timestamp } from './common.ts';
 import { call } from './define.ts';
+import { PlanView } from './plan-choices.ts';
 
 export const PREVIEWED_ISSUES_MAX = 20;
 
@@ -65,6 +66,7 @@ export const unfollowPattern = call('monitor', 'pattern.unfollow', {
 export const Introduction = z.object({
   recognised: z.array(z.string()).describe('One line of Markdown for each tool or command'),
   checks: z.array(z.string()).describe('The commands that each change must pass'),
+  plan: PlanView.optional(),
   problem: z.string().nullable().describe('Why nothing could be recognised'),
   labels: z.array(z.string()).describe('WHOOSH creates those of them that the repository lacks'),
   is_trial_queued: z.boolean().describe('A run tries the checks on the default branch. That needs isolation'),

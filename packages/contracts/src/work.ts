@@ -95,6 +95,7 @@ export const CheckResult = z.object({
   new_failures: TestNames.optional().describe('Tests that fail only with the change, where a report exists'),
   known_failures: TestNames.optional().describe('Tests that also fail on the base commit'),
   note: text(NOTICE_CHARACTERS_MAX).optional().describe('Why it has this status, in plain text'),
+  next_step: text(NOTICE_CHARACTERS_MAX).optional().describe('In Markdown, before the usual advice'),
   has_rewritten: z
     .boolean()
     .optional()

@@ -852,6 +852,14 @@ export interface RepositoryPatterns {
   pattern: string;
 }
 
+export interface RepositoryPlanChoices {
+  choice: Json;
+  decided_at: Timestamp;
+  digest: string;
+  only_for: string | null;
+  repository_id: string;
+}
+
 export interface RepositorySecrets {
   changed_at: Timestamp;
   created_at: Timestamp;
@@ -1286,6 +1294,7 @@ export interface DB {
   pull_outcomes: PullOutcomes;
   repositories: Repositories;
   repository_patterns: RepositoryPatterns;
+  repository_plan_choices: RepositoryPlanChoices;
   repository_secrets: RepositorySecrets;
   repository_sync_logs: RepositorySyncLogs;
   repository_trials: RepositoryTrials;

@@ -7,6 +7,7 @@ import {
   type claimedWork,
   type councils,
   type environments,
+  type planChoices,
   type ReplyOf,
   type RequestOf,
   type tasks,
@@ -152,6 +153,13 @@ export class Rest {
   }
   requestInstall(body: RequestOf<typeof environments.requestInstall>): Promise<environments.InstallState> {
     return this.#request('POST', '/installs', body);
+  }
+  async planChoice(digest: string): Promise<planChoices.StoredChoice | null> {
+    return (await this.#request<ReplyOf<typeof planChoices.getPlanChoice>>('GET', `/plan-choices/${digest}`))
+      .stored;
+  }
+  async storePlanChoice({ digest, ...body }: planChoices.StoredChoice): Promise<void> {
+    await this.#request('PUT', `/plan-choices/${digest}`, body);
   }
   runWork(id: string): Promise<environments.RunWork> {
     return this.#request('GET', `/runs/${id}/work`);

@@ -53,9 +53,10 @@ export function notCheckedLead(checks: readonly work.CheckResult[] = []): string
   const check = checks.find(isSetupProblem) ?? checks.find((each) => each.cause === 'incomplete');
   if (check?.cause === undefined) return '';
   const { reason, nextStep } = CHECK_CAUSES[check.cause];
+  const offer = check.next_step === undefined ? '' : `${CELL.text(check.next_step)} Otherwise: `;
   const needsOperator = check.cause === 'machine';
   const finding = `${code(check.name)} has this problem with and without the change. ${CELL.text(check.note ?? '')}`;
-  return `> **Not checked, because ${reason}.** ${finding.trim()}\n>\n> **Next step:** ${nextStep}${needsOperator ? '' : ` ${SETUP_OFFER}`}`;
+  return `> **Not checked, because ${reason}.** ${finding.trim()}\n>\n> **Next step:** ${offer}${nextStep}${needsOperator ? '' : ` ${SETUP_OFFER}`}`;
 }
 
 /** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */

@@ -1,3 +1,6 @@
+export { type Candidates, digestOfPlans, planCandidates, WORKFLOW_FOLDERS } from './choice/candidates.ts';
+export * from './choice/choose.ts';
+export * from './choice/describe.ts';
 export { proposedRulesFile } from './file/proposed-rules-file.ts';
 export { misnamedRulesFiles, RULES_FILE } from './file/misnamed-files.ts';
 export { readRulesFile, rulesFileNotices } from './file/read-rules-file.ts';

@@ -187,8 +187,15 @@ export function joinIndependent(lines: readonly string[]): string {
 
 function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
   if (typeof check !== 'string') {
-    const { name, run, report = [], paths } = check;
-    return { name, run, reports: [report].flat(), isGuessed: false, ...(paths && { paths: [paths].flat() }) };
+    const { name, run, report = [], paths, linter } = check;
+    return {
+      name,
+      run,
+      reports: [report].flat(),
+      isGuessed: false,
+      ...(paths && { paths: [paths].flat() }),
+      ...(linter && { isLinter: true }),
+    };
   }
   const line = check.trim().split('\n')[0] ?? '';
   const name = line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line;

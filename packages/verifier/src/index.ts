@@ -5,6 +5,7 @@ export { RunSlots } from './checks/run-slots.ts';
 export { type ResultStore } from './checks/stored-results.ts';
 export { type CheckRun, type Checks, type CommitRun } from './checks/types.ts';
 export { listUncovered } from './checks/uncovered-code.ts';
+export { choosePlan, type PlanChoices, recallPlan } from './choice/choose-plan.ts';
 export { createEnvironment } from './environment/environment.ts';
 export { buildInstall } from './environment/install/build-install.ts';
 export { machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
@@ -13,9 +14,9 @@ export { findProgram, runProgram, shellWord } from './environment/programs.ts';
 export {
   bareRules,
   type CommitRules,
-  planOf,
   planOfChange,
   readCommitRules,
+  rulesWithFile,
 } from './environment/read-plan.ts';
 export { runCommand } from './environment/run-command.ts';
 export { endsPreparation, showCommand } from './environment/shown-command.ts';
@@ -33,6 +34,7 @@ export { UserCheckout } from './local/user-checkout.ts';
 export {
   type CheckoutEvidence,
   type CheckoutOptions,
+  proposeForCheckout,
   type Subject,
   verifyCheckout,
 } from './local/verify-checkout.ts';

@@ -35,14 +35,14 @@ function create(files: Record<string, string>, ...options: string[]): string {
   return folder;
 }
 
-async function verify(path: string, wanted: WantedCommits = {}) {
+async function verify(path: string, wanted: WantedCommits = {}, isConfined = false) {
   const [folder, { signal }, log] = [newFolder(), new AbortController(), quietLog()];
   return await verifyCheckout(await UserCheckout.open(path, signal), {
     ...wanted,
     folder,
     signal,
     log,
-    isolation: noSandbox(),
+    isolation: { ...noSandbox(), isConfined },
     cache: new Cache({ folder: join(folder, 'cache'), isShared: true, mibMax: 100, log }),
     run: randomUUID(),
     timeoutMs: 60_000,
@@ -190,4 +190,22 @@ test('unresolved conflicts and a folder without git are errors', async () => {
   expect(() => git(folder, 'revert', 'HEAD~')).toThrow('could not revert');
   await expect(verify(folder)).rejects.toThrow('unresolved conflicts');
   await expect(verify(newFolder())).rejects.toThrow('not a git repository');
+});
+
+const workflow = (run: string) => ({
+  '.github/workflows/ci.yml': JSON.stringify({
+    on: 'push',
+    jobs: { test: { 'runs-on': 'ubuntu-latest', steps: [{ run }, { run: 'make test' }] } },
+  }),
+});
+
+test.each([
+  ["the base's workflow runs in the sandbox", 'test -d data', true, 'first_choice', 'passed'],
+  ['the guess runs without the sandbox', 'test -d data', false, 'not_isolated', 'could_not_run'],
+  ['a workflow that fails falls back', '! test -d data', true, 'translation_fails', 'passed'],
+  ['no fallback hides what the change breaks', '! test -d data -a -f new', true, 'first_choice', 'failed'],
+])('%s', async (_, check, isConfined, reason, status) => {
+  const folder = create({ Makefile: `test:\n\t${check}\n`, ...workflow('mkdir data') });
+  writeFiles(folder, { new: '', ...workflow('mkdir other') });
+  expect(await verify(folder, {}, isConfined)).toMatchObject({ choice: { reason }, checks: [{ status }] });
 });

@@ -10,6 +10,7 @@ import { buffer, json } from 'node:stream/consumers';
 import {
   type claimedWork,
   environments,
+  planChoices,
   type RequestOf,
   type tasks,
   transcripts,
@@ -68,6 +69,7 @@ export class TestGateway implements AsyncDisposable {
   readonly #root: string;
   /** Their ids by their content. */
   readonly #screenshots = new Map<string, string>();
+  #choice: planChoices.StoredChoice | null = null;
   readonly #baseResults = new Map<string, string>();
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch((cause: unknown) => {
@@ -275,6 +277,12 @@ export class TestGateway implements AsyncDisposable {
       this.results.push(work.submitResult.request.parse({ ...((await json(request)) as object), id }));
       return {};
     }
+    if (route.startsWith('PUT /plan-choices/'))
+      this.#choice = planChoices.StoredChoice.parse({
+        ...((await json(request)) as object),
+        digest: route.split('/').at(-1),
+      });
+    if (route.includes(' /plan-choices/')) return { stored: this.#choice };
     const [, verb, commit, digest] =
       /^(GET|PUT) \/tasks\/[^/]+\/base-results\/(\w+)\/(\w+)$/.exec(route) ?? [];
     if (verb === 'GET') return { result: this.#baseResults.get(`${commit}/${digest}`) ?? null };

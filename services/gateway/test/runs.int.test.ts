@@ -61,13 +61,17 @@ test('the token of a run is refused on all routes but those of its work', async 
     if (status !== 403) open.push(`${method} ${path}`);
   }
   expect(open.toSorted()).toEqual([
+    'get /api/v1/plan-choices/{digest}',
     'get /api/v1/runs/{runID}/work',
+    'get /api/v1/tasks/{taskID}/base-results/{commit}/{digest}',
     'post /api/v1/agents/register',
     'post /api/v1/installs',
     'post /api/v1/runs/{runID}/result',
     'post /api/v1/runs/{runID}/secrets',
     'post /api/v1/traces',
     'put /api/v1/agents/{agentID}/status',
+    'put /api/v1/plan-choices/{digest}',
+    'put /api/v1/tasks/{taskID}/base-results/{commit}/{digest}',
   ]);
 });
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { work } from '@whoosh/contracts';
+import { work, planChoices } from '@whoosh/contracts';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { BASE_RESULTS_MAX } from '../src/tasks/base-result-store.ts';
 import { REPO, untilInForge } from './running-monitor.ts';
@@ -130,4 +130,26 @@ test('keeps the first result on a base commit, for the executors of the reposito
   await bus.call(work.storeBaseResult, { ...key, result: 'third' }, executor);
   expect(await read()).toBe('third');
   expect((await sql.query('select 1 from base_results')).rows).toHaveLength(BASE_RESULTS_MAX);
+});
+
+test('a later choice of the plan replaces the earlier one, and an unknown pair of plans gets the newest', async () => {
+  const task = await on.newTask();
+  await on.team({ status: 'working', round: 1 });
+  const { bus } = on.environment;
+  const [executor, reviewer] = [on.agentFor(await on.task(), 1), on.agentFor(task, 1, 'reviewer')];
+  const read = async (digit: string) =>
+    (await bus.call(planChoices.getPlanChoice, { digest: digit.repeat(64) }, { principal: reviewer })).stored
+      ?.choice.reason;
+  expect(await read('a')).toBeUndefined();
+  for (const [digit, reason] of [
+    ['a', 'translation_fails'],
+    ['a', 'guess_passes'],
+    ['b', 'translation_not_better'],
+  ] as const)
+    await bus.call(
+      planChoices.storePlanChoice,
+      { digest: digit.repeat(64), choice: { uses: 'guess', reason }, only_for: null },
+      { principal: executor },
+    );
+  expect([await read('a'), await read('c')]).toEqual(['guess_passes', 'translation_not_better']);
 });

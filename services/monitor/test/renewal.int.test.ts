@@ -139,3 +139,20 @@ test('rules that have changed during the round give no green status, also when t
   await untilSaid(on, 'is a draft, because');
   expect((await statuses(on, head)).slice(0, 2).join()).not.toContain('success');
 });
+
+test('without declared checks, a changed local action of a workflow starts the checks again, and a comment does not', async () => {
+  const workflow = (comment: string) => ({
+    '.github/workflows/ci.yml': `# ${comment}\njobs: {test: {steps: [{uses: ./ci}]}}`,
+  });
+  const commit = await push({
+    ...rulesFile('env: {A: b}'),
+    ...workflow('one'),
+    'ci/action.yml': 'name: one',
+  });
+  await on.submit({ ...GOOD, head, base: { ...base, commit } });
+  await push(workflow('two'));
+  await reconcile(on);
+  expect(await openRuns()).toEqual([]);
+  await push({ 'ci/action.yml': 'name: two' });
+  expect(await playRun()).toMatchObject({ commit: head, renewal: {} });
+});

@@ -1,5 +1,5 @@
 /** Work that opens no pull request, as the monitor sees it. */
-import { environments, git, type tasks, work } from '@whoosh/contracts';
+import { environments, git, type tasks, work, planChoices } from '@whoosh/contracts';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { TriggerEvents } from './running-trigger-events.ts';
@@ -83,6 +83,10 @@ test(
       message: expect.stringContaining('untrusted code') as string,
     };
     const result = { id: task.id, commit, digest: 'a'.repeat(64), result: '{}' };
+    const { digest } = result;
+    const stored = { digest, choice: { uses: 'guess', reason: 'guess_passes' }, only_for: null } as const;
+    await expect(bus.call(planChoices.storePlanChoice, stored, options)).rejects.toMatchObject(denied);
+    expect(await bus.call(planChoices.getPlanChoice, { digest }, options)).toEqual({ stored: null });
     await expect(bus.call(work.storeBaseResult, result, options)).rejects.toMatchObject(denied);
     await expect(
       bus.call(environments.requestInstall, { key: 'a'.repeat(64), needs_archive: true }, options),

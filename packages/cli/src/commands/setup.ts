@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { environments } from '@whoosh/contracts';
+import { UNTRIED_PROPOSAL } from '@whoosh/contracts/plan-words';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
@@ -43,6 +44,7 @@ async function setUp(context: Context, [fullName]: readonly string[], options: O
   if (run.report !== null) say(`${reportText(run.report)}\n`);
   const file = run.report?.proposed_file ?? null;
   if (file !== null) say(`Proposed .whoosh.yaml\n${indent(file)}\n`);
+  if (file !== null && run.report?.is_proposal_untried) say(UNTRIED_PROPOSAL);
   if (run.status === 'passed') say(verdictText(run));
 
   let offer: environments.Proposal | null = null;

@@ -1,5 +1,6 @@
 /** What `whoosh repos add` says before and after it adds repositories. */
 import type { organisations } from '@whoosh/contracts';
+import { planText } from '@whoosh/contracts/plan-words';
 import { count } from './words.ts';
 
 export function previewText(items: readonly organisations.Match[]): string {
@@ -35,16 +36,24 @@ export function checksText({ checks, problem }: organisations.Introduction): str
 }
 
 export function introductionText(name: string, found: organisations.Introduction): string {
-  const { recognised, checks, labels, problem, is_trial_queued: isQueued } = found;
+  const { recognised, checks, labels, plan, problem, is_trial_queued: isQueued } = found;
+  const hasWorkflow = (plan?.unused_sources.length ?? 0) > 0;
   const next = isQueued
     ? `A run tries them on the default branch: \`whoosh repos setup ${name} --last\`.`
     : `To try them on the default branch, run \`whoosh repos setup ${name}\`.`;
   return [
     ...(labels.length === 0 ? [] : [labelsText(labels)]),
     ...(recognised.length === 0 ? [] : ['Recognised:', ...recognised.map((line) => `  ${line}`)]),
+    ...(plan && (hasWorkflow || plan.sources.length + plan.left_out.length > 0) ? [planText(plan)] : []),
     checksText(found),
     ...(problem !== null
       ? []
-      : [checks.length > 0 ? next : 'Name them in .whoosh.yaml, such as `checks: [make test]`.']),
+      : [
+          plan?.reason === 'not_isolated'
+            ? `\`whoosh repos setup ${name}\` tries the guessed steps, and proposes those of the workflow as a .whoosh.yaml.`
+            : checks.length > 0
+              ? next
+              : 'Name them in .whoosh.yaml, such as `checks: [make test]`.',
+        ]),
   ].join('\n');
 }

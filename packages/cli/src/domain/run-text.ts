@@ -1,4 +1,5 @@
 import type { environments, work } from '@whoosh/contracts';
+import { planText } from '@whoosh/contracts/plan-words';
 import { words } from './words.ts';
 
 /** Tells what a setup run has recognised and run. Only a failure shows its output. */
@@ -8,6 +9,7 @@ export function reportText(report: environments.RunReport): string {
   return [
     `${branch} at ${commit.slice(0, 10)}, ${file} .whoosh.yaml`,
     section('Recognised', recognised, 'nothing'),
+    ...(report.plan ? [section('Plan', [planText(report.plan)], '')] : []),
     section('Steps', steps.map(stepText), 'none'),
     section('Checks', checks.map(checkText), 'none has run'),
     ...(notices.length === 0 ? [] : [section('Notes', notices, '')]),

@@ -130,6 +130,7 @@ function addProve(program: Command): void {
     .option('--base <branch>', 'compare with this branch, tag or commit')
     .option('--json', 'print JSON')
     .option('--markdown', 'print the table as a pull request has it')
+    .option('--plan', 'print the steps as a .whoosh.yaml with their sources, and run nothing')
     .option('--sandbox', 'run nothing unless the sandbox works')
     .option('--no-sandbox', 'run the code of the repository as your user')
     .addHelpText('after', PROVE_HELP);

@@ -4,7 +4,13 @@ import { CliError, EXIT } from '@whoosh/cli/error';
 import { plainText } from '@whoosh/cli/plain-text';
 import { ConfigError } from '@whoosh/lifecycle/config';
 import { maskSecrets } from '@whoosh/stdx';
-import { type CheckoutEvidence, InvalidInput, UserCheckout, verifyCheckout } from '@whoosh/verifier';
+import {
+  type CheckoutEvidence,
+  InvalidInput,
+  proposeForCheckout,
+  UserCheckout,
+  verifyCheckout,
+} from '@whoosh/verifier';
 import { printOnStderr, printOnStdout } from '../progress.ts';
 import { showCommands } from '../prove/command-progress.ts';
 import {
@@ -22,6 +28,7 @@ interface Options {
   readonly base?: string;
   readonly json?: boolean;
   readonly markdown?: boolean;
+  readonly plan?: boolean;
   readonly sandbox?: boolean;
 }
 
@@ -31,17 +38,21 @@ const EXIT_SIGNAL = 128;
 
 export async function prove(options: Options): Promise<void> {
   if (options.json && options.markdown) throw new CliError(EXIT.usage, 'Choose either --json or --markdown.');
+  if (options.plan && (options.json || options.markdown))
+    throw new CliError(EXIT.usage, '--plan prints YAML, so leave out --json and --markdown.');
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(name, () => stop.abort(new CliError(EXIT_SIGNAL + constants.signals[name], 'Stopped.')));
-  const { evidence, isConfined } = await verify(options, stop.signal).catch((cause: unknown) => {
+  const fail = (cause: unknown): never => {
     stop.signal.throwIfAborted();
     // An error of this machine says nothing about the change, so it must not look like a failed check.
     throw new CliError(
       cause instanceof InvalidInput || cause instanceof ConfigError ? EXIT.usage : EXIT_UNKNOWN,
       messageOf(cause),
     );
-  });
+  };
+  if (options.plan) return await printPlan(options, stop.signal).catch(fail);
+  const { evidence, isConfined } = await verify(options, stop.signal).catch(fail);
   stop.signal.throwIfAborted();
   const format = options.markdown ? markdownReport : terminalReport;
   printOnStdout(options.json ? jsonReport(evidence, isConfined) : plainText(maskSecrets(format(evidence))));
@@ -49,6 +60,21 @@ export async function prove(options: Options): Promise<void> {
   if (result !== 'passed')
     throw new CliError(result === 'failed' ? EXIT.failed : EXIT_UNKNOWN, `\nResult: ${result}`);
   printOnStderr(`\nResult: ${result}`);
+}
+
+async function printPlan({ args: [commit], base }: Options, signal: AbortSignal): Promise<void> {
+  const checkout = await UserCheckout.open(process.cwd(), signal);
+  await using resources = new AsyncDisposableStack();
+  const machine = await openMachine(
+    { checkout: checkout.folder, sandbox: false, say: () => undefined },
+    resources,
+  );
+  printOnStdout(
+    plainText(await proposeForCheckout(checkout, { ...machine, commit, base, signal })).trimEnd(),
+  );
+  printOnStderr(
+    '\nNothing has run, so these steps are untried. Read them, save them as .whoosh.yaml, and run `whoosh prove`.',
+  );
 }
 
 async function verify(

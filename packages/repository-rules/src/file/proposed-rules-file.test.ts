@@ -43,7 +43,7 @@ test('a new file holds the whole plan, without recognition', () => {
 
 test('the text of an existing file stays, with its line ends', () => {
   const source = '# Ours\r\nagent:   codex # stays\r\n';
-  expect(proposedRulesFile(source, planOf(FILES, source))).toMatch(`${source}\r\ntools:\r\n`);
+  expect(proposedRulesFile(source, planOf(FILES, source))).toMatch(`${source}\r\n# From `);
 });
 
 test('nothing is proposed when nothing was recognised', () => {

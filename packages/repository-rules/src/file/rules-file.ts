@@ -93,6 +93,10 @@ export type ServerEntry = z.infer<typeof ServerEntry>;
 const Check = z.strictObject({
   name: text(200).min(1),
   run: Command,
+  linter: z
+    .boolean()
+    .optional()
+    .describe('It runs no test. Where it also fails on the base, only new findings count'),
   report: Files.optional().describe('The JUnit XML or TAP files that the command writes, as glob patterns'),
   paths: z
     .union([Filter, z.array(Filter).min(1, 'name a pattern, or remove the key').max(PATTERNS_MAX)])

@@ -1,6 +1,11 @@
 import {
   type EnvironmentPlan,
-  filesToRead,
+  chooseWithoutRuns,
+  type ChosenPlan,
+  chosenPlan,
+  planCandidates,
+  readRepositoryFiles,
+  WORKFLOW_FOLDERS,
   misnamedRulesFiles,
   planEnvironment,
   readRulesFile,
@@ -13,11 +18,12 @@ import { assert, canonicalJson } from '@whoosh/stdx';
 import { type Repository } from '../git/repository.ts';
 import { hasNoCode } from './domain/new-project.ts';
 
-export interface CommitRules {
+/** `plan` is the guess, until `choosePlan` or `recallPlan` has replaced it. */
+export interface CommitRules extends ChosenPlan {
+  readonly commit: string;
   readonly file: RulesFile;
   /** The text of `.whoosh.yaml`. */
   readonly source: string | undefined;
-  readonly plan: EnvironmentPlan;
   /** Probable mistakes in the rules, for the people of the repository. */
   readonly notices: readonly string[];
   /** The commit has no code yet. */
@@ -39,13 +45,35 @@ export async function readCommitRules(repository: Repository, commit: string): P
     ...rulesFileNotices(source),
     ...unmatchedPathNotices(file, paths),
   ];
+  return { ...(await rulesWithFile(repository, commit, file, paths)), source, notices };
+}
+
+/** Completes a file, which need not be that of the commit, by the other files of the commit. */
+export async function rulesWithFile(
+  repository: Repository,
+  commit: string,
+  file: RulesFile,
+  knownPaths?: readonly string[],
+): Promise<CommitRules> {
+  const paths = knownPaths ?? (await repository.paths(commit));
+  const files = await readRepositoryFiles(paths, (path) => repository.read(commit, path));
+  const candidates = planCandidates(file, files, new Date().toISOString());
   return {
+    ...withGuess(candidates),
+    commit,
     file,
-    source,
-    plan: await planOf(repository, commit, file, paths),
-    notices,
+    source: undefined,
+    notices: [],
     isEmpty: hasNoCode(paths),
   };
+}
+
+export function withChoice(rules: CommitRules, choice: ChosenPlan['choice']): CommitRules {
+  return { ...rules, choice, plan: chosenPlan(rules.candidates, choice) };
+}
+
+function withGuess(candidates: ChosenPlan['candidates']): ChosenPlan {
+  return { candidates, choice: chooseWithoutRuns(candidates, false), plan: candidates.guess };
 }
 
 async function findMisnamed(
@@ -66,39 +94,44 @@ export async function bareRules(repository: Repository, commit: string): Promise
   const source = await repository.read(commit, RULES_FILE);
   const [file, empty] = [readRulesFile(source), readRulesFile('')];
   assert(typeof empty !== 'string', 'an empty file is valid');
-  const plan = planEnvironment(empty, { paths: [], texts: new Map() });
-  return { file: typeof file === 'string' ? empty : file, source, plan, notices: [] };
+  const chosen = withGuess(planCandidates(empty, { paths: [], texts: new Map() }, ''));
+  return { file: typeof file === 'string' ? empty : file, source, commit, ...chosen, notices: [] };
 }
 
-export async function planOf(
+/** Returns the guess for a commit. It takes its linters from the workflows of `base`. */
+async function planOf(
   repository: Repository,
   commit: string,
   file: RulesFile,
-  knownPaths?: readonly string[],
+  base: string,
 ): Promise<EnvironmentPlan> {
-  const paths = knownPaths ?? (await repository.paths(commit));
-  const texts = new Map<string, string>();
-  for (const path of filesToRead(paths)) {
-    const text = await repository.read(commit, path);
-    if (text !== undefined) texts.set(path, text);
-  }
-  return planEnvironment(file, { paths, texts }, new Date().toISOString());
+  const isWorkflow = (path: string) => WORKFLOW_FOLDERS.some((folder) => path.startsWith(`${folder}/`));
+  const paths = [
+    ...(await repository.paths(base)).filter(isWorkflow),
+    ...(await repository.paths(commit)).filter((path) => !isWorkflow(path)),
+  ];
+  const files = await readRepositoryFiles(paths, (path) =>
+    repository.read(isWorkflow(path) ? base : commit, path),
+  );
+  return planEnvironment(file, files, new Date().toISOString());
 }
 
 /**
  * Returns the environment plan for the checks of a change: that of the base, unless the change brings the first tests of a repository.
+ * Those are guessed, because the workflows of a change never count.
  *
  * @param isStep whether the change is a step of a project. It can also bring the first manifest, while the checks are declared already
  */
 export async function planOfChange(
   repository: Repository,
   head: string,
-  { file, plan }: CommitRules,
+  { file, plan, commit }: CommitRules,
   isStep: boolean,
 ): Promise<EnvironmentPlan> {
+  if (plan.workflows !== undefined) return plan;
   const isUnchecked = !hasTests(plan);
   if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
-  const own = await planOf(repository, head, file);
+  const own = await planOf(repository, head, file, commit);
   if (isUnchecked && hasTests(own)) return own;
   const withChecks = { ...own, checks: plan.checks, projects: plan.projects };
   return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;

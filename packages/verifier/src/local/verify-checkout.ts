@@ -1,23 +1,37 @@
 /** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
 import { type proof, type work } from '@whoosh/contracts';
-import { type EnvironmentPlan, RULES_FILE } from '@whoosh/repository-rules';
+import {
+  chooseWithoutRuns,
+  type ChosenPlan,
+  offerTranslation,
+  planWarnings,
+  proposedRulesFile,
+  RULES_FILE,
+  WORKFLOW_FOLDERS,
+} from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
 import { findBlockingStep } from '../checks/domain/preparation.ts';
 import { type Verifier } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
-import { type CommitRules, planOf, planOfChange, readCommitRules } from '../environment/read-plan.ts';
+import {
+  type CommitRules,
+  planOfChange,
+  readCommitRules,
+  rulesWithFile,
+  withChoice,
+} from '../environment/read-plan.ts';
 import { type Repository } from '../git/repository.ts';
-import { InvalidInput } from '../verifier-error.ts';
+import { InvalidInput, VerifierError } from '../verifier-error.ts';
 import { openVerifier, type VerifierOptions, verifyChange } from '../verify.ts';
 import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
 import { openLocalRepository } from './local-repository.ts';
 import { type UserCheckout } from './user-checkout.ts';
+import { findBlamed, findGap, isGuessBetter } from '../choice/domain/fallback.ts';
+import { describeResult } from '../choice/domain/score.ts';
 
 /** What is about to be verified. Without a change, `base` is undefined. */
-export interface Subject extends ChosenCommits {
-  readonly plan: EnvironmentPlan;
-}
+export type Subject = ChosenCommits & ChosenPlan;
 
 export interface CheckoutEvidence extends Subject {
   readonly checks: readonly work.CheckResult[];
@@ -32,7 +46,7 @@ export interface CheckoutOptions
       VerifierOptions,
       'isolation' | 'cache' | 'slots' | 'folder' | 'run' | 'timeoutMs' | 'transcript' | 'signal' | 'log'
     > {
-  /** Is called before any code of the repository runs. */
+  /** Is called before any code of the repository runs, and again before a fallback to the guess. */
   readonly onStart: (subject: Subject) => void;
 }
 
@@ -45,22 +59,69 @@ export async function verifyCheckout(
   checkout: UserCheckout,
   options: CheckoutOptions,
 ): Promise<CheckoutEvidence> {
+  const opened = await openSubject(checkout, options);
+  const { rules } = opened;
+  const verify = (choice: Subject['choice']) =>
+    verifyWith({ ...opened, rules: withChoice(rules, choice) }, options);
+  const plain = chooseWithoutRuns(rules.candidates, options.isolation.isConfined);
+  if (plain.reason !== 'undecided') return await verify(plain);
+  const translated = await verify({ uses: 'workflow', reason: 'first_choice' });
+  const finding = findGap(translated);
+  if (finding === undefined || rules.candidates.guess.checks.every(({ isLinter }) => isLinter))
+    return translated;
+  const guessed = await verify({ uses: 'guess', reason: 'translation_fails', finding });
+  if (isGuessBetter(guessed, translated)) return guessed;
+  const blamed = findBlamed(guessed);
+  const notice = `These results are those of the workflow's steps. WHOOSH has also tried the guessed steps, which were no better. ${blamed ? describeResult(blamed) : (findGap(guessed) ?? '')}`;
+  return { ...translated, notices: [...translated.notices, notice.trim()] };
+}
+
+/** Returns the text of a `.whoosh.yaml` with the translation of the workflows, or else with the guess. No code of the repository runs. */
+export async function proposeForCheckout(checkout: UserCheckout, options: OpenOptions): Promise<string> {
+  const { candidates, source } = (await openSubject(checkout, options)).rules;
+  const { guess, translation = guess, leftOut } = candidates;
+  const proposed = proposedRulesFile(source, translation, leftOut);
+  if (proposed === undefined && translation.checks.some(({ isGuessed }) => isGuessed))
+    throw new VerifierError(`The steps do not fit into \`${RULES_FILE}\`. \`whoosh prove\` lists them.`);
+  return proposed ?? source ?? '# WHOOSH has found no steps.\n';
+}
+
+type OpenOptions = WantedCommits & Parameters<typeof openLocalRepository>[1];
+
+async function openSubject(checkout: UserCheckout, options: OpenOptions) {
   const local = await openLocalRepository(checkout, options);
   const { repository } = local;
   const chosen = await chooseCommits(checkout, repository, options);
   const { head } = chosen;
-  const rules = await readCommitRules(repository, head);
-  if (typeof rules === 'string') throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${rules}.`);
+  const own = await readCommitRules(repository, head);
+  if (typeof own === 'string') throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${own}.`);
   const changed = (await repository.changes(chosen.base?.commit ?? head, head)).map(({ path }) => path);
   const base = changed.some((path) => path !== RULES_FILE) ? chosen.base : undefined;
-  const basePlan = base ? await planOf(repository, base.commit, rules.file) : rules.plan;
-  const plan = await planOfChange(repository, head, { ...rules, plan: basePlan }, false);
-  const areNew = plan !== basePlan;
+  const rules = base
+    ? { ...(await rulesWithFile(repository, base.commit, own.file)), source: own.source }
+    : own;
+  const hasNewWorkflow =
+    own.candidates.translation &&
+    changed.some((path) => WORKFLOW_FOLDERS.some((folder) => path.startsWith(folder)));
   const notices = [
     ...chosen.notices,
-    ...ruleNotices(rules, base !== undefined && changed.includes(RULES_FILE)),
+    ...ruleNotices(own, base !== undefined && changed.includes(RULES_FILE)),
+    ...(hasNewWorkflow ? ['The change edits a workflow. WHOOSH reads only those of the base.'] : []),
   ];
-  const subject = { ...chosen, base, plan, notices };
+  return { checkout, local, rules, commits: { ...chosen, base, notices } };
+}
+
+async function verifyWith(
+  { checkout, local, rules, commits }: Awaited<ReturnType<typeof openSubject>>,
+  options: CheckoutOptions,
+): Promise<CheckoutEvidence> {
+  const { repository } = local;
+  const { head, base } = commits;
+  const plan = await planOfChange(repository, head, rules, false);
+  const areNew = plan !== rules.plan;
+  const offer = offerTranslation(rules, 'whoosh prove --plan');
+  const notices = [...commits.notices, ...planWarnings(rules), ...(offer === undefined ? [] : [offer])];
+  const subject = { ...commits, candidates: rules.candidates, choice: rules.choice, plan, notices };
   options.onStart(subject);
   await using verifier = openVerifier({
     ...options,

@@ -1,9 +1,16 @@
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
-import { type Check, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
+import { type Check, planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
-import { createEnvironment, endsPreparation, planOf, runCommand, showCommand } from '@whoosh/verifier';
+import {
+  createEnvironment,
+  endsPreparation,
+  recallPlan,
+  rulesWithFile,
+  runCommand,
+  showCommand,
+} from '@whoosh/verifier';
 import { type Isolation } from '@whoosh/verifier/isolation';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { endAgentPrograms } from '../coding-agent/environment.ts';
@@ -20,6 +27,7 @@ import { doubtAbout, outputOf } from './domain/problems.ts';
 import { type CouncilPrompt } from './domain/prompts.ts';
 import { writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
+import { openPlanChoices } from '../installs/plan-choices.ts';
 
 /** After this time, the first council works without the files of the repository. */
 const CHECKOUT_WITHIN_MS = 300_000;
@@ -187,7 +195,7 @@ export class Workplace implements AsyncDisposable {
     const paths = await repository.paths(commit);
     this.guides = GUIDES.filter((guide) => paths.includes(guide));
     const file = readRulesFile(this.rulesFile);
-    if (typeof file !== 'string') this.checks = (await planOf(repository, commit, file, paths)).checks;
+    if (typeof file !== 'string') this.checks = (await this.#planOf(file)).checks;
   }
 
   async #checkOut(folder: string): Promise<void> {
@@ -199,15 +207,19 @@ export class Workplace implements AsyncDisposable {
     await this.isolation.files.makeFolder(folder);
   }
 
+  async #planOf(file: RulesFile) {
+    if (this.#source === undefined) return planEnvironment(file, { paths: [], texts: new Map() });
+    const rules = await rulesWithFile(this.#source.git.repository, this.#source.commit, file);
+    return (await recallPlan(rules, openPlanChoices(this.#options))).plan;
+  }
+
   /** Undefined when the rules are invalid. */
   async #toolsOf(rules: string) {
     const { env, folder, log } = this.#options;
     const file = readRulesFile(rules);
     if (typeof file === 'string') return undefined;
-    const { git, commit = '' } = this.#source ?? {};
-    const plan = git
-      ? await planOf(git.repository, commit, file)
-      : planEnvironment(file, { paths: [], texts: new Map() });
+    const git = this.#source?.git;
+    const plan = await this.#planOf(file);
     return createEnvironment({
       ...this.#options,
       plan: { ...plan, install: undefined, setup: undefined, services: [] },

@@ -19,7 +19,7 @@ import { checksPrompt } from '../prompts/checks.ts';
 import { openEnvironment } from '../round/open-environment.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { endOfWork, type Round } from '../round/round.ts';
-import { resultStore } from './result-store.ts';
+import { resultStore } from '../installs/result-store.ts';
 
 /** An agent that is faster has mostly changed no test, and then nobody needs the base. */
 const BASE_AFTER_MS = 5_000;

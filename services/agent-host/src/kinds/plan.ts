@@ -1,4 +1,4 @@
-import { readCommitRules } from '@whoosh/verifier';
+import { readCommitRules, recallPlan } from '@whoosh/verifier';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { laterQuestionsPrompt } from '../prompts/follow-ups.ts';
 import { checksOf, MISSING_PLAN, planPrompt } from '../prompts/plan.ts';
@@ -8,6 +8,7 @@ import { prepare } from '../round/prepare.ts';
 import { ReviewItems } from '../turns/review-items.ts';
 import { type Round, RoundFailure } from '../round/round.ts';
 import { startTurns } from '../turns/start-turns.ts';
+import { openPlanChoices } from '../installs/plan-choices.ts';
 
 const DISCARDED = 'The agent has changed files. They are dropped, because a plan leads to no commit.';
 
@@ -20,7 +21,7 @@ export async function planRound(round: Round): Promise<ExecutorResult> {
   const rules = await readCommitRules(git.repository, base);
   const checkout = [
     'Its dependencies are not installed.',
-    ...(typeof rules === 'string' ? [] : checksOf(rules.plan)),
+    ...(typeof rules === 'string' ? [] : checksOf((await recallPlan(rules, openPlanChoices(round))).plan)),
     ...missing,
   ];
   await using turns = await startTurns(round, prepared, 'executing');

@@ -73,7 +73,9 @@ function preparationOf({ install, setup, services, env }: EnvironmentPlan): stri
         ]),
     ...(services.length === 0
       ? []
-      : [`WHOOSH starts these services for you: ${listOf(services.map(({ name }) => name))}.`]),
+      : [
+          `WHOOSH starts these services for you: ${listOf(services.map(({ name, server }) => (server ? `${name}: ${server.server}` : name)))}.`,
+        ]),
     ...(names.length === 0 ? [] : [`These variables are set: ${listOf(names)}.`]),
   ];
 }

@@ -1,5 +1,8 @@
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import {
+  choosePlan,
+  type CommitRules,
+  recallPlan,
   createEnvironment,
   type Environment,
   type EnvironmentOptions,
@@ -8,6 +11,8 @@ import {
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 import { endOfWork, type Round } from './round.ts';
+import { openPlanChoices } from '../installs/plan-choices.ts';
+import { resultStore } from '../installs/result-store.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -19,6 +24,27 @@ export async function openEnvironment(
   base: string | undefined,
 ): Promise<Environment> {
   return createEnvironment(await environmentOptions(round, plan, rules, base));
+}
+
+/** A retry decides anew, unless a stopped process has begun this round. A reviewer follows its executor. */
+export async function chooseForRound(
+  round: Round,
+  read: CommitRules,
+  rules: RepositoryRules,
+  { isResumed, isExecutor }: { readonly isResumed: boolean; readonly isExecutor: boolean },
+): Promise<CommitRules> {
+  const { task, session, git } = round;
+  const isTrusted = task.request?.pull?.is_trusted !== false;
+  const chosen = await choosePlan(read, {
+    choices: openPlanChoices(round, isTrusted),
+    decidesAnew: task.attempt > 1 && task.rounds.length === 0 && isExecutor && !isResumed,
+    optionsFor: async (plan) => ({
+      ...(await environmentOptions(round, plan, rules, read.commit)),
+      repository: git.repository,
+      store: isTrusted && isExecutor ? resultStore(session.rest, session.taskId) : undefined,
+    }),
+  });
+  return chosen.rules;
 }
 
 export async function environmentOptions(
@@ -51,10 +77,11 @@ export async function environmentOptions(
 }
 
 async function defaultBranchOf(
-  { task, git }: Round,
+  round: Round,
   plan: EnvironmentPlan,
   base: string,
 ): Promise<EnvironmentOptions['defaultBranch']> {
+  const { task, git } = round;
   const name = task.git?.default_branch;
   if (name === task.base_branch) return { commit: base, plan };
   const commit =
@@ -63,5 +90,7 @@ async function defaultBranchOf(
       : (await git.repository.fetch([name])).get(name);
   if (commit === undefined) return undefined;
   const read = await readCommitRules(git.repository, commit);
-  return typeof read === 'string' ? undefined : { commit, plan: read.plan };
+  return typeof read === 'string'
+    ? undefined
+    : { commit, plan: (await recallPlan(read, openPlanChoices(round))).plan };
 }

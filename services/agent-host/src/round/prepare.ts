@@ -24,7 +24,7 @@ import { stoppingFailure } from '../prompts/steps.ts';
 import { checkImage } from '../machine/image.ts';
 import { type Checkout } from '../git/checkout.ts';
 import { checkPush } from './check-push.ts';
-import { openEnvironment } from './open-environment.ts';
+import { chooseForRound, openEnvironment } from './open-environment.ts';
 import { type Progress } from './round-folder.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { saveAttachments } from './save-attachments.ts';
@@ -71,8 +71,8 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const isOwnBranch = task.request?.pull === undefined;
   report({ state: 'planning', notes: 'fetches the repository' });
   const { base, pushed, first } = await fetchCommits(round, approach);
-  const { read, notices } = await readRules(round, base, approach);
-  const rules = rulesOf(read.file, { ...profile.limits, files: task.files_max });
+  const { read: found, notices } = await readRules(round, base, approach);
+  const rules = rulesOf(found.file, { ...profile.limits, files: task.files_max });
   const saved = await folder.readProgress(number);
   const left = willPush || isAboutNewestResult(saved, round.task) ? saved : undefined;
   if (left !== undefined) log.info({ head: left.head }, 'continuing an interrupted round');
@@ -85,11 +85,13 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const settled = Promise.allSettled([probe]);
   resources.defer(async () => void (await settled));
   const [, missing, files, servers] = await settleAll([
-    hasCommands(read.plan) ? probe : undefined,
+    hasCommands(found.plan) || found.candidates.translation ? probe : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
     mcpNotices(profile),
   ]);
+  const isExecutor = willPush || kind.pushesTo === null;
+  const read = await chooseForRound(round, found, rules, { isExecutor, isResumed: left !== undefined });
   const environment = resources.use(
     await openEnvironment(round, read.plan, rules, approach.isPrepared ? base : undefined),
   );

@@ -22,6 +22,7 @@ import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
 import { trySetup } from './try-setup.ts';
+import { openPlanChoices } from '../installs/plan-choices.ts';
 import { NEEDS_SANDBOX } from '../results/setup-evidence.ts';
 
 export interface RunOptions {
@@ -127,6 +128,7 @@ async function workOnBranch(
   const run: OpenRun = {
     work,
     session,
+    choices: openPlanChoices({ env, session, signal, log }, isTrusted),
     slots,
     commit,
     rules,

@@ -4,25 +4,17 @@
  */
 import { environments } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import {
-  findBreakage,
-  findBrokenTests,
-  openVerifier,
-  planOfChange,
-  readCommitRules,
-  verifyChange,
-} from '@whoosh/verifier';
-import { resultStore } from '../evidence/result-store.ts';
+import { findBreakage, findBrokenTests, openVerifier, planOfChange, verifyChange } from '@whoosh/verifier';
 import { type WorkRepository } from '../git/work-repository.ts';
-import { trustedInstalls } from '../installs/trusted-installs.ts';
+import { explainChecks } from '../results/explain-checks.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
+import { chooseForRun, verifierOptions } from './choose-for-run.ts';
 import { checkSetup } from './check-setup.ts';
 
-/** The install for a head is a run of its own on the default branch, so this process never has a secret. */
 export async function checkHead(
-  run: OpenRun,
+  opened: OpenRun,
   repository: WorkRepository,
   {
     commit: head,
@@ -35,13 +27,19 @@ export async function checkHead(
     renewal,
   }: environments.RunHead,
 ): Promise<RunResult> {
-  const { work, session, slots, commit: base, rules, options } = run;
-  const { cache, signal, log } = options;
   const isThere = pull
     ? await repository.fetchPull(pull.number, head)
     : repository.branches.get(branch) === head;
   if (!isThere)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
+  const run = await chooseForRun(opened, repository);
+  const {
+    work,
+    slots,
+    commit: base,
+    rules,
+    options: { cache, signal },
+  } = run;
   const isTip = branch === baseBranch;
   const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
   const checked = renewal ? await mergeForChecks(repository, head, base) : head;
@@ -54,17 +52,10 @@ export async function checkHead(
     });
   const plan = isTip ? rules.plan : await planOfChange(repository, checked, rules, order !== undefined);
   await using verifier = openVerifier({
-    ...options,
-    repository,
+    ...(await verifierOptions(run, repository, plan)),
     slots,
-    store: pull?.is_trusted === false ? undefined : resultStore(session.rest, work.id),
-    plan: isTip && !wanted ? { ...plan, checks: [] } : plan,
-    // The install of the default branch can contain what only the secrets of the repository give access to.
-    defaultBranch:
-      plan === rules.plan && pull?.is_trusted !== false
-        ? await readDefaultBranch(run, repository)
-        : undefined,
-    installs: trustedInstalls({ session, signal, log }),
+    ...(isTip && !wanted && { plan: { ...plan, checks: [] } }),
+    ...(plan !== rules.plan && { defaultBranch: undefined }),
   });
   if (wanted) {
     const breakage = await findBreakage({ ...verifier, needsSecrets: plan.secrets.length > 0 }, head, wanted);
@@ -80,6 +71,7 @@ export async function checkHead(
     proof: renewal?.proof ?? pull?.proof,
   });
   const { checks, proof, notices, run: tried } = evidence;
+  const explained = explainChecks(checks, rules, work.repository);
   const failing = pull && !pull.proof && findBrokenTests(evidence);
   const merged =
     checked === head
@@ -94,8 +86,8 @@ export async function checkHead(
       ...emptyReport(run),
       branch: baseBranch,
       commit: head,
-      checks: [...checks],
-      notices: [...run.notices, ...notices, ...merged],
+      checks: explained.checks,
+      notices: [...run.notices, ...notices, ...(isTip ? [] : explained.notices), ...merged],
       merged_into: mergedInto,
       ...(failing && { failing }),
       ...(proof && { proof }),
@@ -112,13 +104,6 @@ export async function checkHead(
 async function mergeForChecks(repository: WorkRepository, head: string, base: string): Promise<string> {
   const { conflicts } = await repository.merge(head, base);
   return conflicts.length > 0 ? head : await repository.join(head, base);
-}
-
-async function readDefaultBranch({ work, commit: base, rules }: OpenRun, repository: WorkRepository) {
-  const commit = repository.branches.get(work.git.default_branch);
-  if (commit === undefined) return undefined;
-  const read = commit === base ? rules : await readCommitRules(repository, commit);
-  return typeof read === 'string' ? undefined : { commit, plan: read.plan };
 }
 
 /**

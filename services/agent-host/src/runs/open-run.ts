@@ -1,12 +1,13 @@
 import { type environments } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type CommitRules, type EnvironmentOptions, type RunSlots } from '@whoosh/verifier';
+import { type CommitRules, type EnvironmentOptions, type PlanChoices, type RunSlots } from '@whoosh/verifier';
 
 /** A run whose default branch, or the base branch of its pull request, has been fetched, and has valid rules. */
 export interface OpenRun {
   readonly work: environments.RunWork;
   readonly session: Pick<AgentSession, 'rest' | 'token'>;
   readonly slots: RunSlots;
+  readonly choices: PlanChoices;
   readonly commit: string;
   readonly rules: CommitRules;
   readonly notices: readonly string[];

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RestError } from '@whoosh/deployed-agent';
-import { buildInstall } from '@whoosh/verifier';
+import { buildInstall, recallPlan } from '@whoosh/verifier';
 import { withRetry } from '../with-retry.ts';
 import { uploadArchive } from '../installs/archive-transfer.ts';
 import { failedRun, missingSecrets, type RunResult } from './domain/run-result.ts';
@@ -11,8 +11,23 @@ const OUTDATED = 'The default branch no longer has an install.';
 const NOT_SHARED =
   'The install runs in a container, so its result cannot reach the cache folder of this agent. Set WHOOSH_AGENT_CACHE_SHARED=false for the agent.';
 
-/** Installs with the secrets of the repository. The requester has only named a key, which must be that of the default branch. */
+/**
+ * The requester has only named a key, which must be that of a plan of the default branch. It can be either plan, because both run before
+ * one is chosen. Only a plan that names secrets gets them.
+ */
 export async function runInstall(run: OpenRun): Promise<RunResult> {
+  const { plan: chosen, candidates } = await recallPlan(run.rules, run.choices);
+  const { guess, translation = guess } = candidates;
+  const plans = [...new Set(run.choices.isIsolated ? [chosen, guess, translation] : [guess])];
+  let result: RunResult = { ...failedRun(OUTDATED), outcome: 'outdated' };
+  // A missing secret ends a run before its key is known, so such a plan comes last.
+  for (const plan of plans.toSorted((one, other) => one.secrets.length - other.secrets.length))
+    if (result.outcome === 'outdated' && plan.install)
+      result = await installPlan({ ...run, options: { ...run.options, plan } });
+  return result;
+}
+
+async function installPlan(run: OpenRun): Promise<RunResult> {
   const { work, session, commit, options } = run;
   const { plan, folder, cache, signal, log } = options;
   const { install } = plan;

@@ -1,4 +1,4 @@
-import { environments } from '@whoosh/contracts';
+import { environments, planChoices } from '@whoosh/contracts';
 import { callRoute, type Route } from './route.ts';
 const ofRepository = { params: { repoID: 'repository_id' } };
 const ofRun = { params: { runID: 'id' } };
@@ -56,6 +56,21 @@ export const RUN_ROUTES: readonly Route[] = [
     ...ofOwnRun,
     operation: 'submitRunResult',
     message: 'Result stored',
+    lenient: true,
+  }),
+  callRoute('get', '/api/v1/plan-choices/{digest}', planChoices.getPlanChoice, {
+    params: { digest: 'digest' },
+    who: 'agent',
+    allowsRuns: true,
+    operation: 'getPlanChoice',
+    message: 'Choice of the plan',
+  }),
+  callRoute('put', '/api/v1/plan-choices/{digest}', planChoices.storePlanChoice, {
+    params: { digest: 'digest' },
+    who: 'agent',
+    allowsRuns: true,
+    operation: 'storePlanChoice',
+    message: 'Choice stored',
     lenient: true,
   }),
   callRoute('post', '/api/v1/installs', environments.requestInstall, {

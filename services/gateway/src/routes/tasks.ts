@@ -6,6 +6,7 @@ const ofTask = { params: { taskID: 'id' } };
 const baseResultAt = '/api/v1/tasks/{taskID}/base-results/{commit}/{digest}';
 const ofBaseResult = {
   params: { taskID: 'id', commit: 'commit', digest: 'digest' },
+  allowsRuns: true,
   who: 'agent',
 } as const;
 

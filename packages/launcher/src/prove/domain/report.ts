@@ -1,5 +1,6 @@
 /** What `whoosh prove` prints. The rows and their verdicts are those of a pull request. */
 import { type work } from '@whoosh/contracts';
+import { planText } from '@whoosh/contracts/plan-words';
 import { CHECK_CAUSES, isBlocking } from '@whoosh/contracts/check-verdicts';
 import {
   notCheckedLead,
@@ -9,6 +10,7 @@ import {
   shortCommit,
   type Verdict,
 } from '@whoosh/pull-request-text';
+import { planView } from '@whoosh/repository-rules';
 import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutEvidence, type Subject } from '@whoosh/verifier';
 
@@ -42,21 +44,16 @@ function heading({ head, isUncommitted }: Subject): string {
 /** Says what is compared, and with which commands. */
 export function describeSubject(subject: Subject): string {
   const { base, plan } = subject;
-  const steps = {
-    tools: plan.tools.map(({ spec, probe }) =>
-      probe === undefined ? spec : `${spec}, unless the machine has a fitting one`,
-    ),
-    install: plan.install ? [plan.install.run] : [],
-    services: plan.services.map(({ name, run }) => `${name}: ${run}`),
-    setup: plan.setup ? [plan.setup.run] : [],
-    checks: plan.checks.map(({ run }) => run),
-  };
+  const view = planView(subject);
+  // The first attempt has shown the workflow already.
+  if (view.reason === 'translation_fails')
+    return `\n${planText({ ...view, unused_sources: [], left_out: [] })}`;
   return [
     base
       ? `${heading(subject)}, compared with ${base.name} at ${shortCommit(base.commit)}.`
       : `${heading(subject)}: there is no change to prove, so only the checks run.`,
     ...plan.recognised,
-    ...(base ? [] : columns(Object.entries(steps).map(([name, lines]) => [`  ${name}`, lines]))),
+    planText(view),
   ].join('\n');
 }
 
@@ -108,6 +105,7 @@ export function jsonReport(evidence: CheckoutEvidence, isConfined: boolean): str
     base: base?.commit ?? null,
     sandbox: isConfined,
     plan: {
+      ...planView(evidence),
       recognised: plan.recognised,
       tools: plan.tools.map(({ spec, probe }) => ({ spec, is_fallback: probe !== undefined })),
       install: plan.install?.run ?? null,

@@ -118,9 +118,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
     inFiles: inFiles && testsOf(inFiles),
     inOutput: inOutput && testsOf(inOutput),
     gap,
-    ...(gap === 'tests' &&
-      !hasFailed &&
-      (SKIPPED.test(text) || hasRunnerMessage('skippedTest', text)) && { isSkipped: true }),
+    ...(gap === 'tests' && !hasFailed && mentionsSkips(text) && { isSkipped: true }),
     ...(hasFailed && {
       obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length),
       firstError: (
@@ -128,6 +126,10 @@ export function outcomeOf(check: FinishedCheck): Outcome {
       )?.slice(0, ERROR_CHARACTERS_MAX),
     }),
   };
+}
+
+export function mentionsSkips(output: string): boolean {
+  return SKIPPED.test(output) || hasRunnerMessage('skippedTest', output);
 }
 
 /** Returns undefined when no known runner has reported anything. */

@@ -1,4 +1,5 @@
 import { type work } from '@whoosh/contracts';
+import { planDetails } from '@whoosh/repository-rules';
 import { unrunTests } from '@whoosh/verifier';
 import { type Prover } from '../../evidence/prover.ts';
 import { type RoundChecks } from '../../evidence/round-checks.ts';
@@ -15,6 +16,7 @@ import { type ReviewItems } from '../../turns/review-items.ts';
 import { comparePlan } from './compare-plan.ts';
 import { roundBase } from './round-base.ts';
 import { type Merges } from './merges.ts';
+import { explainChecks } from '../../results/explain-checks.ts';
 
 /** The state in which the work of an executor has ended. */
 interface EndedWork {
@@ -47,10 +49,13 @@ export async function describeChange(
   const { plan, present } = roundChecks;
   const tested = present?.head?.acceptance;
   const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
+  const explained = present && explainChecks(present.results, prepared.read, task.repository);
+  const recognised = planDetails({ ...prepared.read, plan });
   const notices = [
     ...(await branch.notices()),
     ...(await baseBranch.notices(start, branch.head)),
     ...(present?.notices ?? []),
+    ...(explained?.notices ?? []),
     ...prover.notices,
     ...merges.notices,
     ...unanswered.map(unansweredNotice),
@@ -75,10 +80,10 @@ export async function describeChange(
     summary,
     ...(description && task.rounds.length > 0 && { description }),
     notices: [...new Set(notices)],
-    checks: [...(present?.results ?? []), ...unrunTests(proof), ...refusals],
+    checks: [...(explained?.checks ?? []), ...unrunTests(proof), ...refusals],
     ...(tested && head === branch.head && { acceptance: [...tested] }),
     has_checks: plan.checks.length > 0 || refusals.length > 0,
-    ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),
+    ...(recognised.length > 0 && { recognised }),
     answers: withoutEmptyFixes(answers, hasOwnChange || hasNewTitle),
     feedback: points.newestRead,
   };

@@ -4,7 +4,14 @@ import { type HandlerOf } from '@whoosh/bus';
 import { environments, organisations, upkeep } from '@whoosh/contracts';
 import { type CheckCause, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { type ForgeRepository } from '@whoosh/forge';
-import { filesToRead, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
+import {
+  type Candidates,
+  chooseWithoutRuns,
+  planCandidates,
+  planView,
+  readRepositoryFiles,
+  readRulesFile,
+} from '@whoosh/repository-rules';
 import { isoTime } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type LabelSet, missingLabels } from '../../repositories/domain/labels.ts';
@@ -16,7 +23,7 @@ const TRIALS_AT_ONCE_MAX = 2;
 const RETRY_MS = 60_000;
 const IS_SETUP_RUN = sql<boolean>`kind = 'setup' and head is null`;
 
-type Recognised = Pick<organisations.Introduction, 'recognised' | 'checks' | 'problem'>;
+type Recognised = Pick<organisations.Introduction, 'recognised' | 'checks' | 'problem' | 'plan'>;
 
 export function introduceRepository(
   deps: Shared,
@@ -28,36 +35,51 @@ export function introduceRepository(
     const found = await recognise(forge.within(ctx.signal).repository(giteaId), isoTime(clock.now()));
     // Nobody has asked for this run, so the code of the repository runs only in isolation.
     const conditions =
-      found.checks.length === 0 ? undefined : await bus.call(upkeep.getConditions, {}).catch(() => undefined);
+      typeof found === 'string' || (found.translation ?? found.guess).checks.length === 0
+        ? undefined
+        : await bus.call(upkeep.getConditions, {}).catch(() => undefined);
     const isQueued = conditions?.is_isolated === true;
     const setupRun = db
       .insertInto('repository_trials')
       .values({ repository_id: id, due_at: new Date(clock.now()) });
     if (isQueued) await setupRun.onConflict((conflict) => conflict.doNothing()).execute();
     return {
-      ...found,
+      ...describe(found, conditions?.is_isolated !== false),
       labels: missingLabels([], labelSet).map(({ name }) => name),
       is_trial_queued: isQueued,
     };
   };
 }
 
-async function recognise(remote: ForgeRepository, now: string): Promise<Recognised> {
-  const nothing = (problem: string): Recognised => ({ recognised: [], checks: [], problem });
+function describe(candidates: Candidates | string, mayBeIsolated: boolean): Recognised {
+  if (typeof candidates === 'string') return { recognised: [], checks: [], problem: candidates };
+  const { guess, translation = guess } = candidates;
+  const { checks } = guess.checks.length === 0 && mayBeIsolated ? translation : guess;
+  return {
+    recognised: [...guess.recognised],
+    checks: checks.map(({ name }) => name),
+    plan: planView({ candidates, choice: chooseWithoutRuns(candidates, mayBeIsolated), plan: guess }),
+    problem: null,
+  };
+}
+
+/** Returns the problem when nothing can be recognised. */
+async function recognise(remote: ForgeRepository, now: string): Promise<Candidates | string> {
   const { defaultBranch, isEmpty } = await remote.get();
   const commit = isEmpty ? undefined : await remote.branches.findCommit(defaultBranch);
-  if (commit === undefined) return nothing('It has no commit yet.');
+  if (commit === undefined) return 'It has no commit yet.';
   const [paths, source] = await Promise.all([
     remote.branches.listPaths(commit),
     remote.branches.findFile(RULES_FILE, commit),
   ]);
   const file = readRulesFile(source);
-  if (typeof file === 'string') return nothing(`Its ${RULES_FILE} is invalid: ${file}.`);
-  if (paths === undefined) return nothing('It has too many files to read them through the API of Gitea.');
-  const read = async (path: string) => [path, (await remote.branches.findFile(path, commit)) ?? ''] as const;
-  const texts = new Map(await Promise.all(filesToRead(paths).map(read)));
-  const { recognised, checks } = planEnvironment(file, { paths, texts }, now);
-  return { recognised: [...recognised], checks: checks.map(({ name }) => name), problem: null };
+  if (typeof file === 'string') return `Its ${RULES_FILE} is invalid: ${file}.`;
+  if (paths === undefined) return 'It has too many files to read them through the API of Gitea.';
+  return planCandidates(
+    file,
+    await readRepositoryFiles(paths, (path) => remote.branches.findFile(path, commit)),
+    now,
+  );
 }
 
 export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared): void {

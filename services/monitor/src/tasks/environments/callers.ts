@@ -45,6 +45,18 @@ export async function readRequester(deps: CallerDeps, principal: Principal | und
   return { repositoryId: task.repositoryId, taskId: task.id, seatId };
 }
 
+/** Returns the repository of any working agent or run, also of an untrusted one. */
+export async function readCallerRepository(
+  deps: CallerDeps,
+  principal: Principal | undefined,
+): Promise<string> {
+  const { seat } = await readSeat(deps, principal);
+  if (seat.owner_kind === 'run') return (await readOpenRun(deps, seat.owner_id)).repositoryId;
+  const task = seat.task_id === null ? undefined : await taskStore.get(deps.db, seat.task_id);
+  if (task?.repositoryId == null) throw denied('This agent works in no repository.');
+  return task.repositoryId;
+}
+
 async function readSeat(
   { bus }: CallerDeps,
   principal: Principal | undefined,

@@ -1,11 +1,20 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Connection } from '@whoosh/db';
-import { type ForgeRepository } from '@whoosh/forge';
+import { type ForgeRepository, isForgeError } from '@whoosh/forge';
+import { WORKFLOW_FOLDERS } from '@whoosh/repository-rules';
 import { Memo } from '../../base/memo.ts';
 import { readSecretTimes } from '../../repositories/secrets/store.ts';
-import { environmentDigest, usesSecrets } from './domain/environment-digest.ts';
+import {
+  environmentDigest,
+  localActionFiles,
+  usesSecrets,
+  usesWorkflows,
+  workflowsDigest,
+} from './domain/environment-digest.ts';
 
 const COMMITS_KEPT = 1_000;
+const WORKFLOW_FILES_MAX = 60;
+const workflows = new Memo<string | undefined>(COMMITS_KEPT);
 const sources = new Memo<string | undefined>(COMMITS_KEPT);
 
 /**
@@ -21,5 +30,34 @@ export async function readEnvironment(
   commit: string,
 ): Promise<string> {
   const source = await sources.get([repositoryId, commit], () => branches.findFile(RULES_FILE, commit));
-  return environmentDigest(source, usesSecrets(source) ? await readSecretTimes(db, repositoryId) : new Map());
+  return environmentDigest(
+    source,
+    usesSecrets(source) ? await readSecretTimes(db, repositoryId) : new Map(),
+    usesWorkflows(source)
+      ? await workflows.get([repositoryId, commit], () => readWorkflows(branches, commit))
+      : undefined,
+  );
+}
+
+async function readWorkflows(
+  branches: ForgeRepository['branches'],
+  commit: string,
+): Promise<string | undefined> {
+  // An oversized file must not stop all pull requests of its repository.
+  const skipLarge = (error: unknown): undefined => {
+    if (!isForgeError(error, 'too_large')) throw error;
+  };
+  const listed = await Promise.all(
+    WORKFLOW_FOLDERS.map((folder) => branches.listFiles(folder, commit).catch(skipLarge)),
+  );
+  const paths = new Set(
+    listed.flatMap((files = []) => files.filter((path) => /\.ya?ml$/.test(path))).toSorted(),
+  );
+  const texts: string[] = [];
+  for (const path of paths.values().take(WORKFLOW_FILES_MAX)) {
+    const text = (await branches.findFile(path, commit).catch(skipLarge)) ?? '';
+    texts.push(text);
+    for (const action of localActionFiles(text)) paths.add(action);
+  }
+  return workflowsDigest(texts);
 }

@@ -9,6 +9,7 @@ import { ArchiveStore } from './archive-store.ts';
 import { readRequester } from './callers.ts';
 import { runSummary, runView, type RunWithoutReport } from './domain/run.ts';
 import { getRunWork, revealSecrets, submitRun, writeArchivePart } from './host-calls.ts';
+import { servePlanChoices } from './plan-choices.ts';
 import { reconcileRuns } from './reconcile-runs.ts';
 import { requestInstall, startSetup } from './request-calls.ts';
 import * as runStore from './run-store.ts';
@@ -46,6 +47,7 @@ export function wireEnvironments(service: Service, needs: RunNeeds): () => void 
     return runView(run);
   });
 
+  servePlanChoices(service);
   bus.serve(environments.getRunWork, getRunWork(deps));
   bus.serve(environments.revealSecrets, revealSecrets(deps));
   bus.serve(environments.submitRun, submitRun(deps));

@@ -167,6 +167,7 @@ function Check({ check }: { check: work.CheckResult }) {
           </small>
         </summary>
         {note !== undefined && <p>{note}</p>}
+        {check.next_step && <Prose text={check.next_step} mediaType="text/markdown" />}
         {cause !== undefined && <Prose text={CHECK_CAUSES[cause].nextStep} mediaType="text/markdown" />}
         {failures.length > 0 && <p>Fail only with the change: {failures.join(', ')}</p>}
         <pre class="verbatim">{output.trim() || 'No output.'}</pre>

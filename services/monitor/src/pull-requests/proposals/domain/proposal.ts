@@ -1,5 +1,6 @@
 /** The branch and the text of the pull request that proposes a `.whoosh.yaml`. */
 import { type environments, type work } from '@whoosh/contracts';
+import { UNTRIED_PROPOSAL } from '@whoosh/contracts/plan-words';
 import { codeBlock, sanitizeLine } from '@whoosh/pull-request-text';
 import { sha256Hex } from '@whoosh/stdx';
 import { spaceClosingPhrases } from '@whoosh/stdx';
@@ -22,11 +23,23 @@ export function isProposalBranch(branch: string): boolean {
 export const PROPOSAL_MARKER = '<!-- whoosh: proposed .whoosh.yaml -->';
 
 export function proposalText(report: environments.RunReport, hasPassed: boolean) {
-  const { branch, commit, recognised, steps, checks, notices } = report;
+  const {
+    branch,
+    commit,
+    recognised,
+    steps,
+    checks,
+    notices,
+    plan,
+    is_proposal_untried: isUntried = false,
+  } = report;
   const failures = [...steps, ...checks].filter(({ status }) => status !== 'passed' && status !== 'cached');
   const body = [
-    `This file writes down what WHOOSH has recognised in this repository, so that you can change it. WHOOSH has run these steps on ${code(branch)} at ${commit}, without a model.`,
-    verdict(checks, hasPassed),
+    `This file writes down what WHOOSH has recognised in this repository, so that you can change it. WHOOSH has run ${isUntried ? 'only the guessed' : 'these'} steps on ${code(branch)} at ${commit}, without a model.`,
+    isUntried
+      ? `**${UNTRIED_PROPOSAL}** Try it with \`whoosh prove\` on this branch before you merge: a failed step of this file stops every task.`
+      : verdict(checks, hasPassed),
+    sanitizeLine(plan?.summary ?? '', LINE_CHARACTERS_MAX),
     list('Recognised', recognised),
     list(
       'Steps',
@@ -43,7 +56,7 @@ export function proposalText(report: environments.RunReport, hasPassed: boolean)
   return {
     title: report.has_rules_file ? 'Add the recognised steps to .whoosh.yaml' : 'Add .whoosh.yaml',
     body: body.filter((part) => part !== '').join('\n\n'),
-    isDraft: !hasPassed,
+    isDraft: !hasPassed || isUntried,
   };
 }
 

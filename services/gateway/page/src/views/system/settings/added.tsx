@@ -1,6 +1,7 @@
 import type { organisations } from '@whoosh/contracts';
 import { messageOf } from '../../../live/api.ts';
 import type { LiveData } from '../../../live/live-data.ts';
+import { PlanSteps } from './plan-steps.tsx';
 
 export type Added = { readonly name: string } & (organisations.Introduction | { readonly error: string });
 
@@ -25,15 +26,18 @@ export function AddedList({ added }: { added: readonly Added[] }) {
   return (
     <div role="status" class="added">
       {added.map((one) => (
-        <p key={one.name}>
-          {'error' in one ? (
-            <span class="refused">
-              {one.name} is not added: {one.error}
-            </span>
-          ) : (
-            addedText(one)
-          )}
-        </p>
+        <div key={one.name}>
+          <p>
+            {'error' in one ? (
+              <span class="refused">
+                {one.name} is not added: {one.error}
+              </span>
+            ) : (
+              addedText(one)
+            )}
+          </p>
+          {'plan' in one && one.plan && <PlanSteps plan={one.plan} isOpen={added.length === 1} />}
+        </div>
       ))}
       {labels && <p class="hint">Labels, where they were missing: {labels.join(', ')}.</p>}
     </div>

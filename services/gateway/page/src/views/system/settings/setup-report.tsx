@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { environments, work } from '@whoosh/contracts';
 import { Chip, type Tone } from '../../../parts/chip.tsx';
 import { inline } from '../../../live/markdown.ts';
+import { PlanSteps } from './plan-steps.tsx';
 
 /** What a setup run has recognised and run. The output of a failure is open. */
 export function SetupReport({ report }: { report: environments.RunReport }) {
@@ -17,7 +18,13 @@ export function SetupReport({ report }: { report: environments.RunReport }) {
           <li key={line}>{inline(line)}</li>
         ))}
       </Part>
-      <Part title="Steps" empty="None.">
+      {report.plan && (
+        <section>
+          <h3>Plan</h3>
+          <PlanSteps plan={report.plan} isOpen />
+        </section>
+      )}
+      <Part title="Preparation" empty="None.">
         {steps.map((step) => (
           <Result key={step.name} result={step}>
             {step.name}

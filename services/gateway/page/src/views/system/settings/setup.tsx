@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { environments } from '@whoosh/contracts';
+import { UNTRIED_PROPOSAL } from '@whoosh/contracts/plan-words';
 import { type Api, messageOf } from '../../../live/api.ts';
 import { useRequest } from '../../../live/use-request.ts';
 import { type Repository } from '../../../live/views.ts';
@@ -118,6 +119,7 @@ function Offer({ api, run }: { api: Api; run: Run }) {
   return (
     <section>
       <h3>Proposed .whoosh.yaml</h3>
+      {run.report?.is_proposal_untried && <p class="reason">{UNTRIED_PROPOSAL}</p>}
       <pre class="verbatim">{file.trimEnd()}</pre>
       <button type="button" disabled={isBusy} onClick={() => void open()}>
         {isBusy ? 'Opening …' : 'Open a pull request with this file'}

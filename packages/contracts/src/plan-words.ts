@@ -1,0 +1,56 @@
+/** How the command line, the page and pull requests arrange an environment plan. This file loads no schema. */
+import type { PlanView } from './plan-choices.ts';
+
+export function stepSections({
+  reason,
+  sources,
+  unused_sources: unused,
+}: PlanView): { title: string; steps: PlanView['sources'] }[] {
+  const isOpen = reason === 'undecided';
+  return [
+    { title: isOpen ? 'Guessed steps' : 'Steps in use', steps: sources },
+    { title: isOpen ? 'Steps of the workflow' : 'Steps of the workflow, not in use', steps: unused },
+  ].filter(({ steps }) => steps.length > 0);
+}
+
+/** Returns one group for each reason and file. */
+export function groupLeftOut(
+  leftOut: PlanView['left_out'],
+): { because: string; file: string; texts: string[] }[] {
+  const groups = new Map<string, ReturnType<typeof groupLeftOut>[number]>();
+  for (const { because, file, text } of leftOut) {
+    const key = `${because} ${file}`;
+    groups.set(key, { because, file, texts: [...(groups.get(key)?.texts ?? []), text] });
+  }
+  return [...groups.values()];
+}
+
+export const UNTRIED_PROPOSAL =
+  'This file is untried: it has the steps of the workflow, and the results are those of the guessed steps.';
+
+const STAGE_WIDTH = 10;
+
+/** Tells which plan runs and why. Its steps follow below the files that they come from, and then what is left out. */
+export function planText(plan: PlanView): string {
+  const leftOut = Map.groupBy(groupLeftOut(plan.left_out), ({ file }) => file);
+  return [
+    plan.summary,
+    ...stepSections(plan).flatMap(({ title, steps }) => [
+      `${title}:`,
+      ...steps.flatMap(({ stage, text, file }, index) => [
+        ...(file === '' || file === steps[index - 1]?.file ? [] : [`  from ${file}`]),
+        ...text
+          .trimEnd()
+          .split('\n')
+          .map((line, at) => `    ${(at === 0 ? stage : '').padEnd(STAGE_WIDTH)}${line}`),
+      ]),
+    ]),
+    ...[...leftOut].flatMap(([file, groups]) => [
+      `Left out of ${file}:`,
+      ...groups.flatMap(({ because, texts }) => [
+        `  because ${because}`,
+        ...texts.map((text) => `    ${text}`),
+      ]),
+    ]),
+  ].join('\n');
+}

@@ -1,0 +1,36 @@
+import { type Rest } from '@whoosh/deployed-agent';
+import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type PlanChoices } from '@whoosh/verifier';
+import { type StartEnv } from '../config.ts';
+import { withRetry } from '../with-retry.ts';
+
+interface Host {
+  readonly env: Pick<StartEnv, 'WHOOSH_AGENT_ISOLATED' | 'WHOOSH_SANDBOX'>;
+  readonly session: { readonly rest: Pick<Rest, 'planChoice' | 'storePlanChoice'> };
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+const ATTEMPTS_MAX = 5;
+
+/**
+ * Keeps at the monitor which environment plan runs. When that fails, as with a monitor of an earlier release, the plans are only tried again.
+ *
+ * @param isTrusted a host that runs the code of an outsider only reads
+ */
+export function openPlanChoices(
+  { env, session: { rest }, signal, log }: Host,
+  isTrusted = true,
+): PlanChoices {
+  const send = <Reply>(request: () => Promise<Reply>) =>
+    withRetry(request, signal, log, ATTEMPTS_MAX).catch((err: unknown) => {
+      signal.throwIfAborted();
+      log.warn({ err }, 'choice of the environment plan not shared');
+      return null;
+    });
+  return {
+    isIsolated: env.WHOOSH_AGENT_ISOLATED || env.WHOOSH_SANDBOX === 'on',
+    read: (digest) => send(() => rest.planChoice(digest)),
+    write: async (stored) => isTrusted && (await send(() => rest.storePlanChoice(stored))),
+  };
+}
