@@ -17,6 +17,6 @@ export { scheduleDoubts } from './upkeep/schedule-doubts.ts';
 export { localTime, nextRun } from './upkeep/schedule.ts';
 export { type Schedule, UpkeepRules, watchingSources } from './upkeep/upkeep-rules.ts';
 
-export { LEFT_OUT_REASONS, type LeftOutReason } from './workflows/left-out.ts';
+export { LEFT_OUT_REASONS, type LeftOutReason } from './left-out.ts';
 export { planFromWorkflows, type Translation } from './workflows/plan-from-workflows.ts';
 export { readRepositoryFiles } from './workflows/repository-files.ts';

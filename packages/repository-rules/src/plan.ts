@@ -1,5 +1,5 @@
 import { type ServerSettings } from '@whoosh/ecosystems/servers';
-import { type LeftOutReason } from './workflows/left-out.ts';
+import { type LeftOutReason } from './left-out.ts';
 
 /** A step is guessed when WHOOSH has recognised it in the files, and `.whoosh.yaml` does not set it. */
 export interface Command {

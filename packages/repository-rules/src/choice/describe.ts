@@ -3,7 +3,7 @@ import { planChoices } from '@whoosh/contracts';
 import { groupLeftOut } from '@whoosh/contracts/plan-words';
 import { beginningOf, pathList } from '@whoosh/stdx';
 import { type EnvironmentPlan, type LeftOut } from '../plan.ts';
-import { LEFT_OUT_REASONS } from '../workflows/left-out.ts';
+import { LEFT_OUT_REASONS } from '../left-out.ts';
 import { type Candidates } from './candidates.ts';
 
 export interface ChosenPlan {

@@ -2,7 +2,7 @@ import { Document, isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
 import { type Check, type EnvironmentPlan, type LeftOut, type Tool } from '../plan.ts';
 import { serviceEntries } from './service-entries.ts';
-import { LEFT_OUT_REASONS } from '../workflows/left-out.ts';
+import { LEFT_OUT_REASONS } from '../left-out.ts';
 import { readRulesFile } from './read-rules-file.ts';
 import { type RulesFile } from './rules-file.ts';
 

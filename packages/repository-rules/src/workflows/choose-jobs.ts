@@ -2,7 +2,7 @@
 import { listsDependencies } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type LeftOut } from '../plan.ts';
-import { type LeftOutReason } from './left-out.ts';
+import { type LeftOutReason } from '../left-out.ts';
 import { type Job, type JobVariants, readJobs } from './read/jobs.ts';
 import { type JobLine, type RepositoryView, type TranslatedJob, translateJob } from './translate/job.ts';
 import { testSignature } from './translate/roles.ts';

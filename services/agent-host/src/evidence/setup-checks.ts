@@ -44,8 +44,8 @@ export class SetupChecks implements AsyncDisposable {
     const isCovered = listUncovered(plan, await repository.paths(commit), run).length === 0;
     return {
       verdict,
-      proposed: proposedRulesFile(read.source, plan),
-      leftOut: plan.workflows?.leftOut ?? [],
+      proposed: proposedRulesFile(read.source, read.candidates.translation ?? plan),
+      leftOut: read.candidates.leftOut,
       isSetUp: verdict.problems.length === 0 && !verdict.isWeak && isCovered,
     };
   }

@@ -1,6 +1,6 @@
 /** Makes one flat list of the steps of a job, with those of its local actions, and without expressions. */
 import { type Folder, keysAt, textAt, valueAt } from '@whoosh/ecosystems';
-import { type LeftOutReason } from '../left-out.ts';
+import { type LeftOutReason } from '../../left-out.ts';
 import { type Contexts, fillText, fillTexts, holds, type Texts } from './expressions.ts';
 import { pathInRepository } from './paths.ts';
 

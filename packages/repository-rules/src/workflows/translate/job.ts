@@ -15,7 +15,7 @@ import {
 import { systemPackage } from '@whoosh/ecosystems/servers';
 import { VariableName } from '../../file/rules-file.ts';
 import { type LeftOut } from '../../plan.ts';
-import { type LeftOutReason } from '../left-out.ts';
+import { type LeftOutReason } from '../../left-out.ts';
 import { type Container, findContainers } from '../read/containers.ts';
 import { findMissing, type Texts } from '../read/expressions.ts';
 import { type Job } from '../read/jobs.ts';

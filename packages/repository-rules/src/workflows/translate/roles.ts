@@ -1,6 +1,6 @@
 /** Decides what a statement or a job is good for, by the commands that it reaches. */
 import { LINT_RULES, publishesPackage, runnerCommand, skipsTests, taskNames } from '@whoosh/ecosystems';
-import { type LeftOutReason } from '../left-out.ts';
+import { type LeftOutReason } from '../../left-out.ts';
 import { type Job } from '../read/jobs.ts';
 import { type ReachedCommand } from '../read/statements.ts';
 
