@@ -93,7 +93,7 @@ export function remainingProjects(
       {
         ...rest,
         isOnDemand: !isUsed,
-        isNested: isApart,
+        isNested: isApart && folder.name !== '',
         paths: isApart ? (project.paths ?? own) : undefined,
       },
     ];

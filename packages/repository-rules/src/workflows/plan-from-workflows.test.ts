@@ -1,16 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { NPM_PROJECT } from '../testing/plan-of.ts';
 import { CI_FILE, job, translate, workflow } from '../testing/translate.ts';
+import { type Translation } from './plan-from-workflows.ts';
 
 const DJANGO = { 'requirements.txt': 'django', 'manage.py': '', 'shop/tests.py': '' };
 const POSTGRES = {
   image: 'postgres:16-alpine',
   env: { POSTGRES_USER: 'app', POSTGRES_PASSWORD: 'pw', POSTGRES_DB: 'shop' },
 };
-const ofSteps = (steps, files = {}, more = {}) =>
+const ofSteps = (steps: readonly (string | object)[], files = {}, more = {}) =>
   translate({ ...files, ...workflow({ test: job(steps, more) }) });
-const runs = ({ plan }) => plan?.checks.map(({ run }) => run);
-const reasons = ({ leftOut }) => Object.fromEntries(leftOut.map(({ text, reason }) => [text, reason]));
+const runs = ({ plan }: Pick<Translation, 'plan'>) => plan?.checks.map(({ run }) => run);
+const reasons = ({ leftOut }: Translation) =>
+  Object.fromEntries(leftOut.map(({ text, reason }) => [text, reason]));
 
 test('an application gets its tools, server, variables, steps and checks, each with its file', async () => {
   const translation = await ofSteps(
@@ -27,22 +29,22 @@ test('an application gets its tools, server, variables, steps and checks, each w
     { services: { db: { ...POSTGRES, ports: ['15432:5432'] } } },
   );
   const { plan } = translation;
-  expect(plan.tools[0].spec).toBe('python=3.13');
-  expect(plan.install).toMatchObject({
+  expect(plan?.tools[0]?.spec).toBe('python=3.13');
+  expect(plan?.install).toMatchObject({
     run: 'pip install -r requirements.txt',
     key: expect.arrayContaining(['requirements.txt']),
   });
-  expect(plan.services[0].server).toEqual({
+  expect(plan?.services[0]?.server).toEqual({
     server: 'postgres:16',
     user: 'app',
     password: 'pw',
     database: 'shop',
     port: 15432,
   });
-  expect([plan.setup.run, plan.env.MEDIA]).toEqual(['mkdir data', '{checkout}/media']);
+  expect([plan?.setup?.run, plan?.env['MEDIA']]).toEqual(['mkdir data', '{checkout}/media']);
   expect(runs(translation)).toEqual(['coverage run manage.py test', 'ruff check']);
-  expect(new Set(plan.sources.map(({ file }) => file))).toEqual(new Set([CI_FILE]));
-  expect(plan.recognised.join()).not.toContain('Not run');
+  expect(new Set(plan?.sources?.map(({ file }) => file))).toEqual(new Set([CI_FILE]));
+  expect(plan?.recognised.join()).not.toContain('Not run');
   expect(reasons(translation)).toEqual({
     'sudo apt-get update': 'machine',
     'package libunheard-dev': 'package',
@@ -96,7 +98,7 @@ describe('jobs', () => {
       },
     });
     expect(runs({ plan })).toEqual(['cd api && pytest']);
-    expect(plan.sources).toContainEqual({ stage: 'setup', text: 'cp ci .env', file: 'prepare/action.yml' });
+    expect(plan?.sources).toContainEqual({ stage: 'setup', text: 'cp ci .env', file: 'prepare/action.yml' });
   });
 
   test.each([
@@ -158,7 +160,7 @@ describe('jobs', () => {
     const text =
       '\uFEFFon: push\nenv: &all {A: 1}\njobs:\n  test:\n    env: {<<: *all, B: 2}\n    steps:\n      - run: |\n          pytest \\\n            api\n';
     const { plan } = await translate({ [CI_FILE]: text.replaceAll('\n', '\r\n') });
-    expect([runs({ plan }), plan.env, plan.workflows.leftOut]).toEqual([
+    expect([runs({ plan }), plan?.env, plan?.workflows?.leftOut]).toEqual([
       ['pytest api'],
       { A: '1', B: '2' },
       [],
@@ -206,7 +208,7 @@ describe('safety', () => {
       {},
       { env },
     );
-    expect([translation.plan.env, translation.plan.setup.run]).toEqual([{ SALT: 'plain' }, 'mkdir data']);
+    expect([translation.plan?.env, translation.plan?.setup?.run]).toEqual([{ SALT: 'plain' }, 'mkdir data']);
     expect(reasons(translation)).toEqual({
       'variable KEY': 'secret',
       'variable URL': 'secret',
@@ -222,9 +224,9 @@ describe('safety', () => {
       ...workflow({ test: job(['npm i -g other', 'mkdir data', 'npm test'], { env: { A: 'ci' } }) }),
     };
     expect(await translate(files, 'checks: [make]')).toEqual({ plan: undefined, leftOut: [] });
-    expect((await translate(files, 'secrets: [TOKEN]')).plan.install.run).not.toContain('other');
+    expect((await translate(files, 'secrets: [TOKEN]')).plan?.install?.run).not.toContain('other');
     const { plan } = await translate(files, 'setup: false\nenv: {A: own}');
-    expect([plan.setup, plan.env, runs({ plan })]).toEqual([undefined, { A: 'own' }, ['npm test']]);
+    expect([plan?.setup, plan?.env, runs({ plan })]).toEqual([undefined, { A: 'own' }, ['npm test']]);
   });
 
   test.each([
@@ -256,7 +258,7 @@ describe('the cached install has nothing that the sources decide', () => {
     ],
   ])('%j', async (steps, install, setup) => {
     const { plan } = await ofSteps([...steps, 'pytest'], { ...NPM_PROJECT, 'local.txt': 'six\n./lib\n' });
-    expect([plan.install?.run, plan.setup.run]).toEqual([install, setup]);
+    expect([plan?.install?.run, plan?.setup?.run]).toEqual([install, setup]);
   });
 });
 
@@ -285,7 +287,7 @@ describe('servers', () => {
       { replica_set: 'rs' },
     ],
   ])('%j starts one', async (step, server) => {
-    expect((await ofSteps([step, 'pytest'], compose)).plan.services).toMatchObject([{ server }]);
+    expect((await ofSteps([step, 'pytest'], compose)).plan?.services).toMatchObject([{ server }]);
   });
 
   test.each([
@@ -297,10 +299,10 @@ describe('servers', () => {
       {},
       { services: { db: { ...POSTGRES, ports: ['6000:5432'] } } },
     );
-    expect([plan.services[0].server.host, plan.services[0].server.port, plan.env.URL]).toEqual([
+    expect([plan?.services[0]?.server.host, plan?.services[0]?.server.port, plan?.env['URL']]).toEqual([
       host,
       port,
-      URL.replace(/\$.*\}/, port),
+      URL.replace(/\$.*\}/, String(port)),
     ]);
   });
 });
@@ -311,18 +313,27 @@ describe('projects', () => {
       ...DJANGO,
       'web/package.json': NPM_PROJECT['package.json'],
     });
-    expect(plan.checks).toMatchObject([
+    expect(plan?.checks).toMatchObject([
       { name: 'python manage.py test' },
       { name: 'npm test (web)', paths: ['web/'] },
     ]);
-    expect(plan.install.run).toMatch(/^(?!.*npm).*requirements\.txt/);
+    expect(plan?.install?.run).toMatch(/^(?!.*npm).*requirements\.txt/);
   });
 
   test('the paths of a workflow become those of its checks', async () => {
     const { plan } = await translate(
       workflow({ test: job(['npm --prefix web test']) }, { on: { pull_request: { paths: ['web/**'] } } }),
     );
-    expect(plan.checks).toMatchObject([{ run: 'cd web && npm test', paths: ['web/**'] }]);
+    expect(plan?.checks).toMatchObject([{ run: 'cd web && npm test', paths: ['web/**'] }]);
+  });
+
+  test('a guessed check that starts a browser through a member is dropped', async () => {
+    const { plan } = await ofSteps(['python manage.py test'], {
+      ...DJANGO,
+      'package.json': { workspaces: ['web'], scripts: { test: 'npm test -w @shop/web' } },
+      'web/package.json': { name: '@shop/web', scripts: { test: 'playwright test' } },
+    });
+    expect(runs({ plan })).toEqual(['python manage.py test']);
   });
 
   test('a check of one member does not cover the workspace', async () => {
@@ -330,7 +341,9 @@ describe('projects', () => {
       'package.json': { workspaces: ['*'] },
       'a/a.test.js': '',
     });
-    expect(plan.projects).toEqual([{ folder: '', extension: '.js', members: [], checks: ['npm test -w a'] }]);
+    expect(plan?.projects).toEqual([
+      { folder: '', extension: '.js', members: [], checks: ['npm test -w a'] },
+    ]);
   });
 
   test.each([
@@ -341,6 +354,6 @@ describe('projects', () => {
     ['https://code.example/actions/setup-go@v5', { 'go-version': '1.24.x' }, 'go test ./...', 'go=1.24'],
   ])('%s provides its tool', async (uses, inputs, run, spec) => {
     const { plan } = await ofSteps([{ uses, with: inputs }, run]);
-    expect([plan.tools[0].spec, runs({ plan })]).toEqual([expect.stringContaining(spec), [run]]);
+    expect([plan?.tools[0]?.spec, runs({ plan })]).toEqual([expect.stringContaining(spec), [run]]);
   });
 });

@@ -131,7 +131,7 @@ function planJobs(
     recognised: [
       ...jobs.map(
         (job) =>
-          `The job ${pathList([job.job.name])}, from ${pathList([job.job.file])}: WHOOSH checks with ${pathList(own.filter((it) => it.job === job).map(({ check }) => check.name))}.`,
+          `The job ${pathList([job.job.name])}, from ${pathList([job.job.file])}: WHOOSH checks with ${own.flatMap((it) => (it.job === job ? `\`${it.check.name}\`` : [])).join(', ')}.`,
       ),
       ...rest.recognised,
       ...started.recognised,

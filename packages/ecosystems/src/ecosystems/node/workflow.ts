@@ -1,5 +1,6 @@
 import { keysAt, textAt } from '../common/parsed-data.ts';
 import { type Folder } from '../common/project.ts';
+import { quote } from '../common/shell.ts';
 import {
   type CommandContext,
   type CommandTranslation,
@@ -45,6 +46,8 @@ function scripts([program = '', ...words]: readonly string[], folder: Folder): s
   const named = words.filter((word) => !/^(?:-.*|run|run-script)$/.test(word));
   const isManager = /^(?:npm|pnpm|yarn|bun)$/.test(program) && !(program === 'bun' && words[0] === 'test');
   if (!isManager && !/^(?:npm-run-all2?|run-[sp])$/.test(program)) return [];
+  const inMember = isManager ? memberScript(program, words.join(' '), folder) : undefined;
+  if (inMember !== undefined) return [inMember];
   const manifest = folder.json('package.json');
   const all = keysAt(manifest, 'scripts');
   const wanted = (isManager ? named.slice(0, 1) : named).flatMap((word) =>
@@ -56,6 +59,16 @@ function scripts([program = '', ...words]: readonly string[], folder: Folder): s
   return wanted
     .flatMap((name) => [`pre${name}`, name, `post${name}`])
     .flatMap((name) => textAt(manifest, 'scripts', name) ?? []);
+}
+
+/** Returns `cd web && pnpm test` for `pnpm --filter @shop/web test`. */
+function memberScript(manager: string, line: string, folder: Folder): string | undefined {
+  const [option = '', name] = /(?:^| )(?:-[wF]|--filter|(?:--)?workspace)[ =](?:\.\/)?(\S+)/.exec(line) ?? [];
+  const manifests = name === undefined ? [] : folder.paths.filter((path) => path.endsWith('/package.json'));
+  const found = manifests.find(
+    (path) => path === `${name}/package.json` || textAt(folder.json(path), 'name') === name,
+  );
+  return found && `cd ${quote(found.replace(/\/[^/]*$/, ''))} && ${manager} ${line.replace(option, '')}`;
 }
 
 /** The scripts of packages can build the sources, so they run in each checkout, as after the guessed install. */

@@ -5,7 +5,7 @@ import { readUnittest } from './output.ts';
 /** Examples: `python3.12 -m unittest` and `coverage run -m unittest`. */
 const MODULE = /^(?:python[\d.]*|coverage run)(?: -\S+)* -m unittest\b/;
 /** Django runs its tests with unittest, as in `python manage.py test`. */
-const DJANGO = /^(?:python[\d.]* \S*)?manage\.py test\b/;
+const DJANGO = /^(?:(?:python[\d.]*|coverage run)(?: \S+)*? \S*)?manage\.py test\b/;
 /** A command without a redirection or an option that hides the summary, such as `python -m unittest discover`. */
 const ALWAYS_REPORTS = /^(?!.*(?:[>|]| --help))(?:.*(?: -m| run|&&) |\S*\/)?unittest(?: |$)/;
 

@@ -93,7 +93,7 @@ function contextsOf(event: string): Contexts {
     ref: 'refs/heads/change',
     ref_name: 'change',
     ref_type: 'branch',
-    sha: '0'.repeat(40),
+    sha: '0000000',
     run_id: 1,
     run_number: 1,
     run_attempt: 1,

@@ -6,12 +6,12 @@ import { expect, test } from 'vitest';
 import { job, translate, workflow } from '../../testing/translate.ts';
 
 /** Runs the setup and the check in a real shell. The tests print the variable `A` and the file `out`. */
-async function printed(steps) {
+async function printed(steps: readonly (string | object)[]) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-lines-'));
   writeFileSync(join(folder.path, 'test.sh'), 'echo "$A"; cat out 2>/dev/null; true');
   const { plan } = await translate(workflow({ test: job([...steps, 'sh test.sh']) }));
-  const env = { PATH: process.env.PATH, ...plan.env, GITHUB_WORKSPACE: folder.path };
-  const results = [plan.setup?.run ?? '', plan.checks[0].run].map((line) =>
+  const env = { PATH: process.env['PATH'], ...plan?.env, GITHUB_WORKSPACE: folder.path };
+  const results = [plan?.setup?.run ?? '', plan?.checks[0]?.run ?? 'false'].map((line) =>
     spawnSync('sh', ['-c', line], { cwd: folder.path, env, encoding: 'utf8' }),
   );
   return results.map(({ status, stdout }) => (status === 0 ? stdout.trim() : 'failed')).join('');
