@@ -19,4 +19,4 @@ export { type Schedule, UpkeepRules, watchingSources } from './upkeep/upkeep-rul
 
 export { LEFT_OUT_REASONS, type LeftOutReason } from './left-out.ts';
 export { planFromWorkflows, type Translation } from './workflows/plan-from-workflows.ts';
-export { readRepositoryFiles } from './workflows/repository-files.ts';
+export { neededFiles } from './workflows/repository-files.ts';

@@ -1,17 +1,18 @@
 import { readRulesFile } from '../file/read-rules-file.ts';
 import { planFromWorkflows, type Translation } from '../workflows/plan-from-workflows.ts';
-import { readRepositoryFiles } from '../workflows/repository-files.ts';
+import { neededFiles } from '../workflows/repository-files.ts';
 import { type Files } from './plan-of.ts';
 
 export const CI_FILE = '.github/workflows/ci.yml';
 
 /** Translates as the host does, with only the texts that the translation has asked for. Objects become JSON. */
-export async function translate(files: Files, rules?: string): Promise<Translation> {
+export function translate(files: Files, rules?: string): Translation {
   const file = readRulesFile(rules);
   if (typeof file === 'string') throw new Error(file);
-  const read = (path: string): Promise<string> =>
-    Promise.resolve(typeof files[path] === 'string' ? files[path] : JSON.stringify(files[path]));
-  return planFromWorkflows(file, await readRepositoryFiles(Object.keys(files), read), '2027-01-01');
+  const read = { paths: Object.keys(files), texts: new Map<string, string>() };
+  for (const path of neededFiles(read))
+    read.texts.set(path, typeof files[path] === 'string' ? files[path] : JSON.stringify(files[path]));
+  return planFromWorkflows(file, read, '2027-01-01');
 }
 
 /** A text among the steps is a script. */

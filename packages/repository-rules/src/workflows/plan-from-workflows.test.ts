@@ -14,8 +14,8 @@ const runs = ({ plan }: Pick<Translation, 'plan'>) => plan?.checks.map(({ run })
 const reasons = ({ leftOut }: Translation) =>
   Object.fromEntries(leftOut.map(({ text, reason }) => [text, reason]));
 
-test('an application gets its tools, server, variables, steps and checks, each with its file', async () => {
-  const translation = await ofSteps(
+test('an application gets its tools, server, variables, steps and checks, each with its file', () => {
+  const translation = ofSteps(
     [
       { uses: 'actions/checkout@v4' },
       { uses: 'actions/setup-python@v5', with: { 'python-version': '3.13' } },
@@ -54,14 +54,14 @@ test('an application gets its tools, server, variables, steps and checks, each w
 });
 
 describe('jobs', () => {
-  test('the newest stable Linux entry of a matrix counts, with what is included', async () => {
+  test('the newest stable Linux entry of a matrix counts, with what is included', () => {
     const matrix = {
       os: ['windows-latest', 'ubuntu-latest'],
       v: ['nightly', '3.9', '3.12', '3.13'],
       exclude: [{ v: '3.13' }],
       include: [{ v: '3.12', mark: 'fast' }],
     };
-    const translation = await ofSteps(
+    const translation = ofSteps(
       ['pytest -m ${{ matrix.mark }} ${{ matrix.os }} --splits 4 --group 1'],
       {},
       { 'runs-on': '${{ matrix.os }}', strategy: { matrix } },
@@ -70,8 +70,8 @@ describe('jobs', () => {
     expect(reasons(translation)).toEqual({ '5 of 6 variants of job test': 'matrix' });
   });
 
-  test('reusable workflows and local actions get their inputs', async () => {
-    const { plan } = await translate({
+  test('reusable workflows and local actions get their inputs', () => {
+    const { plan } = translate({
       '.forgejo/workflows/a.yml': {
         on: 'push',
         jobs: { call: { uses: './.forgejo/workflows/b.yml', with: { folder: 'api', slow: false } } },
@@ -110,12 +110,12 @@ describe('jobs', () => {
     ["secrets.KEY != ''", false],
     ['failure()', false],
     ['not an expression (', false],
-  ])('the condition %s is %s', async (condition, holds) => {
-    expect((await ofSteps(['pytest'], {}, { if: condition })).plan !== undefined).toBe(holds);
+  ])('the condition %s is %s', (condition, holds) => {
+    expect(ofSteps(['pytest'], {}, { if: condition }).plan !== undefined).toBe(holds);
   });
 
-  test('the same tests run once, in the job that has a server', async () => {
-    const translation = await translate(
+  test('the same tests run once, in the job that has a server', () => {
+    const translation = translate(
       workflow({
         plain: job(['python -m pytest -v']),
         db: job(['pytest --cov=shop'], { services: { db: POSTGRES } }),
@@ -127,9 +127,9 @@ describe('jobs', () => {
     ]);
   });
 
-  test('a broken or endless workflow does not stop the others', async () => {
+  test('a broken or endless workflow does not stop the others', () => {
     const self = { uses: './.gitea/workflows/loop.yml' };
-    const translation = await ofSteps(['pytest'], {
+    const translation = ofSteps(['pytest'], {
       '.gitea/workflows/broken.yml': 'jobs: [',
       '.gitea/workflows/odd.yml': {
         on: 'push',
@@ -156,10 +156,10 @@ describe('jobs', () => {
     });
   });
 
-  test('a file with a byte order mark, CRLF and anchors reads like a clean one', async () => {
+  test('a file with a byte order mark, CRLF and anchors reads like a clean one', () => {
     const text =
       '\uFEFFon: push\nenv: &all {A: 1}\njobs:\n  test:\n    env: {<<: *all, B: 2}\n    steps:\n      - run: |\n          pytest \\\n            api\n';
-    const { plan } = await translate({ [CI_FILE]: text.replaceAll('\n', '\r\n') });
+    const { plan } = translate({ [CI_FILE]: text.replaceAll('\n', '\r\n') });
     expect([runs({ plan }), plan?.env, plan?.workflows?.leftOut]).toEqual([
       ['pytest api'],
       { A: '1', B: '2' },
@@ -178,12 +178,8 @@ describe('safety', () => {
     [[{ uses: 'pypa/gh-action-pypi-publish@v1' }], {}],
     [[], { environment: { name: 'production' } }],
     [[], { name: 'Test and deploy' }],
-  ])('a job with %j %j is not used', async (steps, more) => {
-    const translation = await ofSteps(
-      ['pytest', ...steps],
-      { 'scripts/ship.sh': 'rsync -a . web:/srv' },
-      more,
-    );
+  ])('a job with %j %j is not used', (steps, more) => {
+    const translation = ofSteps(['pytest', ...steps], { 'scripts/ship.sh': 'rsync -a . web:/srv' }, more);
     expect([translation.plan, reasons(translation)]).toEqual([undefined, { 'job test': 'publishes' }]);
   });
 
@@ -192,18 +188,18 @@ describe('safety', () => {
     'python manage.py check --deploy',
     'cargo build --release',
     { uses: 'acme/publish-unit-test-result@v2' },
-  ])('%j deploys nothing', async (step) => {
-    expect(runs(await ofSteps([step, 'pytest']))).toEqual(['pytest']);
+  ])('%j deploys nothing', (step) => {
+    expect(runs(ofSteps([step, 'pytest']))).toEqual(['pytest']);
   });
 
-  test('what needs a secret is named and left out, unless it has a default', async () => {
+  test('what needs a secret is named and left out, unless it has a default', () => {
     const env = {
       KEY: '${{ secrets.KEY }}',
       URL: 'https://${{ github.token }}@x',
       SALT: "${{ secrets.SALT || 'plain' }}",
       HOME: '/root',
     };
-    const translation = await ofSteps(
+    const translation = ofSteps(
       ['echo "$KEY" > key\nlogin ${{ env.KEY }}\nmkdir data', 'pytest'],
       {},
       { env },
@@ -218,14 +214,14 @@ describe('safety', () => {
     });
   });
 
-  test('the keys of .whoosh.yaml win, and no line of a workflow gets its secrets', async () => {
+  test('the keys of .whoosh.yaml win, and no line of a workflow gets its secrets', () => {
     const files = {
       ...NPM_PROJECT,
       ...workflow({ test: job(['npm i -g other', 'mkdir data', 'npm test'], { env: { A: 'ci' } }) }),
     };
-    expect(await translate(files, 'checks: [make]')).toEqual({ plan: undefined, leftOut: [] });
-    expect((await translate(files, 'secrets: [TOKEN]')).plan?.install?.run).not.toContain('other');
-    const { plan } = await translate(files, 'setup: false\nenv: {A: own}');
+    expect(translate(files, 'checks: [make]')).toEqual({ plan: undefined, leftOut: [] });
+    expect(translate(files, 'secrets: [TOKEN]').plan?.install?.run).not.toContain('other');
+    const { plan } = translate(files, 'setup: false\nenv: {A: own}');
     expect([plan?.setup, plan?.env, runs({ plan })]).toEqual([undefined, { A: 'own' }, ['npm test']]);
   });
 
@@ -233,8 +229,8 @@ describe('safety', () => {
     ['docker compose run --rm web pytest', 'docker'],
     ['make test', 'docker'],
     ['npx playwright test', 'browser'],
-  ])('%s is left to CI', async (run, reason) => {
-    const translation = await ofSteps([run], {
+  ])('%s is left to CI', (run, reason) => {
+    const translation = ofSteps([run], {
       Makefile: 'RUN := docker run\ntest:\n\t@$(RUN) app pytest\n',
     });
     expect([translation.plan, reasons(translation)]).toEqual([undefined, { 'job test': reason }]);
@@ -256,8 +252,8 @@ describe('the cached install has nothing that the sources decide', () => {
       undefined,
       './list > requirements.txt && pip install -r requirements.txt',
     ],
-  ])('%j', async (steps, install, setup) => {
-    const { plan } = await ofSteps([...steps, 'pytest'], { ...NPM_PROJECT, 'local.txt': 'six\n./lib\n' });
+  ])('%j', (steps, install, setup) => {
+    const { plan } = ofSteps([...steps, 'pytest'], { ...NPM_PROJECT, 'local.txt': 'six\n./lib\n' });
     expect([plan?.install?.run, plan?.setup?.run]).toEqual([install, setup]);
   });
 });
@@ -286,20 +282,20 @@ describe('servers', () => {
       },
       { replica_set: 'rs' },
     ],
-  ])('%j starts one', async (step, server) => {
-    expect((await ofSteps([step, 'pytest'], compose)).plan?.services).toMatchObject([{ server }]);
+  ])('%j starts one', (step, server) => {
+    expect(ofSteps([step, 'pytest'], compose).plan?.services).toMatchObject([{ server }]);
   });
 
   test.each([
     ['postgres://app:pw@db/shop', 'db', 5432],
     ['postgres://db:db@localhost:${{ job.services.db.ports[5432] }}/shop', undefined, 6000],
-  ])('%s has the host %s and the port %i', async (URL, host, port) => {
-    const { plan } = await ofSteps(
+  ])('%s has the host %s and the port %i', (URL, host, port) => {
+    const { plan } = ofSteps(
       [{ run: 'pytest', env: { URL } }],
       {},
       { services: { db: { ...POSTGRES, ports: ['6000:5432'] } } },
     );
-    expect([plan?.services[0]?.server.host, plan?.services[0]?.server.port, plan?.env['URL']]).toEqual([
+    expect([plan?.services[0]?.server?.host, plan?.services[0]?.server?.port, plan?.env['URL']]).toEqual([
       host,
       port,
       URL.replace(/\$.*\}/, String(port)),
@@ -308,8 +304,8 @@ describe('servers', () => {
 });
 
 describe('projects', () => {
-  test('a project that CI does not test keeps its guessed check, for its own changes', async () => {
-    const { plan } = await ofSteps(['python manage.py test'], {
+  test('a project that CI does not test keeps its guessed check, for its own changes', () => {
+    const { plan } = ofSteps(['python manage.py test'], {
       ...DJANGO,
       'web/package.json': NPM_PROJECT['package.json'],
     });
@@ -320,15 +316,15 @@ describe('projects', () => {
     expect(plan?.install?.run).toMatch(/^(?!.*npm).*requirements\.txt/);
   });
 
-  test('the paths of a workflow become those of its checks', async () => {
-    const { plan } = await translate(
+  test('the paths of a workflow become those of its checks', () => {
+    const { plan } = translate(
       workflow({ test: job(['npm --prefix web test']) }, { on: { pull_request: { paths: ['web/**'] } } }),
     );
     expect(plan?.checks).toMatchObject([{ run: 'cd web && npm test', paths: ['web/**'] }]);
   });
 
-  test('a guessed check that starts a browser through a member is dropped', async () => {
-    const { plan } = await ofSteps(['python manage.py test'], {
+  test('a guessed check that starts a browser through a member is dropped', () => {
+    const { plan } = ofSteps(['python manage.py test'], {
       ...DJANGO,
       'package.json': { workspaces: ['web'], scripts: { test: 'npm test -w @shop/web' } },
       'web/package.json': { name: '@shop/web', scripts: { test: 'playwright test' } },
@@ -336,8 +332,8 @@ describe('projects', () => {
     expect(runs({ plan })).toEqual(['python manage.py test']);
   });
 
-  test('a check of one member does not cover the workspace', async () => {
-    const { plan } = await ofSteps(['npm test -w a'], {
+  test('a check of one member does not cover the workspace', () => {
+    const { plan } = ofSteps(['npm test -w a'], {
       'package.json': { workspaces: ['*'] },
       'a/a.test.js': '',
     });
@@ -352,8 +348,8 @@ describe('projects', () => {
     ['ruby/setup-ruby@v1', { 'ruby-version': '3.3' }, 'bundle exec rspec', 'ruby=3.3'],
     ['shivammathur/setup-php@v2', { 'php-version': '8.1' }, 'php vendor/bin/phpunit', 'php=8.1'],
     ['https://code.example/actions/setup-go@v5', { 'go-version': '1.24.x' }, 'go test ./...', 'go=1.24'],
-  ])('%s provides its tool', async (uses, inputs, run, spec) => {
-    const { plan } = await ofSteps([{ uses, with: inputs }, run]);
+  ])('%s provides its tool', (uses, inputs, run, spec) => {
+    const { plan } = ofSteps([{ uses, with: inputs }, run]);
     expect([plan?.tools[0]?.spec, runs({ plan })]).toEqual([expect.stringContaining(spec), [run]]);
   });
 });

@@ -32,7 +32,7 @@ export interface Translation {
   readonly leftOut: readonly LeftOut[];
 }
 
-/** Translates the test jobs of a commit's workflows into an environment plan. `files` must come from `readRepositoryFiles`. */
+/** Translates the test jobs of a commit's workflows into an environment plan. `files` must have the texts of `neededFiles`. */
 export function planFromWorkflows(file: RulesFile, files: RepositoryFiles, today: string = ''): Translation {
   if (file.checks !== undefined) return { plan: undefined, leftOut: [] };
   const view = viewOf(files, today);

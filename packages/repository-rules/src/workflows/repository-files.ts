@@ -16,18 +16,17 @@ class AskedTexts extends Map<string, string> {
   }
 }
 
-/** Reads what the guess and the translation need. Only the translation knows which files a workflow leads to, so it runs until it misses none. */
-export async function readRepositoryFiles(
-  paths: readonly string[],
-  read: (path: string) => Promise<string | undefined>,
-): Promise<RepositoryFiles> {
-  const texts = new AskedTexts();
+/**
+ * Yields the files that the guess and the translation need. The caller adds each text to `texts` before it asks for the next path. Only the
+ * translation knows which files a workflow leads to, so it runs until it misses none.
+ */
+export function* neededFiles({ paths, texts }: RepositoryFiles): Generator<string> {
   let wanted = filesToRead(paths);
   const limit = wanted.length + FOLLOWED_MAX;
   for (let pass = 0; pass < PASSES_MAX && wanted.length > 0; pass += 1) {
-    for (const path of wanted) texts.set(path, (await read(path)) ?? '');
-    chooseJobs(viewOf({ paths, texts }, ''));
-    wanted = paths.filter((path) => texts.asked.has(path) && !texts.has(path)).slice(0, limit - texts.size);
+    yield* wanted;
+    const watched = new AskedTexts(texts);
+    chooseJobs(viewOf({ paths, texts: watched }, ''));
+    wanted = paths.filter((path) => watched.asked.has(path) && !texts.has(path)).slice(0, limit - texts.size);
   }
-  return { paths, texts: new Map(texts) };
 }

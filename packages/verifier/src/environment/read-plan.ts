@@ -4,7 +4,7 @@ import {
   type ChosenPlan,
   chosenPlan,
   planCandidates,
-  readRepositoryFiles,
+  neededFiles,
   WORKFLOW_FOLDERS,
   misnamedRulesFiles,
   planEnvironment,
@@ -56,7 +56,8 @@ export async function rulesWithFile(
   knownPaths?: readonly string[],
 ): Promise<CommitRules> {
   const paths = knownPaths ?? (await repository.paths(commit));
-  const files = await readRepositoryFiles(paths, (path) => repository.read(commit, path));
+  const files = { paths, texts: new Map<string, string>() };
+  for (const path of neededFiles(files)) files.texts.set(path, (await repository.read(commit, path)) ?? '');
   const candidates = planCandidates(file, files, new Date().toISOString());
   return {
     ...withGuess(candidates),
@@ -110,9 +111,9 @@ async function planOf(
     ...(await repository.paths(base)).filter(isWorkflow),
     ...(await repository.paths(commit)).filter((path) => !isWorkflow(path)),
   ];
-  const files = await readRepositoryFiles(paths, (path) =>
-    repository.read(isWorkflow(path) ? base : commit, path),
-  );
+  const files = { paths, texts: new Map<string, string>() };
+  for (const path of neededFiles(files))
+    files.texts.set(path, (await repository.read(isWorkflow(path) ? base : commit, path)) ?? '');
   return planEnvironment(file, files, new Date().toISOString());
 }
 

@@ -65,8 +65,8 @@ export const workflow: WorkflowFacts = {
 function translate(command: string, { folder }: CommandContext): CommandTranslation | undefined {
   const version = /^uv python (?:install|pin)(?: ["']?([\d.]+))?/.exec(command);
   if (version) return { tools: [{ program: 'python', version: version[1] }] };
-  if (/^pipx install /.test(command)) return { install: [command.replace('pipx', 'pip')] };
-  if (/^uv tool install /.test(command)) return { install: [command] };
+  if (command.startsWith('pipx install ')) return { install: [command.replace('pipx', 'pip')] };
+  if (command.startsWith('uv tool install ')) return { install: [command] };
   if (/^(?:\S*python[\d.]* -m (?:venv|virtualenv)|virtualenv|uv venv)\b/.test(command))
     return { install: [command] };
   if (/^poetry (?:config (?:--local )?virtualenvs|env use)/.test(command)) return {};

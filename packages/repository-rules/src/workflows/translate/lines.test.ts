@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import { job, translate, workflow } from '../../testing/translate.ts';
 
 /** Runs the setup and the check in a real shell. The tests print the variable `A` and the file `out`. */
-async function printed(steps: readonly (string | object)[]) {
+function printed(steps: readonly (string | object)[]) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-lines-'));
   writeFileSync(join(folder.path, 'test.sh'), 'echo "$A"; cat out 2>/dev/null; true');
-  const { plan } = await translate(workflow({ test: job([...steps, 'sh test.sh']) }));
+  const { plan } = translate(workflow({ test: job([...steps, 'sh test.sh']) }));
   const env = { PATH: process.env['PATH'], ...plan?.env, GITHUB_WORKSPACE: folder.path };
   const results = [plan?.setup?.run ?? '', plan?.checks[0]?.run ?? 'false'].map((line) =>
     spawnSync('sh', ['-c', line], { cwd: folder.path, env, encoding: 'utf8' }),
@@ -43,6 +43,6 @@ test.each([
   ['an alternative does not hide an earlier failure', ['false', 'rm none || touch other'], 'failed'],
   ['a step may fail where CI allows it', [{ run: 'false', 'continue-on-error': true }, 'echo 1 > out'], '1'],
   ['a pipe fails as in CI', [{ run: 'false | sort', shell: 'bash' }], 'failed'],
-])('%s', async (_, steps, expected) => {
-  expect(await printed(steps)).toBe(expected);
+])('%s', (_, steps, expected) => {
+  expect(printed(steps)).toBe(expected);
 });

@@ -9,7 +9,7 @@ import {
   chooseWithoutRuns,
   planCandidates,
   planView,
-  readRepositoryFiles,
+  neededFiles,
   readRulesFile,
 } from '@whoosh/repository-rules';
 import { isoTime } from '@whoosh/stdx';
@@ -75,11 +75,10 @@ async function recognise(remote: ForgeRepository, now: string): Promise<Candidat
   const file = readRulesFile(source);
   if (typeof file === 'string') return `Its ${RULES_FILE} is invalid: ${file}.`;
   if (paths === undefined) return 'It has too many files to read them through the API of Gitea.';
-  return planCandidates(
-    file,
-    await readRepositoryFiles(paths, (path) => remote.branches.findFile(path, commit)),
-    now,
-  );
+  const files = { paths, texts: new Map<string, string>() };
+  for (const path of neededFiles(files))
+    files.texts.set(path, (await remote.branches.findFile(path, commit)) ?? '');
+  return planCandidates(file, files, now);
 }
 
 export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared): void {
