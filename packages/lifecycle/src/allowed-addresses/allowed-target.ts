@@ -1,6 +1,10 @@
-import { lookup, type LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { isAllowedAddress, type Network } from './network.ts';
+import { shareLookups } from './shared-lookups.ts';
+
+const resolve = shareLookups(lookup);
 
 export interface AddressPolicy {
   /** Internal networks that are allowed. Other internal addresses get no connection. */
@@ -35,14 +39,20 @@ export function allowedTarget(host: string, policy: AddressPolicy): { host: stri
 /** Resolves a host name to its allowed addresses only. */
 function allowedLookup(policy: AddressPolicy): LookupFunction {
   return (hostname, options, callback) => {
-    lookup(hostname, { ...options, all: true }, (error, addresses: LookupAddress[]) => {
-      const allowed = (error ? [] : addresses).filter(({ address }) =>
-        isAllowedAddress(address, policy.networks, policy.internal),
+    // A request listens for the errors of its socket only after this turn of the event loop.
+    setImmediate()
+      .then(() => resolve(hostname, options))
+      .then(
+        (addresses) => {
+          const allowed = addresses.filter(({ address }) =>
+            isAllowedAddress(address, policy.networks, policy.internal),
+          );
+          const [first] = allowed;
+          if (first === undefined) callback(new ForbiddenAddressError(hostname, policy), '', 0);
+          else if (options.all) callback(null, allowed);
+          else callback(null, first.address, first.family);
+        },
+        (error: unknown) => callback(error as NodeJS.ErrnoException, '', 0),
       );
-      const [first] = allowed;
-      if (error || first === undefined) callback(error ?? new ForbiddenAddressError(hostname, policy), '', 0);
-      else if (options.all) callback(null, allowed);
-      else callback(null, first.address, first.family);
-    });
   };
 }
