@@ -85,7 +85,7 @@ const PROGRAMS: readonly (readonly [spec: string, program?: string, names?: stri
 
 /** Every machine of WHOOSH has these, or they come with the language, or they only serve apt. */
 const NOT_NEEDED =
-  /^(?:git|tar|gzip|coreutils|ca-certificates|tzdata|sudo|apt-(?:utils|transport-https)|software-properties-common|lsb-release|python3[\d.]*-(?:dev|venv|pip|setuptools|wheel))$/;
+  /^(?:git|tar|gzip|coreutils|ca-certificates|tzdata|sudo|apt-(?:utils|transport-https)|software-properties-common|lsb-release|(?:lib)?python3[\d.]*-(?:dev|venv|pip|setuptools|wheel))$/;
 
 const program = (spec: string, name = spec): ToolNeed => ({ spec, probe: `command -v ${name}` });
 

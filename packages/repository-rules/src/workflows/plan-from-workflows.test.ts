@@ -53,6 +53,15 @@ test('an application gets its tools, server, variables, steps and checks, each w
   });
 });
 
+test('a package gets the headers that the machines of CI have', () => {
+  const { plan } = ofSteps(['pip install -r dev.txt', 'pytest'], {
+    'dev.txt': 'mysqlclient==2.2\npsycopg2-binary\n',
+  });
+  expect(plan?.tools.map(({ spec }) => spec).filter((spec) => /mysql|pq/.test(spec))).toEqual([
+    'mysql-devel',
+  ]);
+});
+
 describe('jobs', () => {
   test('the newest stable Linux entry of a matrix counts, with what is included', () => {
     const matrix = {

@@ -60,6 +60,8 @@ export interface CommandContext {
 
 export interface CommandTranslation {
   readonly tools?: readonly ToolWish[];
+  /** The command needs these packages of Debian, which the machines of CI have without being asked. */
+  readonly systemPackages?: readonly string[];
   readonly env?: Texts;
   /** These lines only fetch packages, so their result may be cached. */
   readonly install?: readonly string[];

@@ -43,8 +43,8 @@ export const go: Ecosystem = {
     path: ['go/bin'],
     installed: ['go/bin'],
     readOnly: ['go'],
-    // The GOROOT of the machine belongs to another Go.
-    activate: (has) => (has('bin/go') ? { GOROOT: '' } : {}),
+    // The GOROOT of the machine belongs to another Go. For cgo, the Go of conda-forge expects a compiler that it does not bring.
+    activate: (has) => (has('bin/go') ? { GOROOT: '', CC: 'cc', CXX: 'c++' } : {}),
   },
   output: { wrongVersion: /requires go >= / },
   // The proxy redirects the downloads of large modules and of toolchains.

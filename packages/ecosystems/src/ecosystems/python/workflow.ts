@@ -8,6 +8,8 @@ import {
 } from '../common/workflow.ts';
 import { CREATE_VENV } from './project.ts';
 
+/** These packages have no wheels for Linux. */
+const HEADERS = { mysqlclient: 'libmysqlclient-dev', psycopg2: 'libpq-dev' };
 const SETUP_PYTHON = setupAction(/\/setup-python@/, 'python', 'python-version');
 const PIP_INSTALL = /^(?:\S*python[\d.]* -I?m |uv )?\S*pip3? (?:-\S+ )*install /;
 /** Matches a requirement that is a folder of the repository, such as `.`, `./api` or `.[test]`. */
@@ -59,7 +61,18 @@ export const workflow: WorkflowFacts = {
   wrapper:
     /poetry run|coverage run(?: (?:--(?:source|omit|include|rcfile) \S+|-\S+))*|\S*python[\d.]*(?: (?:-[WX] \S+|-[^c ]\S*))*(?! -)/,
   folderOption: /(?<=^(?:uv|poetry)(?: run| sync| install)?) (?:--directory|-C)[ =]([\w./-]+)/,
-  translate,
+  translate(command, context) {
+    const translation = translate(command, context);
+    if (!translation?.installsProject) return translation;
+    const lists = ['pyproject.toml', 'Pipfile', ...(command.match(/[\w/-]+\.txt/g) ?? [])];
+    const named = [command, ...lists.map((path) => context.folder.text(path))].join('\n').split(/[^\w-]+/);
+    return {
+      ...translation,
+      systemPackages: Object.entries(HEADERS).flatMap(([name, headers]) =>
+        named.includes(name) ? headers : [],
+      ),
+    };
+  },
 };
 
 function translate(command: string, { folder }: CommandContext): CommandTranslation | undefined {

@@ -173,14 +173,18 @@ class JobTranslation implements TranslatedJob {
     }
   }
 
-  /** Returns true for a statement that installs packages of the system, or starts one of its servers. */
-  #addToMachine({ commands }: Statement, { file }: Step): boolean {
-    const names = commands.flatMap(listSystemPackages);
+  #addSystemPackages(names: readonly string[], file: string): void {
     for (const name of names) {
       const needs = systemPackage(name);
       if (needs === undefined) this.#leave(`package ${name}`, { file }, 'package');
       else this.tools.push(...needs.map((need) => ({ ...need, file })));
     }
+  }
+
+  /** Returns true for a statement that installs packages of the system, or starts one of its servers. */
+  #addToMachine({ commands }: Statement, { file }: Step): boolean {
+    const names = commands.flatMap(listSystemPackages);
+    this.#addSystemPackages(names, file);
     const servers = commands.flatMap((words) => serverOfService(words.join(' '), file) ?? []);
     this.servers.push(...servers);
     return names.length + servers.length > 0;
@@ -206,6 +210,7 @@ class JobTranslation implements TranslatedJob {
     }: CommandTranslation = translation ?? { run: [text] };
     if (tools.length + install.length + run.length === 0) this.#leave(text, step, 'not_needed');
     this.#addTools(tools, step.file);
+    this.#addSystemPackages(translation?.systemPackages ?? [], step.file);
     Object.assign(this.env, env);
     const installs = installsProject ? findLanguage(text)?.extension : undefined;
     for (const each of install) this.#addLine({ ...line, text: each, installs }, step, 'install');
