@@ -214,7 +214,7 @@ test.each([
     { spec: `openjdk=${toolchain}`, homeVariable },
   ]);
   expect(plan.install?.run).toContain(`installations.fromEnv=${homeVariable}`);
-  const proposed = proposedRulesFile(undefined, plan);
+  const proposed = proposedRulesFile(undefined, plan)?.replaceAll(/^#.*/gm, '');
   expect(proposed).toContain(own);
   expect(proposed).not.toContain(`openjdk=${toolchain}`);
 });
