@@ -1,10 +1,16 @@
-import { lookup } from 'node:dns/promises';
+import { type LookupAddress, type LookupOptions, promises as dns } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
+import { callbackify } from 'node:util';
 import { isAllowedAddress, type Network } from './network.ts';
 import { shareLookups } from './shared-lookups.ts';
 
-const resolve = shareLookups(lookup);
+const sharedLookup = shareLookups(dns.lookup);
+const lookup = callbackify(async (name: string, options: LookupOptions) => {
+  // A request listens for the errors of its socket only after this turn of the event loop.
+  await setImmediate();
+  return await sharedLookup(name, options);
+});
 
 export interface AddressPolicy {
   /** Internal networks that are allowed. Other internal addresses get no connection. */
@@ -39,20 +45,14 @@ export function allowedTarget(host: string, policy: AddressPolicy): { host: stri
 /** Resolves a host name to its allowed addresses only. */
 function allowedLookup(policy: AddressPolicy): LookupFunction {
   return (hostname, options, callback) => {
-    // A request listens for the errors of its socket only after this turn of the event loop.
-    setImmediate()
-      .then(() => resolve(hostname, options))
-      .then(
-        (addresses) => {
-          const allowed = addresses.filter(({ address }) =>
-            isAllowedAddress(address, policy.networks, policy.internal),
-          );
-          const [first] = allowed;
-          if (first === undefined) callback(new ForbiddenAddressError(hostname, policy), '', 0);
-          else if (options.all) callback(null, allowed);
-          else callback(null, first.address, first.family);
-        },
-        (error: unknown) => callback(error as NodeJS.ErrnoException, '', 0),
+    lookup(hostname, options, (error, addresses: LookupAddress[]) => {
+      const allowed = (error ? [] : addresses).filter(({ address }) =>
+        isAllowedAddress(address, policy.networks, policy.internal),
       );
+      const [first] = allowed;
+      if (error || first === undefined) callback(error ?? new ForbiddenAddressError(hostname, policy), '', 0);
+      else if (options.all) callback(null, allowed);
+      else callback(null, first.address, first.family);
+    });
   };
 }
