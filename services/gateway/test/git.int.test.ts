@@ -15,7 +15,7 @@ import { runGateway, type RunningGateway, token } from './running-gateway.ts';
 
 const BRANCH = 'whoosh/7-add-retry';
 /** Every kind of work that is not named here, apart from a fix, must be refused. */
-const WITH_OWN_BRANCH: WorkKind[] = ['change', 'branch_repair', 'update_repair', 'schedule'];
+const WITH_OWN_BRANCH: WorkKind[] = ['change', 'setup', 'branch_repair', 'update_repair', 'schedule'];
 const WITHOUT_PUSH = (Object.keys(WORK_KINDS) as WorkKind[]).filter(
   (kind) => kind !== 'fix' && !WITH_OWN_BRANCH.includes(kind),
 );
