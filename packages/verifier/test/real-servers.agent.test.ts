@@ -56,64 +56,65 @@ const CLIENTS: Record<string, { ask: string; entry: object; setup?: string }> = 
     setup: 'python3 -m pip install pymongo==4.10.1',
   },
 };
-const servers = SERVER_KINDS.flatMap(({ names: [name], versions, defaultVersion, port }) =>
-  (VERSIONS === 'all' ? versions : [defaultVersion]).map(
-    (version) => [`${name}:${version}`, name, port] as const,
-  ),
+/** `make test` starts only the smallest server. */
+const isQuick = TEST_SUITE === 'quick';
+const servers = SERVER_KINDS.filter(({ names }) => !isQuick || names[0] === 'redis').flatMap(
+  ({ names: [name], versions, defaultVersion, port }) =>
+    (VERSIONS === 'all' ? versions : [defaultVersion]).map(
+      (version) => [`${name}:${version}`, name, port] as const,
+    ),
 );
 
-describe.runIf(bubblewrap && TEST_SUITE !== 'quick').each(['in the sandbox', 'without a sandbox'])(
-  '%s',
-  (place) => {
-    const isConfined = place === 'in the sandbox';
-    const open = async () => (isConfined ? await openIsolation(bubblewrap, shared) : noSandbox());
+describe.runIf(bubblewrap).each(['in the sandbox', 'without a sandbox'])('%s', (place) => {
+  const isConfined = place === 'in the sandbox';
+  const open = async () => (isConfined ? await openIsolation(bubblewrap, shared) : noSandbox());
 
-    test.each(servers)(
-      '%s starts, and checks a login that has special characters',
-      async (server, name, port) => {
-        const { ask, entry, setup } = CLIENTS[name]!;
-        const env = { HOST: 'db', PORT: port, U: LOGIN.user, P: LOGIN.password, D: LOGIN.database };
-        await using isolation = await open();
-        await using repository = await TestRepository.create(
-          planOfFile({ services: { db: { server, host: 'db', ...entry } }, env, setup }),
-          {},
-          isolation,
-        );
-        const workspace = await repository.open({ cache, timeoutMs });
-        const { HOST, PORT, NO_PROXY = '' } = workspace.variables;
-        expect(workspace.steps.filter(({ status }) => status === 'failed')).toEqual([]);
-        expect([HOST === 'db', PORT === String(port), NO_PROXY.endsWith(',db')]).toEqual([
-          isConfined,
-          isConfined,
-          isConfined,
-        ]);
-        for (const host of [HOST, 'localhost', ...LOOPBACK_ADDRESSES])
-          expect(await outputOf(workspace, `HOST=${host}; ${ask}`)).toBe('ü');
-        expect((await workspace.run('login', `P=wrong; ${ask}`)).output).toMatch(
-          /authentication failed|access denied|WRONGPASS/i,
-        );
-      },
-    );
-
-    test('libraries are found by pkg-config, the compiler and the loader', async () => {
-      // Without their probes, they are installed also where the machine has them.
-      const tools = ['default-libmysqlclient-dev', 'libcurl4-openssl-dev', 'libmagic1'].map(
-        (name) => systemPackage(name)?.[0]?.spec,
-      );
-      const setup =
-        'python3 -m pip install --no-binary mysqlclient,pycurl mysqlclient==2.2.7 pycurl==7.45.6 python-magic==0.4.27';
+  test.each(servers)(
+    '%s starts, and checks a login that has special characters',
+    async (server, name, port) => {
+      const { ask, entry, setup } = CLIENTS[name]!;
+      const env = { HOST: 'db', PORT: port, U: LOGIN.user, P: LOGIN.password, D: LOGIN.database };
       await using isolation = await open();
-      await using repository = await TestRepository.create(planOfFile({ tools, setup }), {}, isolation);
-      const workspace = await repository.open({ cache, timeoutMs });
-      const program =
-        'import ssl, MySQLdb, pycurl, magic; print(magic.from_buffer("%PDF-1.4"), open("/proc/self/maps").read())';
-      const output = await outputOf(
-        workspace,
-        `git status && python3 -c '${program}' | grep -E 'PDF|r-xp.*/lib(mysql|curl|magic)'`,
+      await using repository = await TestRepository.create(
+        planOfFile({ services: { db: { server, host: 'db', ...entry } }, env, setup }),
+        {},
+        isolation,
       );
-      expect(output).toContain('PDF document');
-      for (const name of ['mysqlclient', 'curl', 'magic'])
-        expect(output).toContain(`${workspace.readableFolders[0]}/lib/lib${name}.so`);
-    });
-  },
-);
+      const workspace = await repository.open({ cache, timeoutMs });
+      const { HOST, PORT, NO_PROXY = '' } = workspace.variables;
+      expect(workspace.steps.filter(({ status }) => status === 'failed')).toEqual([]);
+      expect([HOST === 'db', PORT === String(port), NO_PROXY.endsWith(',db')]).toEqual([
+        isConfined,
+        isConfined,
+        isConfined,
+      ]);
+      for (const host of [HOST, 'localhost', ...LOOPBACK_ADDRESSES])
+        expect(await outputOf(workspace, `HOST=${host}; ${ask}`)).toBe('ü');
+      expect((await workspace.run('login', `P=wrong; ${ask}`)).output).toMatch(
+        /authentication failed|access denied|WRONGPASS/i,
+      );
+    },
+  );
+
+  if (isQuick) return;
+  test('libraries are found by pkg-config, the compiler and the loader', async () => {
+    // Without their probes, they are installed also where the machine has them.
+    const tools = ['default-libmysqlclient-dev', 'libcurl4-openssl-dev', 'libmagic1'].map(
+      (name) => systemPackage(name)?.[0]?.spec,
+    );
+    const setup =
+      'python3 -m pip install --no-binary mysqlclient,pycurl mysqlclient==2.2.7 pycurl==7.45.6 python-magic==0.4.27';
+    await using isolation = await open();
+    await using repository = await TestRepository.create(planOfFile({ tools, setup }), {}, isolation);
+    const workspace = await repository.open({ cache, timeoutMs });
+    const program =
+      'import ssl, MySQLdb, pycurl, magic; print(magic.from_buffer("%PDF-1.4"), open("/proc/self/maps").read())';
+    const output = await outputOf(
+      workspace,
+      `git status && python3 -c '${program}' | grep -E 'PDF|r-xp.*/lib(mysql|curl|magic)'`,
+    );
+    expect(output).toContain('PDF document');
+    for (const name of ['mysqlclient', 'curl', 'magic'])
+      expect(output).toContain(`${workspace.readableFolders[0]}/lib/lib${name}.so`);
+  });
+});
