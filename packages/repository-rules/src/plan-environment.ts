@@ -202,8 +202,11 @@ function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
   return { name, run: check, reports: [], isGuessed: false };
 }
 
-function guessedChecks({ folder, checks, isNested, paths }: FoundProject, prepare: string = ''): Check[] {
-  return checks.map(({ name, run, reports = [], isLinter }) => ({
+function guessedChecks(
+  { folder, checks, isNested, paths: ofProject }: FoundProject,
+  prepare: string = '',
+): Check[] {
+  return checks.map(({ name, run, reports = [], isLinter, paths = ofProject }) => ({
     name: folder.name === '' ? name : `${name} (${folder.name})`,
     run: inFolder(folder, run),
     reports: reports.map((pattern) => folder.pathOf(pattern)),

@@ -8,6 +8,7 @@ import { pathInRepository } from './read/paths.ts';
 import { reachCommands, type ReachedCommand, splitStatements } from './read/statements.ts';
 import { type JobLine, type RepositoryView } from './translate/job.ts';
 import { findObstacle } from './translate/roles.ts';
+import { findUntestedParts } from './untested-parts.ts';
 
 type Place = Omit<CheckedProject, 'checks'>;
 
@@ -63,9 +64,12 @@ export function remainingProjects(
     ...job.setup,
     ...job.checks.flatMap(({ line, before }) => [...before, line]),
   ]);
-  const places = jobs.flatMap((job) =>
-    job.checks.flatMap(({ line }) => (line.role === 'tests' ? testedPlaces(line, job, projects) : [])),
+  const tests = jobs.flatMap((job) =>
+    job.checks.flatMap(({ line }) =>
+      line.role === 'tests' ? [{ line, places: testedPlaces(line, job, projects) }] : [],
+    ),
   );
+  const places = tests.flatMap((it) => it.places);
   const tested = places.flatMap(nearest);
   const installed = projectsOf(
     lines.flatMap(({ installs, reached }) => (installs === undefined ? [] : reached)),
@@ -78,10 +82,19 @@ export function remainingProjects(
     const isTested =
       tested.includes(project) ||
       (extension === undefined && places.some((it) => isWithin(it.folder, folder.name)));
-    const canRun = project.checks.every(({ run }) => canRunHere(run, folder.name, view));
+    const guessed = project.checks.map(({ run }) => commandsOf(run, folder.name, view));
+    const canRun = guessed.every((reached) => findObstacle('', [], reached) === undefined);
+    const ofJobs = tests
+      .filter((it) => it.places.flatMap(nearest).includes(project))
+      .map(({ line }) => line.reached);
+    const untested = isTested ? findUntestedParts(project, ofJobs, guessed) : 'most';
+    const parts = untested === 'most' ? undefined : untested;
     const rest = {
       ...project,
-      checks: isTested || !canRun ? [] : project.checks,
+      checks:
+        parts?.length === 0 || !canRun
+          ? []
+          : project.checks.map((check) => ({ ...check, ...(parts && { paths: parts }) })),
       ...(includes(installed, project) && { install: undefined, setup: [] }),
     };
     const isUsed = includes(used, project);
@@ -100,7 +113,6 @@ export function remainingProjects(
   });
 }
 
-function canRunHere(line: string, folder: string, { folderAt }: RepositoryView): boolean {
-  const reached = (splitStatements(line) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
-  return findObstacle(line, [], reached) === undefined;
+function commandsOf(line: string, folder: string, { folderAt }: RepositoryView): ReachedCommand[] {
+  return (splitStatements(line) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
 }

@@ -45,6 +45,8 @@ export interface ProjectCheck {
   readonly run: string;
   readonly reports?: readonly string[];
   readonly isLinter?: boolean;
+  /** Patterns from the root. The default is those of the project. */
+  readonly paths?: readonly string[];
   /** The file that names the command, from the root of the repository. The default is the project's evidence. */
   readonly file?: string;
 }
