@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
+import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutOptions } from '@whoosh/verifier';
 import { type PrintLine } from '../progress.ts';
 
 const FIRST_LINE_AFTER_MS = 2_000;
 const NEXT_LINE_EVERY_MS = 15_000;
+const FAILURE_LINES_MAX = 25;
 /** Example: `install again with the change`. Which checkout needs the step says nothing to the user. */
 const PREPARATION = /^(tools|install|setup|service \S+)(?: .*)?$/;
 const ENDS = { done: 'ok', failed: 'fails' } as const;
@@ -14,10 +16,11 @@ export function showCommands(
   isolation: CheckoutOptions['isolation'],
 ): CheckoutOptions['transcript'] & Disposable {
   const refusals = new Set<string>();
+  const explained = new Set<string>();
   const running = new Map<string, { readonly startedMs: number; timer: NodeJS.Timeout }>();
   return {
     newId: randomUUID,
-    add({ id, title, status }) {
+    add({ id, title, status, text }) {
       const command = running.getOrInsertComputed(id, () => ({
         startedMs: performance.now(),
         timer: setTimeout(remind, FIRST_LINE_AFTER_MS),
@@ -45,6 +48,12 @@ export function showCommands(
         PREPARATION.test(title) &&
         performance.now() - command.startedMs < FIRST_LINE_AFTER_MS;
       if (status !== undefined && !isRoutine) show(ENDS[status]);
+      // After a guessed step has failed, the checks still run, so the report can be many minutes away.
+      const step = PREPARATION.exec(title)?.[1];
+      if (status !== 'failed' || step === undefined || explained.has(step)) return;
+      explained.add(step);
+      for (const line of maskSecrets(text).trimEnd().split('\n').slice(-FAILURE_LINES_MAX))
+        print(`        ${line}`);
     },
     [Symbol.dispose]: () => running.forEach(({ timer }) => clearTimeout(timer)),
   };
