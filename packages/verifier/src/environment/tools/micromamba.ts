@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { existsSync } from 'node:fs';
-import { activationDefaults, packageName } from '@whoosh/ecosystems';
+import { packageName } from '@whoosh/ecosystems';
 import { libraryActivation } from '@whoosh/ecosystems/servers';
 import * as z from 'zod';
 import { type Files } from '../../isolation/files.ts';
@@ -87,10 +87,7 @@ export class Micromamba {
       ([name, value]) => this.#environment[name] !== value && !NOT_ACTIVATED.test(name),
     );
     return {
-      variables: {
-        ...activationDefaults((path) => existsSync(join(prefix, path))),
-        ...Object.fromEntries(changed),
-      },
+      variables: Object.fromEntries(changed),
       path: (activated['PATH'] ?? '').split(':').filter((folder) => folder.startsWith(`${prefix}/`)),
     };
   }

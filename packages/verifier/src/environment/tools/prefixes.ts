@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { activationDefaults } from '@whoosh/ecosystems';
 import { deleteFolder } from '@whoosh/lifecycle';
 import * as z from 'zod';
 import { type Activation } from '../domain/variables.ts';
@@ -58,7 +60,7 @@ export class Prefixes implements Disposable {
       await deleteFolder(`${file}.new`);
       await writeFile(`${file}.new`, JSON.stringify(activation));
       await rename(`${file}.new`, file);
-      return { ...activation, folder };
+      return prefixOf(folder, activation);
     });
   }
 
@@ -107,11 +109,17 @@ async function inSandbox<Result>(
 
 async function readPrefix(folder: string): Promise<Prefix | undefined> {
   try {
-    return {
-      ...StoredActivation.parse(JSON.parse(await readFile(join(folder, ACTIVATION_FILE), 'utf8'))),
+    return prefixOf(
       folder,
-    };
+      StoredActivation.parse(JSON.parse(await readFile(join(folder, ACTIVATION_FILE), 'utf8'))),
+    );
   } catch {
     return undefined;
   }
+}
+
+/** The defaults are not stored, so they also reach a prefix that an earlier release has installed. */
+function prefixOf(folder: string, { variables, path }: Activation): Prefix {
+  const defaults = activationDefaults((file) => existsSync(join(folder, file)));
+  return { folder, path, variables: { ...defaults, ...variables } };
 }
