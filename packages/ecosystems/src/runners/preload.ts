@@ -11,6 +11,7 @@ interface NodeModules {
   readonly fs: {
     existsSync(path: string): boolean;
     realpathSync(path: string): string;
+    readFileSync(path: string, encoding: 'utf8'): string;
     writeFileSync(path: string, text: string): void;
     writeSync(descriptor: number, text: string): number;
   };

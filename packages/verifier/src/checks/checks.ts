@@ -31,6 +31,8 @@ const REUSED =
 
 /** Runs of single tests would slow the start of the suite, and beside a shorter suite they gain nothing. The base needs all the time. */
 const HEAD_START_MS = 1_500;
+/** Chosen tests can wait for ever for what other tests do. With the change, they get twice the time of all checks, and this much more. */
+const CHOSEN_EXTRA_MS = 30_000;
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);
@@ -43,6 +45,7 @@ class RepositoryChecks implements Checks {
   readonly #base: BaseRuns;
   /** Whether a server in the author's workspace has been in the way. Then it ends at once, and the checks run only once. */
   #hasFixedPort = false;
+  #chosenLimit: { readonly commit: string; readonly timeoutMs: number } | undefined;
 
   constructor(options: ChecksOptions) {
     this.#options = options;
@@ -137,6 +140,7 @@ class RepositoryChecks implements Checks {
     if (this.#hasFixedPort) await background.stopBackground();
     const request = { commit, checks, order };
     const endedBefore = this.#early.counts.ended;
+    const startMs = performance.now();
     const ended = new AbortController();
     const running = runChecks(this.#options, request, background).finally(() => ended.abort());
     const others = (
@@ -144,6 +148,7 @@ class RepositoryChecks implements Checks {
     )?.catch((error: unknown) => log.info({ err: error, commit }, 'early runs not started'));
     await Promise.allSettled([running, others]);
     let run = await running;
+    this.#chosenLimit = { commit, timeoutMs: 2 * Math.ceil(performance.now() - startMs) + CHOSEN_EXTRA_MS };
     let hasOverlapped = !this.#early.isSeparate && this.#early.counts.begun > endedBefore;
     if (hasOverlapped && this.#early.hasPortConflict(run)) {
       await this.#endOtherRuns();
@@ -202,13 +207,15 @@ class RepositoryChecks implements Checks {
   }
 
   async runOn(request: RunRequest, background: BackgroundProcesses): Promise<CommitRun> {
-    const early = await this.#early.take(request);
+    const limit =
+      request.only && request.commit === this.#chosenLimit?.commit ? this.#chosenLimit : undefined;
+    const early = await this.#early.take(request, limit?.timeoutMs);
     const mayFail = this.#early.isSeparate || request.repeatsFailure === true;
     if (early && (mayFail || hasPassed(early)) && !this.#early.hasPortConflict(early)) return early;
     await this.#endOtherRuns();
     // The failure that is put aside can also have been chance. More repeats make up for the second try.
     const again = early && request.times !== undefined && { times: 2 * request.times };
-    return await runChecks(this.#options, { ...request, ...again }, background);
+    return await runChecks(this.#options, { ...request, ...again, ...limit }, background);
   }
 
   onBase(commit: string, failing: readonly Check[], background: BackgroundProcesses): Promise<BaseRun> {

@@ -37,8 +37,9 @@ export class EarlyRuns {
     return this.#kept.getOrInsertComputed(keyOf(request), () => this.run(request, this.#stop.signal));
   }
 
-  /** Each run is given once, so a request that is repeated on purpose gets a new one. */
-  async take(request: RunRequest): Promise<CommitRun | undefined> {
+  /** Each run is given once, so a request that is repeated on purpose gets a new one. All runs end when it takes longer than `waitMs`. */
+  async take(request: RunRequest, waitMs?: number): Promise<CommitRun | undefined> {
+    using _timer = waitMs === undefined ? undefined : setTimeout(() => void this.stop(), waitMs);
     const run = await this.#kept.get(keyOf(request));
     this.#kept.delete(keyOf(request));
     return run;

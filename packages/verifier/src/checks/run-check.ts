@@ -18,7 +18,7 @@ export async function runCheck(
   workspace: Workspace,
   home: string,
   check: Check,
-  asked: WantedTests,
+  { timeoutMs = Infinity, ...asked }: WantedTests & { readonly timeoutMs?: number | undefined },
 ): Promise<Run> {
   const { checkout } = workspace;
   const { files, temporary } = workspace.isolation;
@@ -32,7 +32,7 @@ export async function runCheck(
     await watchReports(files, folder, REPORT_FILES.inRequestFolder),
   ];
   const variables = runnerVariables(workspace.variables, request);
-  const result = await workspace.run(check.name, line.line, { variables });
+  const result = await workspace.run(check.name, line.line, { variables, timeoutMs });
   // The same tests can be in both.
   const own = await readOwn();
   const reports = own.length > 0 ? own : await readAsked();

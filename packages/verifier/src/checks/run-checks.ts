@@ -73,7 +73,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
       prepareCheck(workspace, folders.home, check),
     );
     const times = check === checks.at(-1) ? request.times : undefined;
-    const asked = { only, isRepeat: times !== undefined };
+    const asked = { only, isRepeat: times !== undefined, timeoutMs: request.timeoutMs };
     for (let count = 1; count < (times ?? 1); count += 1) {
       repeats.push(unprepared ?? (await runCheck(workspace, folders.home, check, asked)));
       await tracked.restore();

@@ -110,6 +110,8 @@ export interface RunRequest {
   readonly only?: readonly string[] | undefined;
   /** Runs the last check so often, and never from the cache of its runner. */
   readonly times?: number;
+  /** Lowers the time limit of each check. */
+  readonly timeoutMs?: number;
   /** An earlier run has shown the failure. So it also counts here when other runs could disturb this one. */
   readonly repeatsFailure?: boolean;
   /** Runs the install also when the cache has its result. It gets no secrets then. */

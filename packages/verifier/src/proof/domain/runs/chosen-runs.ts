@@ -28,9 +28,11 @@ export function testsOfChange(
   return [...new Set([...passedOf(choice, head), ...added])];
 }
 
-/** Whether each of these tests passes in one of the runs. One that never does may depend on others, or the runner has missed it. */
+/** Whether each of these tests passes in a run that has ended. One that never does may depend on others, or the runner has missed it. */
 export function passAlone(names: readonly string[], whole: Outcome, runs: readonly Outcome[]): boolean {
   const source = sourceOf(whole) ?? 'inFiles';
-  const passed = new Set(runs.flatMap((run) => run[source]?.names ?? []));
+  const passed = new Set(
+    runs.filter(({ exitCode }) => exitCode !== null).flatMap((run) => run[source]?.names ?? []),
+  );
   return names.every((name) => passed.has(name));
 }
