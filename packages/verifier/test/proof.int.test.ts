@@ -394,3 +394,22 @@ test('with unittest, a test is judged although its file imports a new name', asy
   });
   expect(found).toMatchObject({ verdict: 'proven', tests: ['test_size.Size › test_1'], weakened: [] });
 });
+
+test.concurrent.each([
+  ['another file', 'server.test.mjs'],
+  ['the same file', 'fee.test.mjs'],
+])('a fix is proven although only a test in %s stops what the file starts', async (_, path) => {
+  const header = `import test from 'node:test';\nimport assert from 'node:assert';\nimport { fee } from './fee.mjs';\n`;
+  const base = {
+    'fee.mjs': 'export const fee = 0;\n',
+    'fee.test.mjs': header,
+    [path]: `${header}const timer = setInterval(() => {}, 1000);\ntest('stops', () => {\n  clearInterval(timer);\n});\n`,
+  };
+  const added = `test('charges', () => {\n  assert.equal(fee, 5);\n});\n`;
+  const found = await proveChange({
+    checks: [`${NODE} --test`],
+    base,
+    change: { 'fee.mjs': 'export const fee = 5;\n', 'fee.test.mjs': base['fee.test.mjs'] + added },
+  });
+  expect(found).toMatchObject({ verdict: 'proven', tests: ['charges'] });
+});

@@ -26,6 +26,7 @@ export interface PartialEcosystem {
   readonly workflow?: WorkflowFacts;
   readonly machine?: MachineFacts;
   readonly home?: HomeFacts;
+  readonly buildCache?: BuildCacheFacts;
   readonly output?: OutputFacts;
   readonly network?: NetworkFacts;
 }
@@ -168,6 +169,8 @@ export interface HomeFacts {
 
 export interface VariableContext {
   readonly home: string;
+  /** Another path of the home folder. Where the isolation allows it, all checkouts have the same one. */
+  readonly fixedHome: string;
   readonly variables: Variables;
   /** The variables of the tools from conda-forge. */
   readonly activated: Variables;
@@ -216,4 +219,17 @@ export interface HttpMocks {
   readonly dependency: RegExp;
   /** Returns the variables with which the clients in tests skip the proxy. */
   readonly bypassProxy: (variables: Variables) => Variables;
+}
+
+/** What a compiler keeps between its runs. The files must be valid for any version of the repository's sources, whatever their sizes and times. */
+export interface BuildCacheFacts {
+  /** A repository with a file of this name has the cache. */
+  readonly marker: string;
+  /** The cache is in the home folder, or beside each marker. */
+  readonly side: 'home' | 'checkout';
+  readonly folder: string;
+  /** Matches the paths of the files whose changes the tool can miss. Other contents get another cache. */
+  readonly inputs: RegExp;
+  /** This shell line runs in the folder before it is stored, and removes or invalidates what must not be reused. */
+  readonly prune: string;
 }

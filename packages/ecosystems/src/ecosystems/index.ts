@@ -11,7 +11,7 @@ export {
   type ToolNeed,
   versionInRange,
 } from './common/tool-needs.ts';
-export { type Ecosystem, type HomeLayer } from './ecosystem.ts';
+export { type BuildCacheFacts, type Ecosystem, type HomeLayer } from './ecosystem.ts';
 export { TOOL_VERSIONS } from './general/general.ts';
 export { RECOGNISED } from './list.ts';
 export * from './queries/build-formats.ts';

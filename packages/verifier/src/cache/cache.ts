@@ -15,7 +15,7 @@ export interface CacheOptions {
   readonly log: Log;
 }
 
-export type CacheKind = 'repository' | 'tools' | 'install';
+export type CacheKind = 'repository' | 'tools' | 'install' | 'build';
 
 /** Dispose allows other processes to delete it. */
 export interface CacheEntry extends Disposable {
@@ -23,6 +23,8 @@ export interface CacheEntry extends Disposable {
   readonly folder: string;
   /** Waits until no other process changes this entry. The lock of a killed process expires. */
   lock(signal: AbortSignal): Promise<AsyncDisposable>;
+  /** Returns undefined while another process has the lock. */
+  tryLock(): Promise<AsyncDisposable | undefined>;
 }
 
 const TOUCH_INTERVAL_MS = 2_000;
@@ -53,6 +55,7 @@ export class Cache {
     return {
       folder,
       lock: (signal) => lock(`${folder}.lock`, signal),
+      tryLock: () => tryLock(`${folder}.lock`),
       [Symbol.dispose]: () => clearInterval(touching),
     };
   }

@@ -32,7 +32,7 @@ const REUSED =
 /** Runs of single tests would slow the start of the suite, and beside a shorter suite they gain nothing. The base needs all the time. */
 const HEAD_START_MS = 1_500;
 /** Chosen tests can wait for ever for what other tests do. With the change, they get twice the time of all checks, and this much more. */
-const CHOSEN_EXTRA_MS = 30_000;
+const CHOSEN_EXTRA_MS = 10_000;
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);

@@ -53,8 +53,9 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
   await mkdir(root);
   resources.use(await options.isolation.openSandbox({ writable: [root] }));
   const absent = await source.checkOut(folders.checkout, commit);
+  const builds = { checkedCommit: checks.length > 0 && !only && !order ? commit : undefined };
   const workspace = resources.use(
-    await environment.open({ ...folders, signal, skipsInstallCache, ...(label && { label }) }),
+    await environment.open({ ...folders, signal, skipsInstallCache, builds, ...(label && { label }) }),
   );
   const preparedMs = performance.now();
   const { steps } = workspace;
@@ -92,6 +93,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
     hasConflict = (await workspace.countBackground()) < backgroundCount;
   }
   const missing = [...absent, ...failedSteps.map(describeStepWithOutput)];
+  if (missing.length === 0) await workspace.saveBuilds();
   const run: CommitRun = {
     steps,
     failedSteps,

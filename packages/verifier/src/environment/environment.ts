@@ -1,3 +1,4 @@
+import { openBuildCaches } from './builds/build-cache.ts';
 import { DefaultInstall } from './install/default-install.ts';
 import { Installer } from './install/installer.ts';
 import { equipCheckout } from './tooled-checkout.ts';
@@ -17,6 +18,7 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     label,
     isResumed = false,
     skipsInstallCache,
+    builds: use,
     signal,
   }) => {
     const options = signal ? { ...common, signal: AbortSignal.any([common.signal, signal]) } : common;
@@ -28,7 +30,11 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
       tools,
     );
     const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, tooled);
-    const workspace = unfinished.use(new PreparedWorkspace(options, { tooled, installer, services }));
+    const held = unfinished.use(new AsyncDisposableStack());
+    const builds = isResumed || skipsInstallCache ? [] : await openBuildCaches(options, tooled, use, held);
+    const workspace = unfinished.use(
+      new PreparedWorkspace(options, { tooled, installer, services, builds, held }),
+    );
     await workspace.prepare(isResumed);
     resources.use(unfinished.move());
     return workspace;

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { type Readable } from 'node:stream';
+import { type Readable, type Writable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { isInstalled } from '@whoosh/lifecycle';
 import { type Sandbox } from '../isolation/sandbox.ts';
@@ -21,6 +22,8 @@ interface ProgramOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly input?: Readable;
+  /** This stream gets the output, in place of the result. */
+  readonly output?: Writable;
   readonly signal?: AbortSignal;
 }
 
@@ -30,19 +33,19 @@ export async function runProgram(
   args: readonly string[],
   options: ProgramOptions,
 ): Promise<string> {
-  const { sandbox, cwd = '/', env = { PATH: process.env['PATH'] }, input, signal } = options;
+  const { sandbox, cwd = '/', env = { PATH: process.env['PATH'] }, input, output, signal } = options;
   const child = sandbox.spawn({ program, args, cwd, env, hasInput: input !== undefined });
   using _stop = { [Symbol.dispose]: () => void [child.kill('SIGKILL'), input?.destroy()] };
   if (child.stdin)
     input?.on('error', () => child.kill('SIGKILL')).pipe(child.stdin.on('error', () => undefined));
   const texts = { stdout: '', stderr: '' };
-  for (const name of ['stdout', 'stderr'] as const) {
+  for (const name of output ? (['stderr'] as const) : (['stdout', 'stderr'] as const)) {
     child[name].setEncoding('utf8').on('data', (chunk: string) => {
       if (texts[name].length > OUTPUT_BYTES_MAX) child.kill('SIGKILL');
       else texts[name] += chunk;
     });
   }
-  await once(child, 'close', { signal });
+  await Promise.all([once(child, 'close', { signal }), output && pipeline(child.stdout, output)]);
   if (child.exitCode !== 0) throw new Error(`${program} ${args.join(' ')} failed: ${texts.stderr.trim()}`);
   return texts.stdout;
 }

@@ -65,6 +65,8 @@ export interface Workspace extends AsyncDisposable {
   run(name: string, line: string, options?: RunOptions): Promise<CommandResult>;
   /** After the files have changed: installs when the key has changed, and runs `setup` again. */
   refresh(): Promise<void>;
+  /** Fills the build caches, if `BuildUse` allows it. This removes files, so no command may follow. */
+  saveBuilds(): Promise<void>;
   /** The number of processes that `setup` has left running. */
   countBackground(): Promise<number>;
   stopBackground(): Promise<void>;
@@ -123,6 +125,12 @@ export interface EnvironmentOptions {
   readonly log: Log;
 }
 
+/** A run of checks waits for a build cache that another run is filling for the first time. */
+export interface BuildUse {
+  /** The checkout has this commit, and runs whole checks and nothing else. On the default branch, it fills the cache. */
+  readonly checkedCommit: string | undefined;
+}
+
 export interface Environment extends AsyncDisposable {
   /**
    * Prepares an existing checkout: tools, install, services and setup. A failure is in the steps of the result.
@@ -135,6 +143,7 @@ export interface Environment extends AsyncDisposable {
     readonly label?: string;
     readonly isResumed?: boolean;
     readonly skipsInstallCache?: boolean | undefined;
+    readonly builds?: BuildUse;
     /** Ends the commands of this workspace alone. */
     readonly signal?: AbortSignal;
   }): Promise<Workspace>;

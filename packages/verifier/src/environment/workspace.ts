@@ -1,5 +1,6 @@
 import { type Command as SetupCommand } from '@whoosh/repository-rules';
 import { type Isolation } from '../isolation/isolation.ts';
+import { type BuildCache } from './builds/build-cache.ts';
 import { variablesForMocks } from './http-mocks.ts';
 import { type Installer } from './install/installer.ts';
 import { Command, runCommand } from './run-command.ts';
@@ -19,6 +20,9 @@ export interface WorkspaceParts {
   readonly tooled: TooledCheckout;
   readonly installer: Installer;
   readonly services: Services;
+  readonly builds: readonly BuildCache[];
+  /** The entries and locks of the build caches. */
+  readonly held: AsyncDisposable;
 }
 
 export class PreparedWorkspace implements Workspace {
@@ -31,6 +35,7 @@ export class PreparedWorkspace implements Workspace {
   readonly #parts: WorkspaceParts;
   /** The runs of `setup` whose processes may still live. */
   #background: Command[] = [];
+  #hasBuilds = false;
   /** Install and setup do not get these variables, because the scripts of packages download with the same clients as tests. */
   #forMocks: Workspace['variables'] = {};
 
@@ -49,6 +54,8 @@ export class PreparedWorkspace implements Workspace {
     const steps = [...tooled.toolSteps];
     const mayContinue = () => !steps.some(endsPreparation);
     if (install !== undefined && mayContinue()) steps.push(await installer.install(install, isResumed));
+    for (const build of this.#hasBuilds ? [] : this.#parts.builds) await build.restore();
+    this.#hasBuilds = true;
     if (mayContinue()) steps.push(...(await services.start(tooled)));
     if (setup !== undefined && mayContinue()) steps.push(await this.#setUp(setup));
     this.steps = await Promise.all(steps.map((step) => withUsedVersions(step, tools, tooled.commands)));
@@ -69,6 +76,10 @@ export class PreparedWorkspace implements Workspace {
     );
   }
 
+  async saveBuilds(): Promise<void> {
+    for (const build of this.#parts.builds) await build.save();
+  }
+
   async countBackground(): Promise<number> {
     const counts = await Promise.all(this.#background.map((command) => command.countProcesses()));
     return counts.reduce((sum, count) => sum + count, 0);
@@ -81,6 +92,7 @@ export class PreparedWorkspace implements Workspace {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await using _held = this.#parts.held;
     await Promise.all([this.stopBackground(), this.#parts.services[Symbol.asyncDispose]()]);
   }
 

@@ -4,6 +4,9 @@ import { type EgressProxy } from '@whoosh/lifecycle/egress';
 
 export const FIRST_PROCESS = fileURLToPath(new URL('./inside/first-process.ts', import.meta.url));
 
+/** With bubblewrap, this link leads to `home` in the first writable folder. Compilers reuse their results only for the same paths. */
+export const FIXED_HOME = '/run/whoosh-home';
+
 /** What keeps the processes of a sandbox from everything else: bubblewrap on a machine, Landlock in a container. */
 export interface SandboxBackend {
   /** With it, each sandbox has a network of its own, and this is the way out. */

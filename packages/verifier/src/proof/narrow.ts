@@ -33,8 +33,10 @@ export async function narrow(proving: Proving, base: CommitRun['outcomes'] | und
   const alone = await checks.runOn(repeatRequest('head', request), background);
   const { repeats } = alone;
   if (!passAlone(names, whole, repeats)) {
-    const hasFailed = repeats.some((run) =>
-      SOURCES.some((source) => names.some((name) => hasFailure(run[source], name))),
+    const hasFailed = repeats.some(
+      (run) =>
+        run.exitCode === null ||
+        SOURCES.some((source) => names.some((name) => hasFailure(run[source], name))),
     );
     return { ...proving, needsAll: hasFailed };
   }

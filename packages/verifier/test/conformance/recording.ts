@@ -123,6 +123,7 @@ export function replay(sample: FoundSample): OpenEnvironment {
         variables: { PATH: process.env['PATH'] ?? '' },
         readableFolders: [],
         steps: [],
+        saveBuilds: () => Promise.resolve(),
         refresh: done,
         [Symbol.asyncDispose]: done,
         async run(_, line, runOptions) {

@@ -1,6 +1,7 @@
 import { keepLines } from '../common/settings.ts';
 import { GITHUB_SOURCES } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
+import { buildCache } from './build-cache.ts';
 import { isOwnCrate } from './own-crate.ts';
 import { cargoRecogniser, RUST } from './recognise.ts';
 import { workflow } from './workflow.ts';
@@ -9,6 +10,7 @@ export const cargo: Ecosystem = {
   name: 'Cargo',
   workflow,
   recogniser: cargoRecogniser,
+  buildCache,
   programs: [RUST],
   source: { ending: /\.rs$/, isCompiled: true },
   files: {
@@ -43,6 +45,9 @@ export const cargo: Ecosystem = {
   home: {
     folders: { CARGO_HOME: '.cargo', CARGO_INSTALL_ROOT: '.cargo' },
     path: ['.cargo/bin'],
+    // Cargo compiles a crate again when it is in another folder.
+    derive: ({ home, fixedHome, variables }) =>
+      variables['CARGO_HOME'] === `${home}/.cargo` ? { CARGO_HOME: `${fixedHome}/.cargo` } : {},
     installed: ['.cargo/bin', '.cargo/.crates.toml', '.cargo/.crates2.json'],
   },
   output: { wrongVersion: /requires rustc \d|not stabilized in this version of Cargo/ },

@@ -7,6 +7,8 @@ import { workflow } from './workflow.ts';
 
 const keep = keepLines(/^GO(?:PROXY|SUMDB|NOSUMDB|NOPROXY|PRIVATE|TOOLCHAIN)=/);
 
+const BUILD_CACHE = '.cache/go-build';
+
 export const go: Ecosystem = {
   name: 'Go',
   workflow,
@@ -39,12 +41,26 @@ export const go: Ecosystem = {
     installationSigns: ['pkg/tool'],
   },
   home: {
-    folders: { GOPATH: 'go', GOBIN: 'go/bin' },
+    folders: { GOPATH: 'go', GOBIN: 'go/bin', GOCACHE: BUILD_CACHE },
     path: ['go/bin'],
     installed: ['go/bin'],
     readOnly: ['go'],
+    // Go compiles a package again when it is in another folder.
+    derive: ({ home, fixedHome, variables }) =>
+      variables['GOPATH'] === `${home}/go` && fixedHome !== home
+        ? { GOMODCACHE: variables['GOMODCACHE'] ?? `${fixedHome}/go/pkg/mod` }
+        : {},
     // The GOROOT of the machine belongs to another Go. For cgo, the Go of conda-forge expects a compiler that it does not bring.
     activate: (has) => (has('bin/go') ? { GOROOT: '', CC: 'cc', CXX: 'c++' } : {}),
+  },
+  buildCache: {
+    marker: 'go.mod',
+    side: 'home',
+    folder: BUILD_CACHE,
+    // Go does not look at what cgo includes from other folders.
+    inputs: /\.(?:[ch](?:c|h|pp|xx)?|inc|a|so)$/,
+    // As after `go clean -testcache`, the results of tests before this time do not count. Nor do the inputs that a fuzzer has found.
+    prune: 'rm -rf fuzz && echo "$(($(date +%s) + 1))000000000" > testexpire.txt',
   },
   output: { wrongVersion: /requires go >= / },
   // The proxy redirects the downloads of large modules and of toolchains.

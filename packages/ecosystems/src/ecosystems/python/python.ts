@@ -69,7 +69,13 @@ export const python: PartialEcosystem = {
     installationSigns: ['pyvenv.cfg'],
     installationLinks: ['bin/python'],
   },
-  home: { folders: { PYTHONUSERBASE: '.local' }, layer: LAYER },
+  home: {
+    folders: { PYTHONUSERBASE: '.local' },
+    layer: LAYER,
+    // The Python of conda-forge gives the compiler a linker of its own, which does not find the libraries of the machine.
+    activate: (has) =>
+      has('compiler_compat/ld') || has('share/python_compiler_compat/ld') ? { CC: 'cc', CXX: 'c++' } : {},
+  },
   network: {
     registries: ['pypi.org', 'files.pythonhosted.org', 'download.pytorch.org'],
     storage: GITHUB_SOURCES,

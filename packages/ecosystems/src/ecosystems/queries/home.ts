@@ -1,4 +1,4 @@
-import { type HomeLayer, type VariableContext, type Variables } from '../ecosystem.ts';
+import { type BuildCacheFacts, type HomeLayer, type VariableContext, type Variables } from '../ecosystem.ts';
 import { collectFacts } from '../list.ts';
 
 /** The folders of a home folder that belong on the PATH. */
@@ -11,6 +11,7 @@ export const INSTALLED_IN_HOME: readonly string[] = [
 ];
 export const READ_ONLY_IN_HOME: readonly string[] = collectFacts((it) => it.home?.readOnly);
 export const HOME_FILES = collectFacts((it) => Object.entries(it.home?.files ?? {}));
+export const BUILD_CACHES: readonly BuildCacheFacts[] = collectFacts((it) => it.buildCache);
 export const HOME_LAYERS: readonly HomeLayer[] = collectFacts((it) => it.home?.layer);
 
 /** Returns the variables that send global installs into this home folder, also for a program with another HOME. */

@@ -13,6 +13,8 @@ export interface Activation {
 export interface VariableSources {
   readonly checkout: string;
   readonly home: string;
+  /** See `FIXED_HOME`. */
+  readonly fixedHome?: string;
   /** The variables of the machine and of the caller. */
   readonly base: Variables;
   readonly tools: Activation | undefined;
@@ -28,7 +30,7 @@ export interface VariableSources {
 const SERVICE_VALUE = /\{[\w-]+\.(?:port|data)\}/;
 /** The whole environment of the commands in a checkout. */
 export function workspaceVariables(sources: VariableSources): Variables {
-  const { checkout, home, base, tools, plan, services, git, exists } = sources;
+  const { checkout, home, fixedHome = home, base, tools, plan, services, git, exists } = sources;
   const values = { checkout, home, ...services };
   // A trusted install has no services.
   const env = Object.entries(plan.env)
@@ -50,7 +52,13 @@ export function workspaceVariables(sources: VariableSources): Variables {
     ...installFolders(home),
     ...Object.fromEntries(env),
   };
-  const derived = derivedVariables({ home, variables: merged, activated: tools?.variables ?? {}, exists });
+  const derived = derivedVariables({
+    home,
+    fixedHome,
+    variables: merged,
+    activated: tools?.variables ?? {},
+    exists,
+  });
   return { ...merged, ...derived, ...git, HOME: home, PATH: path.join(':') };
 }
 

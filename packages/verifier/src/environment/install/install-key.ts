@@ -8,7 +8,7 @@ import { type TooledCheckout } from '../tooled-checkout.ts';
 
 /** Changes with the layout of an entry. */
 const FORMAT = 1;
-const SUBMODULE_MODE = '160000';
+export const SUBMODULE_MODE = '160000';
 
 interface KeySources {
   readonly plan: EnvironmentPlan;
@@ -99,7 +99,7 @@ async function keyOf(
   );
 }
 
-function pathOf(line: string): string {
+export function pathOf(line: string): string {
   return line.slice(line.indexOf('\t') + 1);
 }
 

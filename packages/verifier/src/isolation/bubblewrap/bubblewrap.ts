@@ -6,7 +6,13 @@ import { join } from 'node:path';
 import { type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type EgressProxy } from '@whoosh/lifecycle/egress';
-import { type ProcessTree, FIRST_PROCESS, type SandboxBackend, type SandboxFiles } from '../backend.ts';
+import {
+  type ProcessTree,
+  FIRST_PROCESS,
+  FIXED_HOME,
+  type SandboxBackend,
+  type SandboxFiles,
+} from '../backend.ts';
 import { type Mount, sandboxArguments, USER } from './domain/mounts.ts';
 import { exceededLimit, type Limits } from './limits.ts';
 import { type MachineFiles } from './machine-files.ts';
@@ -30,7 +36,8 @@ export function bubblewrap(options: BubblewrapOptions): SandboxBackend {
 }
 
 function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFiles): ProcessTree {
-  const args = sandboxArguments([...machine.mounts, ...createMounts(files)], machine.links);
+  const links = new Map(machine.links).set(FIXED_HOME, `${files.writable[0]}/home`);
+  const args = sandboxArguments([...machine.mounts, ...createMounts(files)], links);
   // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
   const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
   const command = [...limiter, process.execPath, FIRST_PROCESS, OUTSIDE_SOCKET];

@@ -1,0 +1,84 @@
+/** An entry of the build cache is a folder with one tar file and a manifest. */
+import { createReadStream } from 'node:fs';
+import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Writable } from 'node:stream';
+import { crc32 } from 'node:zlib';
+import * as z from 'zod';
+import { type Sandbox } from '../../isolation/sandbox.ts';
+import { runProgram } from '../programs.ts';
+
+const ARCHIVE_BYTES_MAX = 2 * 1024 ** 3;
+const CHUNK_BYTES = 1024 ** 2;
+const MANIFEST_FILE = 'manifest.json';
+
+/** Without a checksum, the run on this commit has left nothing that could be stored. */
+const Manifest = z.object({ commit: z.string(), checksum: z.int().optional(), folders: z.array(z.string()) });
+export type StoredBuild = z.infer<typeof Manifest>;
+
+/** Only a program in the sandbox reads and writes the files below `root`. */
+export interface BuildPlace {
+  readonly root: string;
+  readonly sandbox: Sandbox;
+  readonly signal: AbortSignal;
+}
+
+export async function readBuild(entry: string): Promise<StoredBuild | undefined> {
+  try {
+    return Manifest.parse(JSON.parse(await readFile(join(entry, MANIFEST_FILE), 'utf8')));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Replaces the content of an entry. The caller holds its lock. */
+export async function writeBuild(entry: string, build: StoredBuild): Promise<void> {
+  await mkdir(entry, { recursive: true, mode: 0o700 });
+  await writeFile(join(entry, 'new.json'), JSON.stringify(build));
+  await rename(join(entry, 'new.json'), join(entry, MANIFEST_FILE));
+  for (const name of await readdir(entry))
+    if (name !== MANIFEST_FILE && name !== `${build.checksum}.tar`) await rm(join(entry, name));
+}
+
+/** Returns the checksum of the new archive. */
+export async function packBuild(
+  entry: string,
+  folders: readonly string[],
+  place: BuildPlace,
+): Promise<number> {
+  await mkdir(entry, { recursive: true, mode: 0o700 });
+  await using file = await open(join(entry, 'new.tar'), 'w');
+  let [checksum, bytes] = [0, 0];
+  const output = new Writable({
+    write(chunk: Buffer, _, done) {
+      [checksum, bytes] = [crc32(chunk, checksum), bytes + chunk.length];
+      if (bytes > ARCHIVE_BYTES_MAX)
+        done(new Error(`The build cache has more than ${ARCHIVE_BYTES_MAX} bytes.`));
+      else file.writeFile(chunk).then(() => done(), done);
+    },
+  });
+  // Only this format keeps the fractions of a second, by which build tools order their files.
+  const args = ['--format=posix', '-cf', '-', '-C', place.root, ...folders.map((folder) => `./${folder}`)];
+  await runProgram('tar', args, { ...place, output });
+  await rename(join(entry, 'new.tar'), join(entry, `${checksum}.tar`));
+  return checksum;
+}
+
+/** Compilers trust their own files, so the archive is verified first. A damaged entry is dropped. */
+export async function unpackBuild(
+  entry: string,
+  { checksum }: StoredBuild,
+  place: BuildPlace,
+): Promise<void> {
+  const read = () => createReadStream(join(entry, `${checksum}.tar`), { highWaterMark: CHUNK_BYTES });
+  const found = await read()
+    .reduce((sum: number, chunk: Buffer) => crc32(chunk, sum), 0)
+    .catch(() => undefined);
+  if (found !== checksum) {
+    // Another process may just have replaced it.
+    if ((await readBuild(entry))?.checksum === checksum)
+      await rm(join(entry, MANIFEST_FILE), { force: true });
+    throw new Error('The build cache is damaged.');
+  }
+  await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', place.root], { ...place, input: read() });
+}
