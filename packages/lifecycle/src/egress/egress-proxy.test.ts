@@ -181,12 +181,14 @@ test('an agent with too many connections waits, and continues when one is closed
   const open = await Promise.all(
     Array.from({ length: CONNECTIONS_PER_AGENT_MAX }, () => proxy.connectTo(server.authority)),
   );
-  expect((await proxy.connectTo(server.authority)).answer.statusCode).toBe(503);
+  const waiting = proxy.connectTo(server.authority);
+  // A refusal needs no connection, so it overtakes the request that waits.
+  expect((await Promise.race([waiting, proxy.connectTo('127.0.0.1:1')])).answer.statusCode).toBe(403);
   const ended = open[0]?.socket;
   ended?.end();
   ended?.resume();
   await once(ended as Socket, 'close');
-  expect((await proxy.connectTo(server.authority)).answer.statusCode).toBe(200);
+  expect((await waiting).answer.statusCode).toBe(200);
 });
 
 test("a company's proxy makes the connection, unless the address is internal or NO_PROXY names the host", async () => {

@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { type AddressPolicy, allowedTarget } from '../allowed-addresses/index.ts';
 import { type Log } from '../telemetry/index.ts';
 import { agentName, isInstallService } from './agent-name.ts';
+import { ConnectionSlots } from './connection-slots.ts';
 import { decideEgress, type EgressRules } from './domain/egress-rules.ts';
 import { type RefusedHost, RefusedHosts } from './domain/refused-hosts.ts';
 import { formatTarget, parseAuthority, parseHttpUrl, type Target } from './domain/target.ts';
@@ -37,6 +38,7 @@ export class EgressProxy implements AsyncDisposable {
   readonly #options: EgressProxyOptions;
   readonly #server: Server;
   readonly #connections: OpenConnections;
+  readonly #slots = new ConnectionSlots();
   readonly #refused = new RefusedHosts();
   readonly #ofInstalls = new WeakSet<Socket>();
 
@@ -73,6 +75,7 @@ export class EgressProxy implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const closed = once(this.#server, 'close');
     this.#server.close();
+    this.#slots[Symbol.dispose]();
     this.#connections[Symbol.dispose]();
     this.#server.closeAllConnections();
     await closed;
@@ -149,13 +152,16 @@ export class EgressProxy implements AsyncDisposable {
     const rule = decision.isAllowed ? decision.rule : 'none';
     try {
       if (!decision.isAllowed) throw new Refusal(403, 'refused', decision.reason);
-      if (!this.#connections.hasRoomFor(client)) {
+      using unused = new DisposableStack();
+      if (unused.use(await this.#slots.take(client)) === undefined) {
         throw new Refusal(503, 'busy', 'Too many connections of this agent are open. Try again later');
       }
       const proxy = companyProxy?.(target.host);
       const socket = proxy
         ? await connectThrough(proxy, target, addresses)
         : connect({ ...allowedTarget(target.host, addresses), port: target.port });
+      const slot = unused.move();
+      socket.once('close', () => slot.dispose());
       this.#connections.add(socket, { client, target: name });
       if (socket.connecting) await once(socket, 'connect');
       // Errors after this end the streams that use the socket.

@@ -1,11 +1,6 @@
 import { type Socket } from 'node:net';
 import { type Log } from '../telemetry/index.ts';
-import {
-  CONNECTIONS_MAX,
-  CONNECTIONS_PER_AGENT_MAX,
-  type ConnectionLimit,
-  exceededLimit,
-} from './domain/connection-limits.ts';
+import { type ConnectionLimit, exceededLimit } from './domain/connection-limits.ts';
 import { type EgressMetrics } from './metrics.ts';
 
 const CHECK_INTERVAL_MS = 1_000;
@@ -39,12 +34,6 @@ export class OpenConnections implements Disposable {
   constructor({ metrics, log }: { readonly metrics: EgressMetrics; readonly log: Log }) {
     this.#metrics = metrics;
     this.#log = log;
-  }
-
-  hasRoomFor(client: string): boolean {
-    if (this.#connections.size >= CONNECTIONS_MAX) return false;
-    const own = [...this.#connections.values()].filter((connection) => connection.client === client);
-    return own.length < CONNECTIONS_PER_AGENT_MAX;
   }
 
   /** Counts the connection until it is closed. `target` is for the log. */

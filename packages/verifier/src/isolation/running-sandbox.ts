@@ -8,7 +8,8 @@ import { encode, KEY_BYTES, type Operations, type Reply, unwrap } from './inside
 
 const REPLY_CHARACTERS_MAX = 2 * FILE_BYTES_MAX;
 const ERRORS_CHARACTERS_MAX = 1_000;
-const STREAMS_MAX = 1_024;
+/** An install can have one stream for each package, most of which wait in the proxy. */
+const STREAMS_MAX = 4_096;
 /** For all requests but the wait for a process. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000;
 const MEASURE_INTERVAL_MS = 1_000;
@@ -31,7 +32,7 @@ export class RunningSandbox implements AsyncDisposable {
     this.#server.maxConnections = STREAMS_MAX;
     this.#server
       .on('error', (cause) => this.#end(`The sandbox cannot start: ${cause.message}`))
-      .listen(files.socket)
+      .listen({ path: files.socket, backlog: STREAMS_MAX })
       .unref();
     this.#processes = backend.start(files);
     const { child } = this.#processes;

@@ -10,6 +10,9 @@ export const RECEIVED_BYTES_MAX = 4 * 1024 ** 3;
 export const SENT_BYTES_MAX = 100 * 1024 ** 2;
 export const CONNECTIONS_PER_AGENT_MAX = 128;
 export const CONNECTIONS_MAX = 2_048;
+/** Behind a proxy, older package managers open a connection for each package at once. Those above the limits wait for their turn. */
+export const WAITING_PER_AGENT_MAX = 4_096;
+export const WAIT_MS_MAX = 2 * MINUTE_MS;
 
 export type ConnectionLimit = 'connect' | 'idle' | 'duration' | 'received' | 'sent';
 
