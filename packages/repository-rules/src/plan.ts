@@ -16,7 +16,7 @@ export interface Tool {
   readonly probe?: string;
   /** With this variable, the tool is installed apart from the other tools, which may include another version of it. This variable names its folder, and `PATH` does not. */
   readonly homeVariable?: string;
-  /** Only checks with `nestedIn` need it, so the others lack nothing when it cannot be installed. */
+  /** Only some checks need it, such as those with `nestedIn`, so the others lack nothing when it cannot be installed. */
   readonly isOptional?: boolean;
 }
 

@@ -121,3 +121,18 @@ export function sharedLibraries(packages: readonly string[]): string[] {
     ([, , library]) => library,
   );
 }
+
+/** The machines of CI have these programs, so no workflow installs them. A script may need one only under a condition. */
+export function usualProgram(name: string): ToolNeed | undefined {
+  const spec =
+    /^(?:jq|curl|wget|zip|unzip|rsync|file|openssl|zstd|bzip2|xz|shellcheck|sqlite(?=3$))(?=3?$)/.exec(
+      name,
+    )?.[0];
+  return spec === undefined ? undefined : { ...program(spec, name), isOptional: true };
+}
+
+const PORT_PROBE =
+  '[[ $* =~ (^|\\ )-[a-z]*z ]] || exit 127; set -- $(echo " $*" | sed -E "s/ -[a-z]*w ?[0-9]+| -[a-z46]+//g"); : 2>/dev/null <"/dev/tcp/$1/$2"';
+
+/** Scripts wait for a port with `nc -z`, and for ever where netcat is missing. conda-forge has none, so this line writes that one function. */
+export const PROVIDE_PORT_PROBE = String.raw`{ command -v nc >/dev/null || { mkdir -p ~/.local/bin && printf '%s\n' '#!/usr/bin/env bash' '${PORT_PROBE}' > ~/.local/bin/nc && chmod +x ~/.local/bin/nc; }; }`;

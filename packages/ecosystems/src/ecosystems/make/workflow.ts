@@ -13,7 +13,9 @@ function recipes(words: readonly string[], folder: Folder): string[] {
     [...text.matchAll(/^(\w+)[ \t]*[:?]?=[ \t]*([^$#\n]{0,200})/gm)].map(([, name, value]) => [name, value]),
   ).set('MAKE', 'make');
   const rules = [
-    ...text.matchAll(/^(\w[\w./ -]*):(?![:=])([^=#\n]*)(?:#.*)?$((?:\n(?:\t|#|if|else|endif).*)*)/gm),
+    ...text.matchAll(
+      /^(\w[\w./ -]*):(?![:=])([^=#\n]*)(?:#.*)?$((?:\n(?: *\n)*(?:\t|#|if|else|endif).*)*)/gm,
+    ),
   ];
   const targets = words.filter((word) => !/^-|=/.test(word));
   const chosen =

@@ -12,7 +12,7 @@ import {
   type ToolWish,
   translateAction,
 } from '@whoosh/ecosystems';
-import { systemPackage } from '@whoosh/ecosystems/servers';
+import { PROVIDE_PORT_PROBE, systemPackage, usualProgram } from '@whoosh/ecosystems/servers';
 import { VariableName } from '../../file/rules-file.ts';
 import { type LeftOut } from '../../plan.ts';
 import { type LeftOutReason } from '../../left-out.ts';
@@ -247,18 +247,30 @@ class JobTranslation implements TranslatedJob {
     else if (obstacle !== undefined || waitsInVain) this.#leave(line.text, step, obstacle ?? 'not_needed');
     else if (step.mayFail && (role === 'tests' || role === 'lint')) this.#leave(line.text, step, 'optional');
     else {
+      this.#provide(reached, line);
       this.lines.push({
         ...line,
         role,
         reached,
         text: step.mayFail ? `{ ${line.text} || true; }` : line.text,
       });
-      const programs = reached.map(({ words: [program = ''] }) => program);
-      this.#addTools(
-        [...new Set(programs)].map((program) => ({ program })),
-        step.file,
-      );
     }
+  }
+
+  /** Adds the programs that a line expects on the machine. */
+  #provide(reached: readonly ReachedCommand[], line: Line): void {
+    const { file } = line;
+    const programs = [...new Set(reached.map(({ words: [program = ''] }) => program))];
+    this.#addTools(
+      programs.map((program) => ({ program })),
+      file,
+    );
+    this.tools.push(
+      ...programs.flatMap((name) => usualProgram(name) ?? []).map((need) => ({ ...need, file })),
+    );
+    const probesPort = reached.some(({ bare }) => /\bnc (?:.* )?-[a-z]*z/.test(bare));
+    if (probesPort && !this.lines.some(({ text }) => text === PROVIDE_PORT_PROBE))
+      this.lines.push({ ...line, text: PROVIDE_PORT_PROBE, role: 'setup', reached: [] });
   }
 
   /** Servers take the place of the containers that a command starts. */

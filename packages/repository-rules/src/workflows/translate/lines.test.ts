@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -10,7 +12,12 @@ function printed(steps: readonly (string | object)[]) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-lines-'));
   writeFileSync(join(folder.path, 'test.sh'), 'echo "$A"; cat out 2>/dev/null; true');
   const { plan } = translate(workflow({ test: job([...steps, 'sh test.sh']) }));
-  const env = { PATH: process.env['PATH'], ...plan?.env, GITHUB_WORKSPACE: folder.path };
+  const env = {
+    HOME: folder.path,
+    PATH: `${folder.path}/.local/bin:${process.env['PATH']}`,
+    ...plan?.env,
+    GITHUB_WORKSPACE: folder.path,
+  };
   const results = [plan?.setup?.run ?? '', plan?.checks[0]?.run ?? 'false'].map((line) =>
     spawnSync('sh', ['-c', line], { cwd: folder.path, env, encoding: 'utf8' }),
   );
@@ -45,4 +52,25 @@ test.each([
   ['a pipe fails as in CI', [{ run: 'false | sort', shell: 'bash' }], 'failed'],
 ])('%s', (_, steps, expected) => {
   expect(printed(steps)).toBe(expected);
+});
+
+test('a script can probe a port, also on a machine without netcat', async () => {
+  await using server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const steps = [
+    `nc -z -w 1 127.0.0.1 ${port}`,
+    `nc -vz 127.0.0.1 ${port}`,
+    'nc -z 127.0.0.1 1 || echo closed > out',
+  ];
+  expect(printed(steps)).toBe('closed');
+});
+
+test('a recipe gets the usual programs of CI, also after an empty line', () => {
+  const Makefile = 'ci:\n\tjq . a.json\n\n\tsqlite3 a.db < a.sql\n  \n\tgo test ./...\n\nother:\n\tzip a\n';
+  const { plan } = translate({ Makefile, ...workflow({ test: job(['make ci']) }) });
+  expect(plan?.tools.filter(({ isOptional }) => isOptional).map(({ spec }) => spec)).toEqual([
+    'jq',
+    'sqlite',
+  ]);
 });
