@@ -42,3 +42,4 @@ export {
   RUNNER_MANIFEST_KEYS,
   runnerSections,
 } from './settings.ts';
+export { separateTasks } from './workspace-tools.ts';

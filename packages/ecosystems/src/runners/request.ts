@@ -6,6 +6,7 @@ import { LAUNCHERS } from './other-tools.ts';
 import { PRELOAD_FILE, preloadSource, preloadVariables } from './preload.ts';
 import { type RunnerOption, type RunnerRequest, type Variables } from './runner.ts';
 import { joinWords } from './words.ts';
+import { preloadTurbo, workspaceToolVariables } from './workspace-tools.ts';
 
 export interface WantedTests {
   /** The names of the tests to run. A runner that cannot choose them runs all. */
@@ -21,7 +22,7 @@ export function runnerRequest(folder: string, { only = [], isRepeat = false }: W
 export function runnerFiles(): Record<string, string> {
   return {
     ...Object.fromEntries(RUNNERS.flatMap(({ files = {} }) => Object.entries(files))),
-    [PRELOAD_FILE]: preloadSource(RUNNERS.flatMap(({ preload }) => preload ?? [])),
+    [PRELOAD_FILE]: preloadSource([...RUNNERS.flatMap(({ preload }) => preload ?? []), preloadTurbo]),
   };
 }
 
@@ -30,7 +31,10 @@ export function runnerVariables(present: Variables, request: RunnerRequest): Var
   const { folder, only, titles } = request;
   return RUNNERS.reduce(
     (changed, { variables }) => Object.assign(changed, variables?.(request, { ...present, ...changed })),
-    preloadVariables(folder, { titles, parts: only.flatMap((name) => name.split(' › ')) }, present),
+    {
+      ...preloadVariables(folder, { titles, parts: only.flatMap((name) => name.split(' › ')) }, present),
+      ...workspaceToolVariables(request, present),
+    },
   );
 }
 

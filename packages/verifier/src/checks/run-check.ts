@@ -5,6 +5,7 @@ import {
   runnerFiles,
   runnerRequest,
   runnerVariables,
+  separateTasks,
   type WantedTests,
 } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
@@ -40,6 +41,7 @@ export async function runCheck(
     isCut: false,
     ...line,
     ...result,
+    wholeOutput: separateTasks(result.wholeOutput),
     checkout,
     home,
     temporary: temporary.find(home),

@@ -32,12 +32,7 @@ test.runIf(bubblewrap).each(chosen)('the real tools of $title prove its fix', as
   const runs = new Map<string, RecordedRun>();
   await expectConformance(
     sample,
-    recordInto(
-      runs,
-      sample,
-      { cache, repositoryKey: sample.title, timeoutMs: COMMAND_MS_MAX },
-      join(shared, 'kept'),
-    ),
+    recordInto(runs, sample, { cache, repositoryKey: sample.title, timeoutMs: COMMAND_MS_MAX }),
     isolation,
   );
   if (RECORD !== '1') return;

@@ -3,17 +3,7 @@
  * variables of its runner. So a recording never answers a question that the real tool was not asked.
  */
 import assert from 'node:assert';
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -27,8 +17,6 @@ import { type FoundSample } from './samples.ts';
 
 /** Stands for the folder that has the checkout and the home folder of a run. */
 const ROOT = '{run}';
-/** Go would compile its standard library in each new home folder, which takes longer than all else. */
-const KEPT_CACHE = '.cache/go-build';
 const RECORDING_CHARACTERS_MAX = 30_000;
 
 interface Question {
@@ -45,12 +33,11 @@ export interface RecordedRun {
   readonly reports: Readonly<Record<string, string>>;
 }
 
-/** Runs the real tools, and adds each run to `runs`. A repeat replaces the run before it. Between runs, `keptFolder` has {@link KEPT_CACHE}. */
+/** Runs the real tools, and adds each run to `runs`. A repeat replaces the run before it. */
 export function recordInto(
   runs: Map<string, RecordedRun>,
   sample: FoundSample,
   changed: Partial<VerifierOptions>,
-  keptFolder: string,
 ): OpenEnvironment {
   return (options) => {
     const real = createEnvironment({ ...options, ...changed });
@@ -68,9 +55,9 @@ export function recordInto(
         workspace.run = async (name, line, runOptions) => {
           const question = await readQuestion(sample, options, workspace, line, runOptions);
           const startMs = Date.now();
-          moveIfPresent(keptFolder, join(folders.home, KEPT_CACHE));
+
           const result = await run(name, line, runOptions);
-          moveIfPresent(join(folders.home, KEPT_CACHE), keptFolder);
+
           const reports = globSync(patterns, { cwd: root, exclude: REPORT_FILES.excluded })
             .filter((path) => statSync(join(root, path)).mtimeMs >= startMs)
             .map((path) => [path, sanitize(readFileSync(join(root, path), 'utf8'), root)] as const);
@@ -86,13 +73,6 @@ export function recordInto(
       },
     };
   };
-}
-
-function moveIfPresent(from: string, to: string): void {
-  if (!existsSync(from)) return;
-  rmSync(to, { recursive: true, force: true });
-  mkdirSync(dirname(to), { recursive: true });
-  renameSync(from, to);
 }
 
 export function saveRecording({ recording }: FoundSample, runs: ReadonlyMap<string, RecordedRun>): void {
@@ -123,7 +103,7 @@ export function replay(sample: FoundSample): OpenEnvironment {
         variables: { PATH: process.env['PATH'] ?? '' },
         readableFolders: [],
         steps: [],
-        saveBuilds: () => Promise.resolve(),
+        saveBuilds: done,
         refresh: done,
         [Symbol.asyncDispose]: done,
         async run(_, line, runOptions) {

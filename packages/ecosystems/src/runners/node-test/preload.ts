@@ -11,10 +11,10 @@ export function preloadNodeTest({ process: own, fs, script, titles, parts, anyOf
     if (own.allowedNodeEnvironmentFlags.has('--test-name-pattern'))
       env['NODE_OPTIONS'] += ` ${JSON.stringify(option)}`;
     else execArgv.push(option);
-    env['WHOOSH_TEST_PARENT'] = String(own.pid);
+    if (parseFloat(own.versions.node) >= 22) env['WHOOSH_TEST_PARENT'] = String(own.pid);
   } else if (env['WHOOSH_TEST_PARENT'] === String(own.ppid) && env['NODE_TEST_CONTEXT'] && script) {
     delete env['WHOOSH_TEST_PARENT'];
-    // A suite without a chosen test can still start a server, and its hook that stops the server never runs. So such a file is not loaded.
+    // Since Node 22, a suite without a chosen test can start a server, and the hook that stops it never runs. So such a file is not loaded.
     const text = fs.readFileSync(script, 'utf8');
     const isWritten = (part: string) => part.split(/[^A-Za-z]+/).every((word) => text.includes(word));
     if (!parts.some(isWritten)) own.exit(0);
