@@ -36,6 +36,8 @@ export interface ChoiceRequest {
   readonly optionsFor: (plan: EnvironmentPlan) => Promise<RunOptions>;
 }
 
+/** Without its server, each test can wait for a connection. So a translation with servers runs first, and the guess gets twice its time and this. */
+const GUESS_EXTRA_MS = 30_000;
 const NO_RUN = { outcomes: new Map(), texts: new Map(), missing: [], failedSteps: [] };
 
 /** Applies the stored choice, and runs nothing. Without one, the guess stands in. */
@@ -55,10 +57,15 @@ export async function choosePlan(
   if (plain.reason !== 'undecided') return { rules: withChoice(rules, plain) };
   if (!decidesAnew && stored?.digest === digest && (stored.only_for ?? commit) === commit)
     return { rules: withChoice(rules, stored.choice) };
-  const first = await tryPlan(await optionsFor(guess), commit, 'on the base, as guessed');
-  const second = mayMissTests(candidates, first.score)
-    ? await tryPlan(await optionsFor(translation), commit, 'on the base, as in the workflow')
-    : undefined;
+  const tryTranslation = async () =>
+    await tryPlan(await optionsFor(translation), commit, 'on the base, as in the workflow');
+  const startMs = performance.now();
+  const early = translation.services.length > guess.services.length ? await tryTranslation() : undefined;
+  const timeoutMs = early?.score.passed
+    ? 2 * Math.ceil(performance.now() - startMs) + GUESS_EXTRA_MS
+    : Infinity;
+  const first = await tryPlan(await optionsFor(guess), commit, 'on the base, as guessed', timeoutMs);
+  const second = early ?? (mayMissTests(candidates, first.score) ? await tryTranslation() : undefined);
   const { choice, isFinal } = chooseByRuns(first.score, second?.score, stored?.choice);
   // A base that stays broken for several commits must not make its fallback final.
   const isStillBroken = stored?.only_for != null && choice.reason === 'translation_fails';
@@ -74,15 +81,17 @@ async function lookUp({ candidates }: CommitRules, choices: PlanChoices) {
 }
 
 /** The outcomes are stored, so that the first change need not repeat them on its base. */
-async function tryPlan(options: RunOptions, commit: string, label: string) {
+async function tryPlan(options: RunOptions, commit: string, label: string, timeoutMs: number = Infinity) {
   const { plan, repository } = options;
   const { checks } = plan;
   if (checks.every(({ isLinter }) => isLinter)) return { score: scoreRun([], NO_RUN, []) };
   await using resources = new AsyncDisposableStack();
   const folder = resources.adopt(join(options.folder, 'choice'), (path) => deleteFolder(path));
   const environment = resources.use(createEnvironment(options));
-  const run = await runChecksAlone({ ...options, folder, environment }, { commit, checks, label });
+  const run = await runChecksAlone({ ...options, folder, environment }, { commit, checks, label, timeoutMs });
   options.signal.throwIfAborted();
-  if (run.missing.length === 0) await new StoredResults(options).store(commit, run.outcomes, false);
+  const hasEnded = run.outcomes.values().every(({ exitCode }) => exitCode !== null);
+  if (run.missing.length === 0 && hasEnded)
+    await new StoredResults(options).store(commit, run.outcomes, false);
   return { run, score: scoreRun(checks, run, listUncovered(plan, await repository.paths(commit), run)) };
 }

@@ -37,7 +37,10 @@ export function scoreRun(checks: readonly Check[], run: Tried, uncovered: readon
     isBlocked: results.some(isUndecided),
     hasSkipped,
     uncovered: uncovered.length,
-    finding: beginningOf(finding, planChoices.PLAN_ITEM_CHARACTERS_MAX),
+    finding:
+      finding.length > planChoices.PLAN_ITEM_CHARACTERS_MAX
+        ? `${beginningOf(finding, planChoices.PLAN_ITEM_CHARACTERS_MAX - 1)}…`
+        : beginningOf(finding, planChoices.PLAN_ITEM_CHARACTERS_MAX),
   };
 }
 
