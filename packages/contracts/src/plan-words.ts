@@ -54,3 +54,13 @@ export function planText(plan: PlanView): string {
     ]),
   ].join('\n');
 }
+
+/** Names the checks of a repository that has just been added. Returns undefined when it has none. */
+export function firstChecksText(
+  guessed: readonly string[],
+  plan: PlanView | null | undefined,
+): string | undefined {
+  if (plan?.reason === 'undecided')
+    return 'Checks: the first run chooses between the guessed ones and those of the workflow';
+  return guessed.length === 0 ? undefined : `Checks: ${guessed.join(', ')}`;
+}

@@ -16,7 +16,7 @@ export const LEFT_OUT_REASONS = {
   overridden: '`.whoosh.yaml` decides this',
   condition: 'it does not run for a change',
   optional: 'its failure does not count in CI',
-  repeated: 'the same tests run already',
+  repeated: 'WHOOSH runs each test command once, with the servers and variables of one job',
   matrix: 'WHOOSH takes one entry of a matrix',
   no_tests: 'WHOOSH finds no tests in it that it can run',
   after_tests: 'it comes after the tests',

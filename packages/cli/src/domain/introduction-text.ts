@@ -1,6 +1,6 @@
 /** What `whoosh repos add` says before and after it adds repositories. */
 import type { organisations } from '@whoosh/contracts';
-import { planText } from '@whoosh/contracts/plan-words';
+import { firstChecksText, planText } from '@whoosh/contracts/plan-words';
 import { count } from './words.ts';
 
 export function previewText(items: readonly organisations.Match[]): string {
@@ -30,9 +30,9 @@ export function labelsText(labels: readonly string[]): string {
   return `WHOOSH creates these labels where they are missing: ${labels.join(', ')}.`;
 }
 
-export function checksText({ checks, problem }: organisations.Introduction): string {
+export function checksText({ checks, plan, problem }: organisations.Introduction): string {
   if (problem !== null) return `Nothing is recognised: ${problem}`;
-  return checks.length === 0 ? 'It has no checks that WHOOSH knows.' : `Checks: ${checks.join(', ')}`;
+  return firstChecksText(checks, plan) ?? 'It has no checks that WHOOSH knows.';
 }
 
 export function introductionText(name: string, found: organisations.Introduction): string {
@@ -51,7 +51,7 @@ export function introductionText(name: string, found: organisations.Introduction
       : [
           plan?.reason === 'not_isolated'
             ? `\`whoosh repos setup ${name}\` tries the guessed steps, and proposes those of the workflow as a .whoosh.yaml.`
-            : checks.length > 0
+            : checks.length > 0 || hasWorkflow
               ? next
               : 'Name them in .whoosh.yaml, such as `checks: [make test]`.',
         ]),

@@ -123,11 +123,10 @@ export function sharedLibraries(packages: readonly string[]): string[] {
 }
 
 /** The machines of CI have these programs, so no workflow installs them. A script may need one only under a condition. */
-export function usualProgram(name: string): ToolNeed | undefined {
-  const spec =
-    /^(?:jq|curl|wget|zip|unzip|rsync|file|openssl|zstd|bzip2|xz|shellcheck|sqlite(?=3$))(?=3?$)/.exec(
-      name,
-    )?.[0];
+export function usualProgram(name: string): (ToolNeed & { readonly isOptional: true }) | undefined {
+  const spec = /^(?:curl|wget|zip|unzip|rsync|file|openssl|zstd|bzip2|xz|sqlite(?=3$))(?=3?$)/.exec(
+    name,
+  )?.[0];
   return spec === undefined ? undefined : { ...program(spec, name), isOptional: true };
 }
 

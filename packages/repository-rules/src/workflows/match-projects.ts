@@ -8,8 +8,9 @@ import { pathInRepository } from './read/paths.ts';
 import { reachCommands, type ReachedCommand, splitStatements } from './read/statements.ts';
 import { type JobLine, type RepositoryView } from './translate/job.ts';
 import { findObstacle } from './translate/roles.ts';
-import { findUntestedParts } from './untested-parts.ts';
+import { findUntestedParts, type UntestedParts } from './untested-parts.ts';
 
+type RemainingProject = FoundProject & Pick<UntestedParts, 'unrun'>;
 type Place = Omit<CheckedProject, 'checks'>;
 
 /** The last runners of a check show what it tests. Without any, its other commands do, and then the installs of its job. */
@@ -51,7 +52,7 @@ export function remainingProjects(
   projects: readonly FoundProject[],
   jobs: readonly ChosenJob[],
   view: RepositoryView,
-): FoundProject[] {
+): RemainingProject[] {
   const nearest = ({ folder, extension }: Place): FoundProject[] =>
     projects
       .filter((it) => it.extension === extension && isWithin(folder, it.folder.name))
@@ -77,7 +78,7 @@ export function remainingProjects(
   const used = [...tested, ...projectsOf(lines.flatMap(({ reached }) => reached))];
   const includes = (some: readonly FoundProject[], project: FoundProject): boolean =>
     some.some((it) => it === project || isMemberOf(it, project));
-  return projects.flatMap((project): FoundProject[] => {
+  return projects.flatMap((project): RemainingProject[] => {
     const { folder, extension } = project;
     const isTested =
       tested.includes(project) ||
@@ -87,14 +88,19 @@ export function remainingProjects(
     const ofJobs = tests
       .filter((it) => it.places.flatMap(nearest).includes(project))
       .map(({ line }) => line.reached);
-    const untested = isTested ? findUntestedParts(project, ofJobs, guessed) : 'most';
-    const parts = untested === 'most' ? undefined : untested;
+    const { paths: parts, unrun } = isTested
+      ? findUntestedParts(project, ofJobs, guessed)
+      : { paths: undefined, unrun: [] };
     const rest = {
       ...project,
+      unrun,
       checks:
         parts?.length === 0 || !canRun
           ? []
-          : project.checks.map((check) => ({ ...check, ...(parts && { paths: parts }) })),
+          : project.checks.map((check) => ({
+              ...check,
+              ...(parts && { name: `${check.name} for the other folders`, paths: parts }),
+            })),
       ...(includes(installed, project) && { install: undefined, setup: [] }),
     };
     const isUsed = includes(used, project);

@@ -65,7 +65,9 @@ function planJobs(
   const projects = findProjects(files);
   const common = commonVariables(jobs);
   const own = planChecks(jobs, common.values);
-  const rest = planProjects(file, files, remainingProjects(projects, jobs, view), view.today, {
+  const remaining = remainingProjects(projects, jobs, view);
+  const unrun = remaining.flatMap((it) => it.unrun);
+  const rest = planProjects(file, files, remaining, view.today, {
     tools: jobs.flatMap(({ tools }) => tools),
     commands: [...own.map(({ line }) => line), ...jobs.flatMap(({ setup }) => setup)].flatMap(
       ({ text, folder, reached }) =>
@@ -117,7 +119,7 @@ function planJobs(
       ...file.env,
     },
     sources: [
-      ...(rest.sources ?? []),
+      ...(rest.sources ?? []).filter(({ stage }) => stage !== 'checks'),
       ...install.flat().map(source('install')),
       ...servers.map(({ name, entry, file: path }): StepSource => ({
         stage: 'services',
@@ -127,12 +129,14 @@ function planJobs(
       ...common.sources,
       ...setup.flat().map(source('setup')),
       ...own.flatMap(({ line, before }) => [...before, line]).map(source('checks')),
+      ...(rest.sources ?? []).filter(({ stage }) => stage === 'checks'),
     ],
     recognised: [
       ...jobs.map(
         (job) =>
           `The job ${pathList([job.job.name])}, from ${pathList([job.job.file])}: WHOOSH checks with ${own.flatMap((it) => (it.job === job ? `\`${it.check.name}\`` : [])).join(', ')}.`,
       ),
+      ...(unrun.length > 0 ? [`These commands leave out tests in ${pathList(unrun)}.`] : []),
       ...rest.recognised,
       ...started.recognised,
     ],

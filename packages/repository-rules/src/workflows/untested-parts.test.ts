@@ -18,8 +18,8 @@ test.each([
   ['go test -race ./...', [], GO],
   ['go test -race ./... -coverpkg ./one', [], GO],
   ['go test $(go list ./...)', [], GO],
-  ['pytest test/unit', [['test/slow/']], PYTHON],
-  ['python -m pytest test/unit/*.py', [['test/slow/']], PYTHON],
+  ['pytest test/unit', [], PYTHON],
+  ['python -m pytest test/unit/*.py', [], PYTHON],
   ['pytest test/unit/test_a.py::test_one', ['all'], PYTHON],
   ['pytest --cov shop test', [], PYTHON],
   ['pytest --ignore test/slow', [], PYTHON],
@@ -31,4 +31,13 @@ test.each([
 ])('beside `%s`, the guessed checks concern %j', (run, paths, files) => {
   const { plan } = translate({ ...files, ...workflow({ test: job([run]) }) });
   expect(plan?.checks.slice(run.split('&&').length).map((check) => check.paths ?? 'all')).toEqual(paths);
+});
+
+test('folders with nothing but tests are named, and get no check of their own', () => {
+  const files = { ...PYTHON, ...empty('test/e2e/test_d.py test/e2e/test_e.py') };
+  const { plan } = translate({ ...files, ...workflow({ test: job(['pytest test/unit/*.py']) }) });
+  expect(plan?.checks).toHaveLength(1);
+  expect(plan?.recognised).toContainEqual(
+    expect.stringMatching(/leave out tests in `test.slow.`.* `test.e2e.`/),
+  );
 });

@@ -12,18 +12,29 @@ const PATTERNS_MAX = 50;
 const OTHER_PATH =
   /^-(?:I|-?(?:ignore|exclude|deselect|source|rootdir|require|cov|coverpkg|\w+IgnorePatterns))$/;
 
+const TEST_FOLDER = /(?:^|\/)(?:tests?|specs?|__tests__)\//;
+/** A team that leaves these tests out of a job has a reason, such as servers that they need. */
+const HEAVY_TEST = /(?:^|[/_])(?:integration|e2e|system|acceptance|functional|browser)(?:_?tests?)?\//;
+
+export interface UntestedParts {
+  /** The changes that need the guessed checks. Undefined stands for all changes, and an empty list for none. */
+  readonly paths: readonly string[] | undefined;
+  /** The folders with nothing but tests that no check runs. */
+  readonly unrun: readonly string[];
+}
+
 /** The commands that one check reaches. */
 type Reached = readonly ReachedCommand[];
 
 /**
- * Returns the patterns of the folders that the guessed checks test, and those of the jobs do not. With `most`, the jobs leave out more than they
- * test, so any change can break a test that they do not run.
+ * Finds the folders that the guessed checks test, and those of the jobs do not. When the jobs leave out more than they test, any change can
+ * break a test that they do not run.
  */
 export function findUntestedParts(
   { folder, extension = '' }: FoundProject,
   ofJobs: readonly Reached[],
   guessed: readonly Reached[],
-): string[] | 'most' {
+): UntestedParts {
   const kind = SOURCE_KINDS.find(({ ending }) => ending.test(extension));
   const sources = folder.paths.filter((path) => kind?.ending.test(path)).map((path) => folder.pathOf(path));
   // No runner collects a helper such as `tests_setup.py`.
@@ -41,7 +52,12 @@ export function findUntestedParts(
     }),
   );
   const count = (files: ReadonlySet<string>): number => tests.filter((path) => files.has(path)).length;
-  return count(rest) > count(tested) || patterns.size > PATTERNS_MAX ? 'most' : [...patterns];
+  const isMost = count(new Set([...rest].filter((path) => !HEAVY_TEST.test(path)))) > count(tested);
+  if (isMost || patterns.size > PATTERNS_MAX) return { paths: undefined, unrun: [] };
+  const { paths = [], unrun = [] } = Object.groupBy(patterns, (it) =>
+    TEST_FOLDER.test(it) ? 'unrun' : 'paths',
+  );
+  return { paths, unrun };
 }
 
 /** A script passes its arguments on to its runner. A runner that gets no path of a test takes all files. */

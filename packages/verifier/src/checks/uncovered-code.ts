@@ -61,14 +61,17 @@ function uncoveredResult([name, paths]: [string, string[]]): work.CheckResult {
 export function listUncovered(
   { projects = [] }: EnvironmentPlan,
   paths: readonly string[],
-  run: CommitRun,
+  run: Pick<CommitRun, 'outcomes' | 'texts'>,
 ): string[] {
   const checked = projects.filter(({ checks }) => checks.length > 0);
   if (checked.length === 0) return [];
   return [...findUncovered({ projects: checked, changed: paths, paths, reported: reportedText(run) }).keys()];
 }
 
-function reportedText({ outcomes, texts }: CommitRun, checks?: ReadonlySet<string>): string {
+function reportedText(
+  { outcomes, texts }: Pick<CommitRun, 'outcomes' | 'texts'>,
+  checks?: ReadonlySet<string>,
+): string {
   return [...outcomes]
     .filter(([{ name }]) => checks?.has(name) ?? true)
     .flatMap(([check, { inFiles }]) => [texts.get(check), ...(inFiles?.names ?? [])])

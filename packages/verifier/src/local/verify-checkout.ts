@@ -78,12 +78,19 @@ export async function verifyCheckout(
 
 /** Returns the text of a `.whoosh.yaml` with the translation of the workflows, or else with the guess. No code of the repository runs. */
 export async function proposeForCheckout(checkout: UserCheckout, options: OpenOptions): Promise<string> {
-  const { candidates, source } = (await openSubject(checkout, options)).rules;
+  const { rules, local } = await openSubject(checkout, options);
+  const { candidates, source, commit } = rules;
   const { guess, translation = guess, leftOut } = candidates;
   const proposed = proposedRulesFile(source, translation, leftOut);
   if (proposed === undefined && translation.checks.some(({ isGuessed }) => isGuessed))
     throw new VerifierError(`The steps do not fit into \`${RULES_FILE}\`. \`whoosh prove\` lists them.`);
-  return proposed ?? source ?? '# WHOOSH has found no steps.\n';
+  if (proposed === undefined) return source ?? '# WHOOSH has found no steps.\n';
+  const uncovered = listUncovered(translation, await local.repository.paths(commit), {
+    outcomes: new Map(),
+    texts: new Map(),
+  });
+  const warning = `# These checks will count for the whole repository, although they may not cover ${pathList(uncovered).replaceAll(/\s/g, ' ')}.\n`;
+  return uncovered.length === 0 ? proposed : proposed + warning;
 }
 
 type OpenOptions = WantedCommits & Parameters<typeof openLocalRepository>[1];

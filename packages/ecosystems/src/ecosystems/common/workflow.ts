@@ -61,7 +61,7 @@ export interface CommandContext {
 export interface CommandTranslation {
   readonly tools?: readonly ToolWish[];
   /** The command needs these packages of Debian, which the machines of CI have without being asked. */
-  readonly systemPackages?: readonly string[];
+  readonly systemPackages?: readonly { readonly name: string; readonly file?: string | undefined }[];
   readonly env?: Texts;
   /** These lines only fetch packages, so their result may be cached. */
   readonly install?: readonly string[];

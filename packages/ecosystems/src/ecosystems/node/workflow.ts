@@ -11,7 +11,16 @@ import { fetchManager } from './package-manager.ts';
 
 /** Matches `npm ci --legacy-peer-deps` and a bare `yarn`, but not `npm install jest`. */
 const INSTALL = /^(?:(?:npm|pnpm|yarn|bun) (?:ci|i|install|clean-install)|yarn(?! -+v))(?: -\S+(?: \d+)?)*$/;
+const MANIFESTS_MAX = 50;
 const GLOBAL_INSTALL = /^npm (?=.*\b(?:i|install)\b)(?=.*(?:-g|--global)\b)/;
+
+/** The scripts of these packages fetch a desktop program or a browser from hosts that a checkout cannot reach. Such tests are left to CI. */
+const SKIPPED_DOWNLOADS = {
+  electron: { ELECTRON_SKIP_BINARY_DOWNLOAD: '1' },
+  puppeteer: { PUPPETEER_SKIP_DOWNLOAD: 'true' },
+  cypress: { CYPRESS_INSTALL_BINARY: '0' },
+  chromedriver: { CHROMEDRIVER_SKIP_DOWNLOAD: 'true' },
+};
 
 export const workflow: WorkflowFacts = {
   extension: '.js',
@@ -74,7 +83,7 @@ function memberScript(manager: string, line: string, folder: Folder): string | u
 /** The scripts of packages can build the sources, so they run in each checkout, as after the guessed install. */
 function translate(
   command: string,
-  { findProject, installed }: CommandContext,
+  { folder, findProject, installed }: CommandContext,
 ): CommandTranslation | undefined {
   // Corepack writes into the shared installation of Node.js. The install of the project fetches its manager.
   if (/^corepack (?:enable|prepare|install|use)|^yarn set version/.test(command)) return {};
@@ -91,5 +100,20 @@ function translate(
     install: [...(hasManager ? [] : steps.slice(0, -1)), skipsScripts ? command : `${command} ${option}`],
     run: skipsScripts ? [] : (project?.setup ?? []).map((line) => (INSTALL.test(line) ? command : line)),
     installsProject: true,
+    env: skipDownloads(folder),
   };
+}
+
+function skipDownloads(folder: Folder): Record<string, string> {
+  const manifests = folder.paths
+    .filter((path) => /^(?:[^/]+\/){0,2}package\.json$/.test(path))
+    .slice(0, MANIFESTS_MAX);
+  const names = manifests.flatMap((path) =>
+    ['dependencies', 'devDependencies'].flatMap((kind) => keysAt(folder.json(path), kind)),
+  );
+  return Object.fromEntries(
+    Object.entries(SKIPPED_DOWNLOADS).flatMap(([name, env]) =>
+      names.includes(name) ? Object.entries(env) : [],
+    ),
+  );
 }

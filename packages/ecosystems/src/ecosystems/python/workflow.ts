@@ -65,13 +65,13 @@ export const workflow: WorkflowFacts = {
     const translation = translate(command, context);
     if (!translation?.installsProject) return translation;
     const lists = ['pyproject.toml', 'Pipfile', ...(command.match(/[\w/-]+\.txt/g) ?? [])];
-    const named = [command, ...lists.map((path) => context.folder.text(path))].join('\n').split(/[^\w-]+/);
-    return {
-      ...translation,
-      systemPackages: Object.entries(HEADERS).flatMap(([name, headers]) =>
-        named.includes(name) ? headers : [],
-      ),
-    };
+    const { folder } = context;
+    const systemPackages = Object.entries(HEADERS).flatMap(([wanted, name]) => {
+      const names = (text: string): boolean => text.split(/[^\w-]+/).includes(wanted);
+      const list = lists.find((path) => names(folder.text(path)));
+      return list !== undefined || names(command) ? { name, file: list && folder.pathOf(list) } : [];
+    });
+    return { ...translation, systemPackages };
   },
 };
 

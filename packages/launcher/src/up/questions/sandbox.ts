@@ -25,12 +25,14 @@ export async function askSandbox(
       draft.set({ [SANDBOX]: 'off' });
     else throw new Error('Repair the sandbox, and repeat this command.');
   }
-  if (home.isSample || dialog === undefined || draft.env[SANDBOX] !== 'on' || draft.env[EGRESS]) return;
-  const reach = await dialog.choose('Agents run in a sandbox. What may they reach?', [
-    { value: 'packages', label: 'package registries only' },
-    { value: 'open', label: 'the public internet', hint: 'for git dependencies and downloaded binaries' },
-  ]);
-  draft.set({ [EGRESS]: reach });
+  if (draft.env[SANDBOX] !== 'on') return;
+  if (!home.isSample && dialog !== undefined && !draft.env[EGRESS]) {
+    const reach = await dialog.choose('Agents run in a sandbox. What may they reach?', [
+      { value: 'packages', label: 'package registries only' },
+      { value: 'open', label: 'the public internet', hint: 'for git dependencies and downloaded binaries' },
+    ]);
+    draft.set({ [EGRESS]: reach });
+  }
   if (draft.env[NETWORKS]) return;
   const networks = (await findRegistryNetworks(addressesOf)).join(',');
   if (networks === '') return;

@@ -33,6 +33,9 @@ const NEEDLESS_ACTION = /cache|artifact|cov(?:erage|eralls|\b)|report|harden-run
 /** One entry of a matrix would run only a part of the tests. */
 const SHARD = / --shard[= ]\d+\/\d+| --(?:splits|group|shard-id|num-shards)[= ]\d+/g;
 
+/** Only the action that restores a cache asks for its folder. */
+const CACHE_FOLDER = /\$\(\w+ (?:store path|cache dir|config get cache\w*)\b.*_ENV\b/;
+
 export interface RepositoryView {
   readonly folderAt: (name: string) => Folder;
   readonly today: string;
@@ -168,6 +171,7 @@ class JobTranslation implements TranslatedJob {
       );
       const missing = findMissing(statement.text + step.folder) ?? used.find((it) => it && it !== 'machine');
       if (missing !== undefined) this.#leave(statement.text, step, missing);
+      else if (CACHE_FOLDER.test(statement.text)) this.#leave(statement.text, step, 'not_needed');
       else if (!shell.absorb(statement) && !this.#addToMachine(statement, step))
         this.#addStatement(statement, shell.line(statement), step);
     }
@@ -210,7 +214,8 @@ class JobTranslation implements TranslatedJob {
     }: CommandTranslation = translation ?? { run: [text] };
     if (tools.length + install.length + run.length === 0) this.#leave(text, step, 'not_needed');
     this.#addTools(tools, step.file);
-    this.#addSystemPackages(translation?.systemPackages ?? [], step.file);
+    for (const { name, file = step.file } of translation?.systemPackages ?? [])
+      this.#addSystemPackages([name], file);
     Object.assign(this.env, env);
     const installs = installsProject ? findLanguage(text)?.extension : undefined;
     for (const each of install) this.#addLine({ ...line, text: each, installs }, step, 'install');

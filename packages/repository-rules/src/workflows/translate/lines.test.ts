@@ -69,8 +69,16 @@ test('a script can probe a port, also on a machine without netcat', async () => 
 test('a recipe gets the usual programs of CI, also after an empty line', () => {
   const Makefile = 'ci:\n\tjq . a.json\n\n\tsqlite3 a.db < a.sql\n  \n\tgo test ./...\n\nother:\n\tzip a\n';
   const { plan } = translate({ Makefile, ...workflow({ test: job(['make ci']) }) });
-  expect(plan?.tools.filter(({ isOptional }) => isOptional).map(({ spec }) => spec)).toEqual([
-    'jq',
-    'sqlite',
-  ]);
+  expect(plan?.tools.map(({ spec }) => spec).toSorted()).toEqual(['go', 'jq', 'make', 'sqlite']);
+});
+
+test('an install neither fetches a desktop program nor asks for the folder of a cache', () => {
+  const { plan } = translate({
+    'package.json': { workspaces: ['apps/*'] },
+    'apps/desk/package.json': { devDependencies: { electron: '38' } },
+    ...workflow({
+      test: job(['echo "DIR=$(npm config get cache)" >> $GITHUB_ENV', 'npm install', 'npx jest']),
+    }),
+  });
+  expect([plan?.env, plan?.checks[0]?.run]).toEqual([{ ELECTRON_SKIP_BINARY_DOWNLOAD: '1' }, 'npx jest']);
 });

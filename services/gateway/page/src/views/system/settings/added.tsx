@@ -1,4 +1,5 @@
 import type { organisations } from '@whoosh/contracts';
+import { firstChecksText } from '@whoosh/contracts/plan-words';
 import { messageOf } from '../../../live/api.ts';
 import type { LiveData } from '../../../live/live-data.ts';
 import { PlanSteps } from './plan-steps.tsx';
@@ -47,15 +48,13 @@ export function AddedList({ added }: { added: readonly Added[] }) {
 function addedText({
   name,
   checks,
+  plan,
   recognised,
   problem,
   is_trial_queued: isQueued,
 }: organisations.Introduction & { name: string }) {
   if (problem !== null) return `Added ${name}. Nothing is recognised: ${problem}`;
-  const found =
-    checks.length === 0
-      ? 'It has no checks that WHOOSH knows. Name them in .whoosh.yaml.'
-      : `Checks: ${checks.join(', ')}.`;
+  const found = `${firstChecksText(checks, plan) ?? 'It has no checks that WHOOSH knows. Name them in .whoosh.yaml'}.`;
   return (
     <>
       Added {name}. {found} {isQueued && 'A run tries them on the default branch.'}
