@@ -10,6 +10,7 @@ const PREFIXED = /^(\S+?|\S+ [\w:.-]+):(?: |\r?$)/;
 export function workspaceToolVariables({ isRepeat }: RunnerRequest, present: Variables): Variables {
   return {
     TURBO_ENV_MODE: present['TURBO_ENV_MODE'] ?? 'loose',
+    TURBO_TELEMETRY_DISABLED: '1',
     ...(isRepeat && { TURBO_FORCE: 'true', NX_SKIP_NX_CACHE: 'true' }),
   };
 }
