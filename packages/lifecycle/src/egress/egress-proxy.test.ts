@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as requestHttp } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { parseNetwork } from '../allowed-addresses/index.ts';
 import { newRegistry, openLog } from '../telemetry/index.ts';
@@ -56,7 +57,14 @@ async function startProxy({
       body: await text(answer),
     };
   };
-  return { port, connectTo, get, registry, [Symbol.asyncDispose]: () => proxy[Symbol.asyncDispose]() };
+  return {
+    port,
+    connectTo,
+    get,
+    accept: proxy.accept.bind(proxy),
+    registry,
+    [Symbol.asyncDispose]: () => proxy[Symbol.asyncDispose](),
+  };
 }
 
 /** Returns what it received. */
@@ -223,3 +231,24 @@ test.for([
     expect(await proxy.get(`http://${server.authority}/`)).toMatchObject({ status });
   },
 );
+
+test('a slow client gets the whole answer of a host that has closed its connection', async () => {
+  const body = 'x'.repeat(10_000);
+  await using server = createTcpServer((socket) => socket.end(body)).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const authority = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await using proxy = await startProxy({ allow: authority });
+  let received = '';
+  // Unlike a socket, this stream has no buffer in the kernel that would take the answer at once.
+  const client = new Duplex({
+    read: () => undefined,
+    write(chunk: Buffer, _, done) {
+      received += String(chunk);
+      setTimeout(done, 100);
+    },
+  });
+  proxy.accept(client as Socket);
+  client.push(`CONNECT ${authority} HTTP/1.1\r\nhost: ${authority}\r\n\r\n`);
+  await new Promise((resolve) => client.on('close', resolve));
+  expect(received.split('\r\n\r\n')[1]).toHaveLength(body.length);
+});

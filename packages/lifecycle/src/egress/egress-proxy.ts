@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
-import { type Duplex } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
+import { type Duplex, finished } from 'node:stream';
 import { type AddressPolicy, allowedTarget } from '../allowed-addresses/index.ts';
 import { type Log } from '../telemetry/index.ts';
 import { agentName, isInstallService } from './agent-name.ts';
 import { ConnectionSlots } from './connection-slots.ts';
+import { IDLE_MS_MAX } from './domain/connection-limits.ts';
 import { decideEgress, type EgressRules } from './domain/egress-rules.ts';
 import { type RefusedHost, RefusedHosts } from './domain/refused-hosts.ts';
 import { formatTarget, parseAuthority, parseHttpUrl, type Target } from './domain/target.ts';
@@ -89,10 +89,7 @@ export class EgressProxy implements AsyncDisposable {
       if (client.destroyed) return void upstream.destroy();
       client.write('HTTP/1.1 200 Connection Established\r\n\r\n');
       if (head.length > 0) upstream.write(head);
-      await Promise.all([pipeline(client, upstream), pipeline(upstream, client)]).catch(() => {
-        client.destroy();
-        upstream.destroy();
-      });
+      joinStreams(client, upstream);
     } catch (cause) {
       const { status, message } = refusalOf(cause, request.url ?? '');
       // Several programs show only the status line, so it has the reason.
@@ -180,6 +177,20 @@ export class EgressProxy implements AsyncDisposable {
       throw refusal;
     }
   }
+}
+
+/** When the host has closed its connection, a slow client still gets the rest of the answer. `pipeline` would drop it. */
+function joinStreams(client: Duplex, upstream: Socket): void {
+  client
+    .on('close', () => upstream.destroy())
+    .pipe(upstream)
+    .pipe(client);
+  upstream.on('close', () => {
+    if (!upstream.readableEnded) return void client.destroy();
+    finished(client.resume(), { readable: false, signal: AbortSignal.timeout(IDLE_MS_MAX) }, () =>
+      client.destroy(),
+    );
+  });
 }
 
 function addressOf({
