@@ -75,7 +75,7 @@ test('a recipe gets the usual programs of CI, also after an empty line', () => {
 test('an install neither fetches a desktop program nor asks for the folder of a cache', () => {
   const { plan } = translate({
     'package.json': { workspaces: ['apps/*'] },
-    'apps/desk/package.json': { devDependencies: { electron: '38' } },
+    'apps/desktop/package.json': { devDependencies: { electron: '38' } },
     ...workflow({
       test: job(['echo "DIR=$(npm config get cache)" >> $GITHUB_ENV', 'npm install', 'npx jest']),
     }),

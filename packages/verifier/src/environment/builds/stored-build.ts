@@ -1,5 +1,5 @@
 /** An entry of the build cache is a folder with one tar file and a manifest. */
-import { createReadStream } from 'node:fs';
+import { appendFile, createReadStream } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
@@ -54,7 +54,7 @@ export async function packBuild(
       [checksum, bytes] = [crc32(chunk, checksum), bytes + chunk.length];
       if (bytes > ARCHIVE_BYTES_MAX)
         done(new Error(`The build cache has more than ${ARCHIVE_BYTES_MAX} bytes.`));
-      else file.writeFile(chunk).then(() => done(), done);
+      else appendFile(file.fd, chunk, done);
     },
   });
   // Only this format keeps the fractions of a second, by which build tools order their files.
