@@ -93,7 +93,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
     hasConflict = (await workspace.countBackground()) < backgroundCount;
   }
   const missing = [...absent, ...failedSteps.map(describeStepWithOutput)];
-  if (missing.length === 0) await workspace.saveBuilds();
+  if (outcomes.size > 0) await workspace.saveBuilds();
   const run: CommitRun = {
     steps,
     failedSteps,
