@@ -8,7 +8,6 @@ import { type TooledCheckout } from '../tooled-checkout.ts';
 import { type BuildUse, type EnvironmentOptions } from '../types.ts';
 import { type BuildPlace, packBuild, readBuild, unpackBuild, writeBuild } from './stored-build.ts';
 
-const FIRST_BUILD_WAIT_MS = 10 * 60_000;
 const PRUNE_TIMEOUT_MS = 2 * 60_000;
 
 interface Parts {
@@ -82,10 +81,10 @@ export class BuildCache {
 
   async restore(): Promise<void> {
     const { facts, entry, waits } = this.#parts;
-    const { signal, log, isolation } = this.#options;
+    const { signal, log, isolation, timeoutMs } = this.#options;
     // Runs that compile the same at the same time only slow each other.
     if (waits && (await readBuild(entry.folder)) === undefined) {
-      const limit = AbortSignal.any([signal, AbortSignal.timeout(FIRST_BUILD_WAIT_MS)]);
+      const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
       await using _ended = await entry.lock(limit).catch(() => undefined);
       signal.throwIfAborted();
     }
