@@ -133,5 +133,5 @@ export function usualProgram(name: string): (ToolNeed & { readonly isOptional: t
 const PORT_PROBE =
   '[[ $* =~ (^|\\ )-[a-z]*z ]] || exit 127; set -- $(echo " $*" | sed -E "s/ -[a-z]*w ?[0-9]+| -[a-z46]+//g"); : 2>/dev/null <"/dev/tcp/$1/$2"';
 
-/** Scripts wait for a port with `nc -z`, and for ever where netcat is missing. conda-forge has none, so this line writes that one function. */
+/** Scripts wait for a port with `nc -z`, and for ever where netcat is missing. So this line writes that one function. */
 export const PROVIDE_PORT_PROBE = String.raw`{ command -v nc >/dev/null || { mkdir -p ~/.local/bin && printf '%s\n' '#!/usr/bin/env bash' '${PORT_PROBE}' > ~/.local/bin/nc && chmod +x ~/.local/bin/nc; }; }`;
