@@ -12,8 +12,8 @@ export const buildCache: BuildCacheFacts = {
   prune: [
     'find . -mindepth 1 -maxdepth 1 ! -name deps ! -name build ! -name .fingerprint -exec rm -rf {} +',
     // Another workspace of the repository can use the same folder. Without its fingerprint, such a crate is built again.
-String.raw`grep -LsF "$CARGO_HOME/" deps/*.d build/*/*.d | sed 's/.*-//; s/\.d$//' | while read -r hash; do rm -rf .fingerprint/*-"$hash"; done`,
-'cd ../..',
+    String.raw`grep -LsF "$CARGO_HOME/" deps/*.d build/*/*.d | sed 's/.*-//; s/\.d$//' | while read -r hash; do rm -rf .fingerprint/*-"$hash"; done`,
+    'cd ../..',
     `cargo clean --offline --target-dir target $(${OWN_CRATES})`,
   ].join(' && '),
 };
