@@ -86,7 +86,7 @@ export const CHECK_CAUSES = {
   docker: {
     scope: 'no_check',
     reason: 'tests need Docker, which WHOOSH does not give them',
-    nextStep: 'These tests are left to CI, so wait for its result.',
+    nextStep: 'Let a CI run these tests, or run them yourself before the merge.',
   },
   uncovered: {
     scope: 'no_check',

@@ -61,7 +61,7 @@ test("only the file's own install keeps the secrets, and a proposal warns of the
   expect(proposedRulesFile(source, translate(source))).toContain('gets the secrets NPM_TOKEN');
 });
 
-test('tests that are left to CI are named without a translation, and a long list keeps the limits', () => {
+test('tests that need Docker are named without a translation, and a long list keeps the limits', () => {
   const plan = planOf(NPM_PROJECT);
   const leftOut: LeftOut[] = [
     ...Array.from({ length: 200 }, (): LeftOut => ({ text: 'x'.repeat(900), file: CI, reason: 'action' })),
@@ -72,7 +72,7 @@ test('tests that are left to CI are named without a translation, and a long list
     candidates: { guess: plan, translation: undefined, leftOut },
     choice: { uses: 'guess', reason: 'no_translation' },
   } as const;
-  expect(planWarnings(chosen)).toEqual([`What needs Docker is left to CI: \`job e2e\` in \`${CI}\`.`]);
+  expect(planWarnings(chosen)).toEqual([`WHOOSH does not run what needs Docker: \`job e2e\` in \`${CI}\`.`]);
   const shown = planChoices.PlanView.parse(planView(chosen)).left_out;
   expect([shown[0]?.text, shown.at(-1)?.text]).toEqual(['job e2e', '… and 102 more']);
 });

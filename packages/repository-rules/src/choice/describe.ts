@@ -64,9 +64,9 @@ export function planView(chosen: ChosenPlan): planChoices.PlanView {
   };
 }
 
-/** Returns what limits the results of the checks, for a place that people see at once. */
+/** Returns what limits the results of the checks, for a place that people see at once. A workflow does not show that any CI runs it. */
 export function planWarnings(chosen: ChosenPlan): string[] {
-  const toCi = (
+  const notRun = (
     [
       ['docker', 'Docker'],
       ['browser', 'a browser'],
@@ -78,9 +78,9 @@ export function planWarnings(chosen: ChosenPlan): string[] {
     const more = names.length > NAMES_PER_LINE ? ` and ${names.length - NAMES_PER_LINE} more` : '';
     return items.length === 0
       ? []
-      : `What needs ${need} is left to CI: ${codeList(names.slice(0, NAMES_PER_LINE))}${more} in ${files}.`;
+      : `WHOOSH does not run what needs ${need}: ${codeList(names.slice(0, NAMES_PER_LINE))}${more} in ${files}.`;
   });
-  return [...(chosen.choice.reason === 'translation_fails' ? [describeChoice(chosen)] : []), ...toCi];
+  return [...(chosen.choice.reason === 'translation_fails' ? [describeChoice(chosen)] : []), ...notRun];
 }
 
 /** Returns lines of Markdown for the folded part of a pull request. */
