@@ -44,11 +44,18 @@ function declared(stage: Stage, steps: readonly (string | { readonly run: string
   return steps.map((step) => ({ stage, text: typeof step === 'string' ? step : step.run, file: RULES_FILE }));
 }
 
+/** Consecutive steps from one file become one line. */
 function guessed(
   stage: Stage,
-  { folder, evidence }: FoundProject,
+  { folder, evidence, stepFiles }: FoundProject,
   steps: readonly string[] = [],
-  file: string = folder.pathOf(evidence),
+  usual: string = folder.pathOf(evidence),
 ): StepSource[] {
-  return steps.length === 0 ? [] : [{ stage, text: inFolder(folder, steps.join(' && ')), file }];
+  const lines: { file: string; commands: string[] }[] = [];
+  for (const step of steps) {
+    const [file, last] = [stepFiles?.[step] ?? usual, lines.at(-1)];
+    if (last?.file === file) last.commands.push(step);
+    else lines.push({ file, commands: [step] });
+  }
+  return lines.map(({ file, commands }) => ({ stage, text: inFolder(folder, commands.join(' && ')), file }));
 }

@@ -272,3 +272,15 @@ test('the members of a pnpm workspace come from its own file', () => {
   };
   expect(planOf(files).projects).toMatchObject([{ members: ['apps/*'] }]);
 });
+
+test.each<Files>([
+  { 'setup.py': '' },
+  { 'pyproject.toml': '[project]', 'uv.lock': '' },
+  { 'pyproject.toml': '[tool.poetry]', 'poetry.lock': '' },
+])('beside %j, the packages of tox.ini are shown with that file', (files) => {
+  const { sources = [] } = planOf({ ...files, 'tox.ini': '[testenv]\ndeps = mock', 'test_a.py': '' });
+  expect(sources.filter(({ stage }) => stage === 'install')).toMatchObject([
+    { file: Object.keys(files).at(-1), text: expect.not.stringContaining('mock') },
+    { file: 'tox.ini', text: expect.stringMatching(/ mock pytest$/) },
+  ]);
+});

@@ -22,6 +22,8 @@ export interface Project {
   readonly toolsOfOwnInstall?: readonly ToolNeed[];
   /** Fetches only dependencies, because its result is copied into checkouts with other sources. */
   readonly install?: { readonly steps: readonly string[]; readonly key: readonly string[] } | undefined;
+  /** The files behind the steps that do not come from the evidence, by command and from the root of the repository. */
+  readonly stepFiles?: Readonly<Record<string, string>>;
   /** The rest of the installation, which depends on the sources. */
   readonly setup?: readonly string[];
   /** Matches a `setup` of the repository that installs or configures this project itself. */

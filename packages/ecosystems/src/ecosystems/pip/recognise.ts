@@ -4,6 +4,7 @@ import { quote } from '../common/shell.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { CREATE_VENV, PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from '../python/project.ts';
 import {
+  filesOfSteps,
   filesOfTests,
   forTests,
   installSteps,
@@ -67,6 +68,7 @@ export const pipRecogniser: Recogniser = {
           : ['pyproject.toml', 'setup.py', 'setup.cfg', '*constraints*.txt', ...new Set([...all, ...files])],
       },
       setup: isPackage ? [`${PIP} -e .`] : [],
+      stepFiles: filesOfSteps(folder, steps),
       lintLine: pythonLintLine(folder, lint, [
         ...files.map((file) => folder.text(file)),
         ...listedPackages(folder, extras, groups),

@@ -3,6 +3,7 @@ import { anyVersion, type Program } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { CREATE_VENV, PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from '../python/project.ts';
 import {
+  filesOfSteps,
   filesOfTests,
   forTests,
   installSteps,
@@ -51,6 +52,7 @@ export const poetryRecogniser: Recogniser = {
         steps: [CREATE_VENV, `VIRTUAL_ENV="$PWD/.venv" ${install} --no-root --no-directory`, ...more],
         key: ['poetry.lock', 'pyproject.toml', 'poetry.toml', ...files],
       },
+      stepFiles: filesOfSteps(folder, more),
       lintLine: pythonLintLine(folder, lint, [
         ...listedPackages(folder, extras, groups),
         ...ofGroups,

@@ -3,6 +3,8 @@ import { keysAt, textsAt, valueAt } from '../common/parsed-data.ts';
 import { type Folder } from '../common/project.ts';
 import { quote } from '../common/shell.ts';
 
+type FileList = readonly [file: string, entries: readonly string[]];
+
 export const REQUIREMENTS =
   /^((tests?|testing)\/((unit|integration)\/)?)?([\w-]*requirements[\w.-]*|requirements\/[\w.-]+)\.(txt|in)$/;
 const IN_TEST_FOLDER = /^(tests?|testing)\//;
@@ -67,19 +69,31 @@ export function filesOfTests(folder: Folder): string[] {
 
 /** The packages in the settings of tox, Hatch, PDM and setuptools. Entries that hold only for some environments are left out. */
 export function packagesOfTests(folder: Folder): string[] {
-  const tool = valueAt(folder.toml('pyproject.toml'), 'tool');
-  const pdm = valueAt(tool, 'pdm', 'dev-dependencies');
+  return [...new Set(findTestPackages(folder).map(({ name }) => name))].slice(0, PACKAGES_MAX);
+}
+
+/** @param steps end with the command that installs `packagesOfTests` */
+export function filesOfSteps(folder: Folder, steps: readonly string[]): Record<string, string> {
+  const files = new Set(findTestPackages(folder).map(({ file }) => folder.pathOf(file)));
+  return files.size === 0 ? {} : { [steps.at(-1) ?? '']: [...files].join(', ') };
+}
+
+function findTestPackages(folder: Folder): { name: string; file: string }[] {
+  const pdm = valueAt(folder.toml('pyproject.toml'), 'tool', 'pdm', 'dev-dependencies');
   const inCode = /\btests_require\s*=\s*[[(]((?:\s*(?:"[^"]*"|'[^']*'|#.*\n),?)*)/.exec(
     folder.text('setup.py'),
   )?.[1];
-  const all = [
-    ...toxList(folder, 'deps'),
-    ...['dependencies', 'extra-dependencies'].flatMap((key) => hatchList(folder, key)),
-    ...forTests(keysAt(pdm)).flatMap((group) => textsAt(pdm, group)),
-    ...iniList(folder.text('setup.cfg'), 'options', 'tests_require'),
-    ...[...(inCode ?? '').matchAll(/#.*|(["'])(.*?)\1/g)].flatMap((match) => match[2] ?? []),
+  const hatchFile = valueAt(folder.toml('hatch.toml'), 'envs') ? 'hatch.toml' : 'pyproject.toml';
+  const lists: FileList[] = [
+    ...toxLists(folder, 'deps'),
+    [hatchFile, ['dependencies', 'extra-dependencies'].flatMap((key) => hatchList(folder, key))],
+    ['pyproject.toml', forTests(keysAt(pdm)).flatMap((group) => textsAt(pdm, group))],
+    ['setup.cfg', iniList(folder.text('setup.cfg'), 'options', 'tests_require')],
+    ['setup.py', [...(inCode ?? '').matchAll(/#.*|(["'])(.*?)\1/g)].flatMap((match) => match[2] ?? [])],
   ];
-  return [...new Set(all.filter((it) => PACKAGE.test(it)))].slice(0, PACKAGES_MAX);
+  return lists.flatMap(([file, names]) =>
+    names.filter((it) => PACKAGE.test(it)).map((name) => ({ name, file })),
+  );
 }
 
 /** Each file has its own command, because hashes in one file would be demanded of all. */
@@ -108,10 +122,14 @@ export function listedPackages(
 }
 
 function toxList(folder: Folder, key: string): string[] {
-  const tables = [folder.toml('tox.toml'), valueAt(folder.toml('pyproject.toml'), 'tool', 'tox')];
+  return toxLists(folder, key).flatMap(([, entries]) => entries);
+}
+
+function toxLists(folder: Folder, key: string): FileList[] {
   return [
-    ...iniList(folder.text('tox.ini'), 'testenv', key),
-    ...tables.flatMap((table) => textsAt(table, 'env_run_base', key)),
+    ['tox.ini', iniList(folder.text('tox.ini'), 'testenv', key)],
+    ['tox.toml', textsAt(folder.toml('tox.toml'), 'env_run_base', key)],
+    ['pyproject.toml', textsAt(folder.toml('pyproject.toml'), 'tool', 'tox', 'env_run_base', key)],
   ];
 }
 

@@ -3,6 +3,7 @@ import { type Program, versionInRange } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from '../python/project.ts';
 import {
+  filesOfSteps,
   filesOfTests,
   installSteps,
   listedPackages,
@@ -43,6 +44,7 @@ export const uvRecogniser: Recogniser = {
         steps: [`${sync} --no-install-local`, ...more],
         key: ['uv.lock', 'pyproject.toml', 'uv.toml', ...files],
       },
+      stepFiles: filesOfSteps(folder, more),
       setup: [`${sync} --inexact`],
       // uv installs the group `dev` by default.
       lintLine: pythonLintLine(folder, lint, [
