@@ -1,5 +1,5 @@
 /** What `whoosh repos add` says before and after it adds repositories. */
-import type { organisations } from '@whoosh/contracts';
+import type { organisations, planChoices } from '@whoosh/contracts';
 import { firstChecksText, planText } from '@whoosh/contracts/plan-words';
 import { count } from './words.ts';
 
@@ -44,7 +44,7 @@ export function introductionText(name: string, found: organisations.Introduction
   return [
     ...(labels.length === 0 ? [] : [labelsText(labels)]),
     ...(recognised.length === 0 ? [] : ['Recognised:', ...recognised.map((line) => `  ${line}`)]),
-    ...(plan && (hasWorkflow || plan.sources.length + plan.left_out.length > 0) ? [planText(plan)] : []),
+    ...(plan ? shortPlan(name, plan) : []),
     checksText(found),
     ...(problem !== null
       ? []
@@ -56,4 +56,13 @@ export function introductionText(name: string, found: organisations.Introduction
               : 'Name them in .whoosh.yaml, such as `checks: [make test]`.',
         ]),
   ].join('\n');
+}
+
+/** Shows one plan, with one line for each step. While the choice is open, that is the workflow's, because the recognised projects stand for the guess. */
+function shortPlan(name: string, plan: planChoices.PlanView): string[] {
+  const shown = plan.reason === 'undecided' && plan.unused_sources.length > 0 ? 'unused_sources' : 'sources';
+  const steps = plan[shown].map((step) => ({ ...step, text: step.text.trim().replace(/\s*\n[^]*/, ' …') }));
+  const text = planText({ ...plan, sources: [], unused_sources: [], left_out: [], [shown]: steps });
+  const rest = `Some parts of the workflows are left out. \`whoosh repos setup ${name}\` lists them with the reasons.`;
+  return [...(steps.length > 0 ? [text] : []), ...(plan.left_out.length > 0 ? [rest] : [])];
 }

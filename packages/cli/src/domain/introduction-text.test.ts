@@ -1,0 +1,43 @@
+import type { organisations, planChoices } from '@whoosh/contracts';
+import { expect, test } from 'vitest';
+import { introductionText } from './introduction-text.ts';
+
+const PLAN: planChoices.PlanView = {
+  uses: 'guess',
+  reason: 'undecided',
+  summary: 'The first run decides.',
+  sources: [{ stage: 'checks', text: 'npm test', file: 'package.json' }],
+  unused_sources: [
+    { stage: 'setup', text: 'mkdir data\ntouch data/a\n', file: 'ci.yml' },
+    { stage: 'checks', text: 'make test', file: 'ci.yml' },
+  ],
+  left_out: [{ text: 'job deploy', file: 'ci.yml', reason: 'publishes', because: 'it publishes' }],
+};
+
+function introduce(plan: planChoices.PlanView): string {
+  const found: organisations.Introduction = {
+    recognised: ['npm, from `package.json`'],
+    checks: ['npm test'],
+    labels: [],
+    plan,
+    problem: null,
+    is_trial_queued: true,
+  };
+  return introductionText('acme/shop', found);
+}
+
+test('an open choice shows the steps of the workflow, and only points to what is left out', () => {
+  expect(introduce(PLAN)).toContain(`  npm, from \`package.json\`
+The first run decides.
+Steps of the workflow:
+  from ci.yml
+    setup     mkdir data …
+    checks    make test
+Some parts of the workflows are left out. \`whoosh repos setup acme/shop\` lists them with the reasons.
+Checks: `);
+});
+
+test('without a sandbox, only the steps in use are shown', () => {
+  const text = introduce({ ...PLAN, reason: 'not_isolated' });
+  expect(text).toContain('Steps in use:\n  from package.json\n    checks    npm test\nSome parts');
+});
