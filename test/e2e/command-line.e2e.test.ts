@@ -246,6 +246,8 @@ test('tries the setup with a secret, exits as its check does, and opens the pull
   });
   const again = await whoosh(['repos', 'setup', REPOSITORY, '--last', '--pull-request', '--json']);
   expect(JSON.parse(again.out)).toMatchObject({ status: 'passed', pull_request: { is_new: false } });
+  const cancelled = await whoosh(['repos', 'setup', REPOSITORY, '--cancel']);
+  expect(cancelled).toMatchObject({ code: 1, errors: expect.stringContaining('has no open setup run') });
 }, 120_000);
 
 test('the doctor needs an administrator', async () => {

@@ -131,6 +131,14 @@ export const startSetup = call('monitor', 'run.start_setup', {
     'Prepares a checkout of the default branch as a task would, and runs its checks, without a model. Returns the open run when the repository has one',
 });
 
+export const cancelSetup = call('monitor', 'run.cancel_setup', {
+  request: z.strictObject({ repository_id: Id }),
+  reply: RunView,
+  errors: ['not_found', 'failed_precondition'],
+  description:
+    'Ends the open setup run of a repository as `failed`, without a report. An install that it has asked for continues, because tasks can share it',
+});
+
 export const AgentSetup = z.object({
   state: z
     .enum(['started', 'running', 'proposed', 'set_up'])

@@ -240,3 +240,20 @@ test('a repository has one open trial of its setup, with the profile that its fi
   const newest = { repository_id: repositoryId, kind: 'setup', limit: 1 } as const;
   expect((await on.environment.bus.call(environments.listRuns, newest)).items).toMatchObject([{ id }]);
 });
+
+test('a cancelled setup run loses its host, takes no late result, and can be started again', async () => {
+  const principal: Principal = { kind: 'user', id: 'ada', role: 'admin' };
+  const cancel = () =>
+    on.environment.bus.call(environments.cancelSetup, { repository_id: repositoryId }, { principal });
+  const { id } = await startSetup();
+  await until(() => deployed.get(id)?.is_wanted);
+  const ended = { id, status: 'failed', reason: 'It was cancelled by ada.' };
+  expect(await cancel()).toMatchObject({ ...ended, report: null });
+  await until(() => deployed.get(id)?.is_wanted === false);
+  const late = { id, outcome: 'passed', reason: null, report: null } as const;
+  expect(
+    await on.environment.bus.call(environments.submitRun, late, { principal: hostOf(id) }),
+  ).toMatchObject(ended);
+  await expect(cancel()).rejects.toThrow('acme/orders has no open setup run.');
+  expect((await startSetup()).id).not.toBe(id);
+});

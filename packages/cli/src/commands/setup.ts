@@ -14,6 +14,7 @@ interface Options {
   readonly pullRequest?: true;
   readonly last?: true;
   readonly agent?: true;
+  readonly cancel?: true;
 }
 
 const EVERY_MS = 2_000;
@@ -25,6 +26,7 @@ export function addSetupCommand(repos: Command, run: Run): void {
       .argument('<owner/name>')
       .option('--pull-request', 'open a pull request with the proposed .whoosh.yaml, without asking')
       .option('--last', 'show the last run instead of starting one')
+      .option('--cancel', 'stop the run that is open')
       .option('--agent', 'instead, let an agent propose a .whoosh.yaml, within the budget of a task')
       .description('install the default branch and run its checks, without a model'),
     setUp,
@@ -35,11 +37,12 @@ async function setUp(context: Context, [fullName]: readonly string[], options: O
   const { rest, terminal, isJson } = context;
   const { id, full_name: repository } = await findRepository(rest, fullName);
   const path = `/api/v1/repositories/${id}`;
+  if (options.cancel) return await cancelRun(context, path, options);
   if (options.agent) return await askAgent(context, path, options);
   const { id: runId } = options.last
     ? await findLastRun(context, path)
     : await rest.send<SetupRun>('POST', `${path}/setup`, {}, randomUUID());
-  const run = await followRun(context, runId);
+  const run = await followRun(context, runId, repository);
   const say = (text: string) => (isJson ? undefined : terminal.write(text));
   if (run.report !== null) say(`${reportText(run.report)}\n`);
   const file = run.report?.proposed_file ?? null;
@@ -73,6 +76,13 @@ async function setUp(context: Context, [fullName]: readonly string[], options: O
   if (run.status !== 'passed') throw new CliError(EXIT.failed, verdictText(run));
 }
 
+async function cancelRun(context: Context, path: string, { agent, pullRequest }: Options): Promise<void> {
+  if (agent ?? pullRequest)
+    throw new CliError(EXIT.usage, '--cancel cannot be used with --agent or --pull-request.');
+  const run = await context.rest.send<SetupRun>('POST', `${path}/setup/cancel`, {});
+  context.print(run, verdictText(run));
+}
+
 async function askAgent(context: Context, path: string, { last }: Options): Promise<void> {
   if (last) throw new CliError(EXIT.usage, '--agent starts new work, so it cannot be used with --last.');
   const answer = await context.rest.send<environments.AgentSetup>(
@@ -92,12 +102,13 @@ async function findLastRun({ rest }: Context, path: string): Promise<environment
   return last;
 }
 
-async function followRun({ rest, terminal, wait }: Context, id: string): Promise<SetupRun> {
+async function followRun({ rest, terminal, wait }: Context, id: string, name: string): Promise<SetupRun> {
   for (let shown = ''; ; await wait(EVERY_MS)) {
     const run = await rest.get<SetupRun>(`/api/v1/runs/${id}`);
     if (run.status === 'passed' || run.status === 'failed') return run;
     const state = run.status === 'running' ? 'installing and running the checks' : 'waiting to start';
     const line = `  … ${state}${run.reason === null ? '' : `. ${run.reason}`}`;
+    if (shown === '') terminal.writeError(`To stop the run, use \`whoosh repos setup ${name} --cancel\`.`);
     if (line !== shown) terminal.writeError(line);
     shown = line;
   }

@@ -17,7 +17,8 @@ export function reportText(report: environments.RunReport): string {
 }
 
 export function verdictText({ status, reason, report }: environments.RunView): string {
-  if (status !== 'passed') return `The setup has failed. ${reason ?? ''}`.trim();
+  const failure = report === null ? 'The run has ended without a result.' : 'The setup has failed.';
+  if (status !== 'passed') return `${failure} ${reason ?? ''}`.trim();
   const checks = report?.checks ?? [];
   if (checks.length === 0) return 'No step has failed, but nothing was tested: the repository has no checks.';
   return checks.every((check) => check.has_no_tests)

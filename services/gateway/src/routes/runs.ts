@@ -14,6 +14,12 @@ export const RUN_ROUTES: readonly Route[] = [
     status: 202,
     message: 'The run has been requested',
   }),
+  callRoute('post', '/api/v1/repositories/{repoID}/setup/cancel', environments.cancelSetup, {
+    ...ofRepository,
+    who: 'admin',
+    operation: 'cancelSetupRun',
+    message: 'The run has ended',
+  }),
   callRoute('post', '/api/v1/repositories/{repoID}/setup/agent', environments.requestAgentSetup, {
     ...ofRepository,
     who: 'service-or-admin',

@@ -52,6 +52,23 @@ export function startSetup(deps: RunCallDeps): HandlerOf<typeof environments.sta
   };
 }
 
+/** The job for runs then removes the agent host. */
+export function cancelSetup(deps: RunCallDeps): HandlerOf<typeof environments.cancelSetup> {
+  const { db, clock } = deps;
+  return async ({ repository_id: id }, context) => {
+    const { fullName } = await repositoryStore.get(db, id);
+    const open = await runStore.newest(db, { repositoryId: id, kind: 'setup', key: '', needsArchive: false });
+    if (open?.endedAt !== null)
+      throw new CallError('failed_precondition', `${fullName} has no open setup run.`);
+    const reason = `It was cancelled by ${context.principal?.id ?? 'an administrator'}.`;
+    await runStore.end(db, open.id, { status: 'failed', reason, report: null }, clock.now());
+    deps.onChanged();
+    const ended = await runStore.find(db, open.id);
+    assert(ended, 'kept for some minutes after its end');
+    return runView(ended);
+  };
+}
+
 export function requestInstall(deps: RunCallDeps): HandlerOf<typeof environments.requestInstall> {
   const { db, archives, secrets, clock } = deps;
   return async ({ key, needs_archive: needsArchive, run_id: awaited }, context) => {

@@ -11,7 +11,7 @@ import { runSummary, runView, type RunWithoutReport } from './domain/run.ts';
 import { getRunWork, revealSecrets, submitRun, writeArchivePart } from './host-calls.ts';
 import { servePlanChoices } from './plan-choices.ts';
 import { reconcileRuns } from './reconcile-runs.ts';
-import { requestInstall, startSetup } from './request-calls.ts';
+import { cancelSetup, requestInstall, startSetup } from './request-calls.ts';
 import * as runStore from './run-store.ts';
 
 export interface RunNeeds {
@@ -36,6 +36,7 @@ export function wireEnvironments(service: Service, needs: RunNeeds): () => void 
   const deps = { ...service, archives, forge, secrets, onEnded, onChanged: () => wake.wake() };
 
   bus.serve(environments.startSetup, startSetup(deps));
+  bus.serve(environments.cancelSetup, cancelSetup(deps));
   bus.serve(environments.requestInstall, requestInstall(deps));
   bus.serve(environments.listRuns, async ({ repository_id: id, ...filter }) => {
     await repositoryStore.get(db, id);

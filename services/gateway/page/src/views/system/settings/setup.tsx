@@ -27,7 +27,7 @@ export function SetupDialog({ api, repository, onClose }: Props) {
   const path = `/api/v1/repositories/${repository.id}`;
   // Undefined until it is loaded, and null when there is none.
   const [run, setRun] = useState<Run | null>();
-  const { isBusy: isStarting, error: startError, run: request } = useRequest();
+  const { isBusy, error: requestError, run: request } = useRequest();
   const [loadError, setLoadError] = useState('');
   const isOpen = run === undefined || run?.status === 'waiting' || run?.status === 'running';
   const runId = run?.id;
@@ -52,16 +52,22 @@ export function SetupDialog({ api, repository, onClose }: Props) {
     };
   }, [api, path, runId, isOpen]);
   const start = () => request(async () => setRun(await api.post<Run>(`${path}/setup`)));
-  const error = startError || loadError;
+  const cancel = () => request(async () => setRun(await api.post<Run>(`${path}/setup/cancel`)));
+  const error = requestError || loadError;
   return (
     <Dialog title={`Setup of ${repository.full_name}`} onClose={onClose} wide>
       <div class="setup" aria-busy={run === undefined && error === ''}>
         <p>
           WHOOSH installs the default branch as it would for a task, and runs its checks. It calls no model.
         </p>
-        <button type="button" class="primary" disabled={isOpen || isStarting} onClick={() => void start()}>
+        <button type="button" class="primary" disabled={isOpen || isBusy} onClick={() => void start()}>
           {run ? 'Run setup again' : 'Run setup'}
-        </button>
+        </button>{' '}
+        {run && isOpen && (
+          <button type="button" disabled={isBusy} onClick={() => void cancel()}>
+            Cancel the run
+          </button>
+        )}
         <ErrorAlert error={error} />
         <p>
           <span role="status">{run && <Verdict run={run} />}</span>{' '}
