@@ -20,7 +20,7 @@ import { expect, onTestFinished, test } from 'vitest';
 const WHOOSH = join(repositoryRoot, 'packages/launcher/src/main.ts');
 const bubblewrap = await findTestBubblewrap();
 const testOf = (name: string, sum: string) =>
-  `require('node:test')('${name}', () => require('node:assert').ok(require('./add.js')${sum}));\n`;
+  `require('node:test')('${name}', () => require('node:assert').ok(require('./add.js')${sum}, 'wrong sum'));\n`;
 const TEST = { 'two.test.js': testOf('adds two', '(1, 2) === 3') };
 const FIX = { 'add.js': 'module.exports = (a, b) => a + b;\n' };
 
@@ -72,10 +72,13 @@ test.runIf(bubblewrap)('a test fails without its fix, and proves the fix in the 
   ]);
   write(FIX);
   const { code, output, errors } = await prove(['--sandbox']);
-  expect(output).toBe(`✓ Checks                     Passed: tests (2 passed)
-✓ Proof                      Fails before and passes now: adds two
-✓ Tests removed or weakened  None found
-`);
+  expect(output.split('\n')).toEqual([
+    '✓ Checks                     Passed: tests (2 passed)',
+    '✓ Proof                      Fails before and passes now: adds two',
+    expect.stringMatching(/^ {29}Without the change: .*wrong sum/),
+    '✓ Tests removed or weakened  None found',
+    '',
+  ]);
   expect(errors).toMatch(/Working tree, compared with main[^]*fails tests on the base/);
   expect([code, runs()]).toEqual([0, []]);
 });

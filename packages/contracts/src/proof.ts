@@ -7,6 +7,7 @@ import { text } from './text.ts';
 export const PROOF_ITEMS_MAX = 50;
 export const PROOF_ITEM_CHARACTERS_MAX = 300;
 export const PROOF_NOTE_CHARACTERS_MAX = 1_000;
+export const PROOF_FAILURE_CHARACTERS_MAX = 200;
 export const SCREENSHOTS_MAX = 10;
 export const SCREENSHOTS_PER_ATTEMPT_MAX = 50;
 /** In Base64, it must fit into one message of NATS. */
@@ -43,6 +44,9 @@ export const Proof = z.object({
   tests: Items.describe(
     'They fail on the base and pass with the change. Files, where the runner names no test',
   ),
+  failure: text(PROOF_FAILURE_CHARACTERS_MAX)
+    .optional()
+    .describe('The error of the first of `tests` on the base, as one line of plain text'),
   weakened: Items.describe('One line of plain text for each test that is removed, skipped or loosened'),
   weakened_reason: text(PROOF_NOTE_CHARACTERS_MAX)
     .optional()

@@ -61,7 +61,12 @@ function judgeTests(found: proof.Proof, style: Style): Verdict {
   const { tests, kind, is_kind_claimed: isClaimed } = found;
   if (found.verdict === 'proven') {
     const label = tests.length > 1 ? 'Fail before and pass now:' : 'Fails before and passes now:';
-    return verdict('success', `${style.strong(label)} ${names(tests, style) || 'a new or changed test'}`);
+    const before = tests.length > 1 ? 'The first one, without the change:' : 'Without the change:';
+    return verdict(
+      'success',
+      `${style.strong(label)} ${names(tests, style) || 'a new or changed test'}`,
+      ...(found.failure === undefined ? [] : [`${before} ${style.name(found.failure)}`]),
+    );
   }
   const exemption = NEEDS_NO_PROOF[kind];
   // An honest fix can end so too, so it is no failure.

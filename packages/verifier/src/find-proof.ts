@@ -33,7 +33,7 @@ export async function runProof(
 }
 
 export function describeProof(
-  { verdict, finding, tests, weakened, notes }: Findings,
+  { verdict, finding, tests, failure, weakened, notes }: Findings,
   kind: Kind,
   facts: ProofFacts & { readonly isRepair: boolean },
 ): proofs.Proof {
@@ -46,6 +46,7 @@ export function describeProof(
     kind: kind.kind,
     is_kind_claimed: kind.is_kind_claimed,
     tests: [...tests],
+    ...(failure !== undefined && { failure }),
     weakened: [...weakened],
     ...(notes.length > 0 && { note: notes.join(' ') }),
   };

@@ -51,6 +51,16 @@ test.each([
 });
 
 test.each([
+  ['go-table', 'abs_test.go:11: wrong for -1'],
+  ['pytest-parameters', 'assert -2 == 2'],
+  ['maven', 'java.lang.AssertionError: expected:<1> but was:<-1>'],
+  ['mocha', 'AssertionError [ERR_ASSERTION]: -1 == 1'],
+  ['ctest', undefined],
+])('%s quotes the failure without the change as %j', (name, failure) => {
+  expect(judge(recorded(name))?.failure).toBe(failure);
+});
+
+test.each([
   ['go-build', 'neg_test.go › TestNeg'],
   ['cargo-module', 'src/neg.rs › negates'],
   ['pytest-import', 'test_neg.py › test_negates'],

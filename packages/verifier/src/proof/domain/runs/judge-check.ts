@@ -22,6 +22,7 @@ import {
   lacksCode,
 } from './failure-causes.ts';
 import { errorsByTest, lacksName } from './missing-names.ts';
+import { quoteFailure } from './quote-failure.ts';
 import { isInFile, isNameOf, passesIn } from './reported-tests.ts';
 
 export interface CheckRuns {
@@ -40,6 +41,8 @@ export type Judgement =
       readonly is: 'proven';
       readonly tests: readonly string[];
       readonly source?: Source;
+      /** The error of the first test. */
+      readonly failure?: string | undefined;
       readonly note?: string;
     }
   /** The tests fail without the change only because they lack a name. */
@@ -164,8 +167,10 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
       'Without the change, some tests do not compile or cannot import what they need.',
     allFresh.length > fresh.length && `Only ${fresh.length} of ${allFresh.length} failures were compared.`,
   ].filter((note) => note !== false);
-  if (tests.length > 0)
-    return { is: 'proven', tests, source, ...(notes.length > 0 && { note: notes.join(' ') }) };
+  if (tests[0] !== undefined) {
+    const failure = quoteFailure(errorOf(tests[0]), head.text);
+    return { is: 'proven', tests, source, failure, ...(notes.length > 0 && { note: notes.join(' ') }) };
+  }
   const whole = own.filter(({ cause }) => cause !== undefined).map(({ name }) => name);
   if (whole.length > 0) return judgeFiles(runs, change, unknown, whole);
   if (leaves.length > 0) return { is: 'new_code', tests: leaves };
@@ -269,7 +274,11 @@ function judgeFiles(
     return unknown('fails without the change, but no new or changed test runs and passes with it.');
   const paths = files.map(({ path }) => path);
   if (!lacksCode(tested.text) && !lacksName(tested.text, change, removed))
-    return { is: 'proven', tests: paths };
+    return {
+      is: 'proven',
+      tests: paths,
+      failure: paths.length === 1 ? quoteFailure(tested.text, head.text) : undefined,
+    };
   return {
     is: 'new_code',
     tests: running.length > 0 ? running.map(({ path, name }) => `${path} › ${name}`) : paths,

@@ -44,9 +44,10 @@ export function judgeRepeats(
     return [...base, ...head].includes('missing') ? 'missing' : 'stable';
   });
   const note = flakyNote(flaky);
-  if (stable.length > 0 && flaky.length > 0 && first.is === 'proven')
-    return { ...first, tests: stable, note: [first.note, note].filter(Boolean).join(' ') };
-  if (stable.length > 0) return { ...first, tests: stable };
+  const kept = { ...first, tests: stable, ...(stable[0] !== first.tests[0] && { failure: undefined }) };
+  if (stable.length > 0 && flaky.length > 0 && kept.is === 'proven')
+    return { ...kept, note: [kept.note, note].filter(Boolean).join(' ') };
+  if (stable.length > 0) return kept;
   if (flaky.length > 0) return { is: 'flaky', note };
   return {
     is: 'unknown',

@@ -11,6 +11,7 @@ export interface Verdict {
   readonly verdict: proofs.Proof['verdict'];
   readonly finding?: proofs.Proof['finding'];
   readonly tests: readonly string[];
+  readonly failure?: string | undefined;
   readonly notes: readonly string[];
 }
 
@@ -33,6 +34,7 @@ export function verdictOf(judgements: readonly Judgement[], change: Change): Ver
     return {
       verdict: 'proven',
       tests: [...new Set(proven.flatMap(({ tests }) => tests))],
+      failure: proven[0]?.failure,
       notes: [...notes],
     };
   }

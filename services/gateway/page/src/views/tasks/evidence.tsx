@@ -190,6 +190,12 @@ function Proof({ proof }: { proof: NonNullable<Found['proof']> }) {
           </li>
         ))}
       </ul>
+      {proof.failure && (
+        <p>
+          {tests.length > 1 ? 'The first one, without the change:' : 'Without the change:'}{' '}
+          <code>{proof.failure}</code>
+        </p>
+      )}
       {needsNone && (
         <p>
           It needs none as a change of the kind “{kind}”{isClaimed && ', which is only the word of the agent'}

@@ -1,4 +1,4 @@
-import { acceptance, environments, planChoices, reproduction, work } from '@whoosh/contracts';
+import { acceptance, environments, planChoices, proof, reproduction, work } from '@whoosh/contracts';
 import { maskSecrets } from '@whoosh/stdx';
 import { type Run } from './run.ts';
 
@@ -32,6 +32,9 @@ export function maskedResult({ reason, report }: Result, secrets: readonly strin
           ...report.breakage,
           failure: mask(report.breakage.failure, reproduction.FAILURE_CHARACTERS_MAX),
         },
+      }),
+      ...(report.proof?.failure && {
+        proof: { ...report.proof, failure: mask(report.proof.failure, proof.PROOF_FAILURE_CHARACTERS_MAX) },
       }),
       ...(report.plan && {
         plan: { ...report.plan, summary: mask(report.plan.summary, planChoices.PLAN_SUMMARY_CHARACTERS_MAX) },

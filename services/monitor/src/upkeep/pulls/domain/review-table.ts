@@ -25,7 +25,11 @@ export function reviewResults(commit: string, report: environments.RunReport): R
   };
   const statuses = Object.entries({
     'whoosh/checks': judgeChecks(report.checks, PLAIN),
-    'whoosh/proof': worstOf(judgeProof(report.proof, PLAIN), removal),
+    // A description is short, and the quoted failure would push the removal out of it.
+    'whoosh/proof': worstOf(
+      judgeProof(report.proof && { ...report.proof, failure: undefined }, PLAIN),
+      removal,
+    ),
   });
   return {
     report: runReport(`Commit ${shortCommit(commit)}`, report),
