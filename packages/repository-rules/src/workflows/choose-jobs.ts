@@ -40,10 +40,12 @@ export function chooseJobs(view: RepositoryView): { jobs: ChosenJob[]; leftOut: 
   for (const candidate of candidates.toSorted((one, other) => rank(one) - rank(other))) {
     const { chosen, dropped } = sortLines(candidate, jobs, view);
     const reason = whyUnused(chosen, candidate.gap, jobs);
-    if (reason === undefined) jobs.push(chosen);
-    leftOut.push(
-      ...(reason === undefined ? [...candidate.leftOut, ...dropped] : [wholeJob(candidate.job, reason)]),
-    );
+    // Two workflows can call the same job, which is then in use.
+    const isUsed = jobs.some(({ job }) => job.file === chosen.job.file && job.name === chosen.job.name);
+    if (reason === undefined) {
+      jobs.push(chosen);
+      leftOut.push(...candidate.leftOut, ...dropped);
+    } else if (reason !== 'repeated' || !isUsed) leftOut.push(wholeJob(candidate.job, reason));
   }
   return { jobs, leftOut };
 }

@@ -183,6 +183,7 @@ describe('safety', () => {
     [[{ run: 'docker push acme/shop', if: "github.ref == 'refs/heads/main'" }], {}],
     [['./scripts/ship.sh'], {}],
     [['make deploy'], {}],
+    [['make release-test'], {}],
     [[{ uses: 'docker/build-push-action@v6', with: { push: true } }], {}],
     [[{ uses: 'pypa/gh-action-pypi-publish@v1' }], {}],
     [[], { environment: { name: 'production' } }],
@@ -199,6 +200,13 @@ describe('safety', () => {
     { uses: 'acme/publish-unit-test-result@v2' },
   ])('%j deploys nothing', (step) => {
     expect(runs(ofSteps([step, 'pytest']))).toEqual(['pytest']);
+  });
+
+  test('a target that tests a release counts by its commands', () => {
+    const of = (recipe: string) =>
+      ofSteps(['make release-test'], { Makefile: `release-test:\n\tpytest\n\t${recipe}\n` });
+    expect(runs(of('ruff check'))).toEqual(['make release-test']);
+    expect(reasons(of('twine upload dist/*'))).toEqual({ 'job test': 'publishes' });
   });
 
   test('what needs a secret is named and left out, unless it has a default', () => {
@@ -238,7 +246,7 @@ describe('safety', () => {
     ['docker compose run --rm web pytest', 'docker'],
     ['make test', 'docker'],
     ['npx playwright test', 'browser'],
-  ])('%s is left to CI', (run, reason) => {
+  ])('%s is left out', (run, reason) => {
     const translation = ofSteps([run], {
       Makefile: 'RUN := docker run\ntest:\n\t@$(RUN) app pytest\n',
     });
@@ -361,4 +369,34 @@ describe('projects', () => {
     const { plan } = ofSteps([{ uses, with: inputs }, run]);
     expect([plan?.tools[0]?.spec, runs({ plan })]).toEqual([expect.stringContaining(spec), [run]]);
   });
+});
+
+test.each([
+  ['mvn -B verify', true],
+  ['./mvnw spotless:check test', true],
+  ['./gradlew check', true],
+  ['./gradlew check -x test', false],
+  ['mvn verify -DskipTests', false],
+  ['mvn spotless:check', false],
+])('whether %s runs tests: %s', (command, isTest) => {
+  const { plan } = ofSteps([command], { 'pom.xml': '' });
+  expect(plan?.checks.map(({ name, isLinter }) => [name, isLinter])).toEqual(
+    isTest ? [[command, undefined]] : undefined,
+  );
+});
+
+test('a wrapper gets its tool, also in a folder that is recognised for another one', () => {
+  const wrapper = { 'gradle/wrapper/gradle-wrapper.properties': 'distributionUrl=gradle-8.10.2-bin.zip' };
+  const { plan } = ofSteps(['./gradlew build'], { 'pom.xml': '', 'build.gradle': '', ...wrapper });
+  expect(plan?.tools.map(({ spec }) => spec)).toContain('gradle=8');
+});
+
+test('a job that two workflows call runs once, and is not named as left out', () => {
+  const caller = { on: 'push', jobs: { tests: { uses: './.github/workflows/test.yml' } } };
+  const translation = translate({
+    '.github/workflows/test.yml': { on: 'workflow_call', jobs: { unit: job(['pytest']) } },
+    '.github/workflows/push.yml': caller,
+    '.github/workflows/pull.yml': { ...caller, on: 'pull_request' },
+  });
+  expect([runs(translation), translation.leftOut]).toEqual([['pytest'], []]);
 });

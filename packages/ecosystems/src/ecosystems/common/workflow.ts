@@ -13,6 +13,8 @@ export interface WorkflowFacts {
   readonly image?: { readonly name: RegExp; readonly program: string };
   /** Matches the beginning of a command that runs tests with a runner that has no folder. */
   readonly tests?: RegExp;
+  /** Matches the beginning of a command that runs tests, although it also counts as a lint command. */
+  readonly testsAndLints?: RegExp;
   /** Matches a command that looks like a run of tests, and runs none. */
   readonly skipsTests?: RegExp;
   /** Matches a command that tests only some members of a workspace. */

@@ -7,7 +7,7 @@ import {
   versionInRange,
 } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
-import { javaLintLine, jdkRange, OPENJDK, wrapperOr } from '../jvm/project.ts';
+import { GRADLE_WRAPPER, gradleVersion, javaLintLine, jdkRange, OPENJDK, wrapperOr } from '../jvm/project.ts';
 import { isListedFolder } from '../common/patterns.ts';
 
 export const GRADLE: Program = {
@@ -19,7 +19,6 @@ export const GRADLE: Program = {
 const SETTINGS = ['settings.gradle', 'settings.gradle.kts'];
 /** These builds hold the plugins of the main build, which compiles them. */
 const PLUGINS = ['buildSrc/**', 'build-logic/**', 'gradle/**'];
-const WRAPPER = 'gradle/wrapper/gradle-wrapper.properties';
 
 export const gradleRecogniser: Recogniser = {
   marker: /^(build|settings)\.gradle(\.kts)?$/,
@@ -37,7 +36,7 @@ export const gradleRecogniser: Recogniser = {
       .filter((path) => gradleRecogniser.reads.test(path))
       .map((path) => folder.text(path))
       .join('\n');
-    const version = /gradle-(\d+\.\d+(?:\.\d+)?)/.exec(folder.text(WRAPPER))?.[1];
+    const version = gradleVersion(folder);
     const toolchain = /(?:JavaLanguageVersion\.of|jvmToolchain)\((\d\d?)\)/.exec(scripts)?.[1];
     const target = /sourceCompatibility *=? *['"]?(?:JavaVersion\.VERSION_)?(?:1[._])?(\d\d?)/.exec(
       scripts,
@@ -53,7 +52,7 @@ export const gradleRecogniser: Recogniser = {
       tools: [
         versionInRange(OPENJDK, range, folder.pathOf(evidence)),
         ...apart,
-        pinnedVersion(GRADLE, version ?? '', folder.pathOf(WRAPPER)) ?? anyVersion(GRADLE),
+        pinnedVersion(GRADLE, version ?? '', folder.pathOf(GRADLE_WRAPPER)) ?? anyVersion(GRADLE),
       ],
       install: {
         steps: [...apart.map(announceJdk), `${command} --quiet dependencies`],

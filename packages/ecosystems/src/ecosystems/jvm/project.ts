@@ -1,3 +1,4 @@
+import { type Folder } from '../common/project.ts';
 import { pinnedVersion, type Program } from '../common/tool-needs.ts';
 
 export const OPENJDK: Program = {
@@ -21,6 +22,12 @@ export const JAVA_LINTER =
 /** A wrapper downloads its tool, often from a host that the machine cannot reach. Then the installed tool runs. */
 export function wrapperOr(wrapper: string, tool: string): string {
   return `"$(./${wrapper} --version >/dev/null 2>&1 && echo ./${wrapper} || echo ${tool})"`;
+}
+
+export const GRADLE_WRAPPER = 'gradle/wrapper/gradle-wrapper.properties';
+
+export function gradleVersion(folder: Folder): string | undefined {
+  return /gradle-(\d+\.\d+(?:\.\d+)?)/.exec(folder.text(GRADLE_WRAPPER))?.[1];
 }
 
 /** The versions of the JDK that can compile for this version of Java, in the syntax of npm. */

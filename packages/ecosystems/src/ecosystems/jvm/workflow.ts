@@ -1,5 +1,5 @@
 import { setupAction, type WorkflowFacts } from '../common/workflow.ts';
-import { wrapperOr } from './project.ts';
+import { gradleVersion, wrapperOr } from './project.ts';
 
 export const workflow: WorkflowFacts = {
   extension: '.java',
@@ -12,12 +12,16 @@ export const workflow: WorkflowFacts = {
     },
   ],
   image: { name: /^(?:openjdk|eclipse-temurin)$/, program: 'openjdk' },
+  testsAndLints: /mvnw? (?:.* )?(?:test|verify|package|install)|gradlew? (?:.* )?(?:test|check|build)/,
   skipsTests: / -D(?:skipTests|maven\.test\.skip)(?!=false)| -x (?:test|check)\b/,
   choosesMembers: /^mvnw? .*-(?:pl|-projects)\b|^gradlew? .*\w:\w/,
   publishes:
     /mvnw? (?:.* )?(?:deploy|release:\w+|jib:build)|gradlew? (?:.* )?(?:publish(?!ToMavenLocal)\w*|jib)/,
-  translate(command) {
+  translate(command, { folder }) {
     const [, tool, rest] = /^\.\/(mvn|gradle)w( .*)/s.exec(command) ?? [];
-    return tool === undefined ? undefined : { run: [`${wrapperOr(`${tool}w`, tool)}${rest}`] };
+    if (tool === undefined) return undefined;
+    // The folder can be recognised for the other tool, and then no project provides this one.
+    const wish = tool === 'mvn' ? { program: 'maven' } : { program: tool, version: gradleVersion(folder) };
+    return { tools: [wish], run: [`${wrapperOr(`${tool}w`, tool)}${rest}`] };
   },
 };

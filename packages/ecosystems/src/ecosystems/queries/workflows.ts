@@ -7,11 +7,13 @@ import { collectFacts } from '../list.ts';
 import { LINT_RULES } from './lint-commands.ts';
 
 const ALL = collectFacts((it) => it.workflow);
-const any = (fact: 'tests' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper'): RegExp =>
-  anyPattern(ALL.map((it) => it[fact]));
+const any = (
+  fact: 'tests' | 'testsAndLints' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper',
+): RegExp => anyPattern(ALL.map((it) => it[fact]));
 const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
 const WRAPPER = new RegExp(`^${any('wrapper').source} +`);
 const RUNNER = beginning(anyPattern([any('tests'), ...RUNNERS.map(({ command }) => command), 'tox']));
+const TESTS_AND_LINTS = beginning(any('testsAndLints'));
 const PUBLISHES = beginning(any('publishes'));
 const [SKIPS_TESTS, CHOOSES_MEMBERS] = [any('skipsTests'), any('choosesMembers')];
 const TASK_RUNNERS = collectFacts((it) => it.commands?.taskRunners);
@@ -33,9 +35,8 @@ export function findLanguage(command: string): WorkflowFacts | undefined {
 
 /** Returns `manage.py test -v` for `./manage.py test -v`, and undefined when the command starts no test runner. */
 export function runnerCommand(bare: string): string | undefined {
-  return RUNNER.test(bare) && !skipsTests(bare) && !LINT_RULES.isLintCommand(bare)
-    ? bare.replace(/^\S*\//, '')
-    : undefined;
+  const isRunner = TESTS_AND_LINTS.test(bare) || (RUNNER.test(bare) && !LINT_RULES.isLintCommand(bare));
+  return isRunner && !skipsTests(bare) ? bare.replace(/^\S*\//, '') : undefined;
 }
 
 export function skipsTests(bare: string): boolean {

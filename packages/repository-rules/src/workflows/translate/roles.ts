@@ -24,6 +24,8 @@ const WITHOUT_EFFECT =
 const DEPLOY_COMMAND =
   /^(?:sudo )?(?:(?:docker|podman|buildah)(?:-compose)? (?:.* )?(?:--)?push|git push|(?:gh|tea) releases?|ssh|scp|rsync .*\S:\S*|kubectl (?:apply|set|rollout)|helm (?:upgrade|push)|(?:terraform|tofu) apply|ansible-playbook|aws (?:s3|ecs|lambda)(?! .*--endpoint)|vercel|heroku|(?:fly(?:ctl)?|netlify|wrangler|firebase|serverless|sls|cdk|gcloud|docker stack|az) (?:.* )?deploy)(?: |$)/;
 const DEPLOY_NAME = /^(?:deploy|publish|release)(?:$|[-_:])/;
+/** Such a script tests what will be released. Its commands decide, when WHOOSH can read them. */
+const RELEASE_CHECK_NAME = /^release[-_:](?:test|check)s?$/;
 const DEPLOY_TITLE = /(?:^|[^a-z])(?:deploy(?:ment)?|publish|release)(?![a-z]| (?:mode|build))/i;
 /** Many actions with `publish` in their name only publish the results of tests. */
 const DEPLOY_ACTION =
@@ -74,13 +76,15 @@ export function deploys({ titles, environment, steps }: Job, reached: readonly R
         (inputs['push'] ?? 'false') !== 'false' ||
         /^release(?!.*--snapshot)/.test(inputs['args'] ?? ''),
     ) ||
-    reached.some(
-      ({ bare }) =>
-        !bare.includes('--dry-run') &&
-        (DEPLOY_COMMAND.test(bare) ||
-          publishesPackage(bare) ||
-          DEPLOY_NAME.test(taskNames(bare).find((name) => name !== 'run') ?? '')),
-    )
+    reached.some(deploysByCommand)
+  );
+}
+
+function deploysByCommand({ bare, isFollowed }: ReachedCommand): boolean {
+  const name = taskNames(bare).find((it) => it !== 'run') ?? '';
+  const hasDeployName = DEPLOY_NAME.test(name) && !(isFollowed && RELEASE_CHECK_NAME.test(name));
+  return (
+    !bare.includes('--dry-run') && (DEPLOY_COMMAND.test(bare) || publishesPackage(bare) || hasDeployName)
   );
 }
 
