@@ -5,6 +5,7 @@ import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
 import { type Meanwhile, type RunRequest } from '../checks/types.ts';
 import { type Change } from './domain/change/change.ts';
 import { chooseNewTests } from './domain/change/choose-tests.ts';
+import { findLikelyCheck } from './domain/change/likely-check.ts';
 import { touchesTests } from './domain/change/test-facts.ts';
 import { passedOf } from './domain/runs/chosen-runs.ts';
 import { cannotLoad } from './domain/runs/failure-causes.ts';
@@ -25,15 +26,18 @@ export function startEarly(options: Options, onPassed?: OnPassed): (early: Meanw
   return async (early) => {
     const all = early.needed;
     const testChecks = all.filter((check) => !isStaticCheck(check));
-    const [check] = testChecks;
-    if (check === undefined) return;
+    if (testChecks.length === 0) return;
     const change = await readChange(repository, commits, { lines: all.map(({ run }) => run), areNew: false });
     if (!touchesTests(change)) return;
     early.startBase(commits.base, testChecks);
     const choice = change.testFiles.some(({ hasNewContent }) => hasNewContent)
       ? chooseNewTests(change)
       : undefined;
-    if (choice === undefined) return;
+    const check = findLikelyCheck(
+      testChecks,
+      change.testFiles.map(({ path }) => path),
+    );
+    if (choice === undefined || check === undefined) return;
     const chosen = { checks: neededFor(all, [check]), only: choice.names };
     const { repeats = [] } =
       (await early.run(repeatRequest('head', { ...chosen, commit: commits.head }))) ?? {};
