@@ -67,11 +67,13 @@ function describeYarn(folder: Folder, declared: string | undefined): PackageMana
     tools: [{ ...anyVersion(YARN), spec: `yarn=${hasOwnCopy ? 1 : major}` }],
   } as const;
   if (major === 1) {
+    // Yarn 1 alone refuses the whole install when any dependency names a newer Node. The other managers only warn.
+    const install = 'yarn install --frozen-lockfile --ignore-engines';
     return {
       ...common,
-      install: [fetchManager(`yarn@${version}`), 'yarn install --frozen-lockfile --ignore-scripts'],
+      install: [fetchManager(`yarn@${version}`), `${install} --ignore-scripts`],
       key: ['yarn.lock', '.yarnrc'],
-      setup: ['yarn install --frozen-lockfile --prefer-offline'],
+      setup: [`${install} --prefer-offline`],
       testMembers: TEST_MEMBERS,
     };
   }
