@@ -18,6 +18,7 @@ export const RUN_ROUTES: readonly Route[] = [
     ...ofRepository,
     who: 'admin',
     operation: 'cancelSetupRun',
+    progressAt: '/api/v1/repositories/{repoID}/runs',
     message: 'The run has ended',
   }),
   callRoute('post', '/api/v1/repositories/{repoID}/setup/agent', environments.requestAgentSetup, {
