@@ -3,10 +3,11 @@
  * `{row, figures, baseline, aim, met}`. A crash or a fault of a row makes the exit code 1. README.md lists the variables.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { HAS_RELEASE } from './release.ts';
 import { describe, withReport } from './report/page.ts';
 import { failsCommand, type Result } from './report/result.ts';
 import { IS_SHORT, type Row, SCALE } from './row.ts';
-import { ROWS, SHORT_GROUPS } from './rows.ts';
+import { NOT_IN_SHORT, ROWS, SHORT_GROUPS } from './rows.ts';
 import { KeptResults } from './runner/kept-results.ts';
 import { measureRows } from './runner/measure-rows.ts';
 
@@ -23,14 +24,13 @@ const SHORT_GROUPS_AT_ONCE = 3;
 const USUAL_ROWS = ROWS.filter(({ subject }) => subject !== 'soak');
 
 const named = namedRows();
-const kept = IS_SHORT || SCALE !== 1 ? undefined : new KeptResults();
+const kept = HAS_RELEASE && SCALE === 1 ? new KeptResults() : undefined;
 const stopping = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stopping.abort());
 const failed: string[] = [];
 
 if (process.env['BENCH_PAGE'] === 'true') {
-  if (kept === undefined) refuse('BENCH_PAGE=true writes no page of the short form, or with BENCH_SCALE.');
-  if (resultsIn(kept).length === 0) refuse(`No row has been measured at commit ${kept.commit}.`);
+  if (kept === undefined) refuse('BENCH_PAGE=true writes no page of the short form or of a trial.');
   writePage(kept);
   process.exit(0);
 }
@@ -38,13 +38,14 @@ if (kept?.isCommitted === false)
   console.error(
     'The code has uncommitted changes, so the results are not kept, and the page is not written.',
   );
-await (IS_SHORT ? measureShort(named ?? ROWS) : measureInTurn(named ?? rowsLeft()));
+if (IS_SHORT)
+  console.error(
+    `The short form runs no real build: M19 takes plain JavaScript, and so do ${NOT_IN_SHORT.map(({ name }) => name).join(', ')}, which are left out unless ROW names them.`,
+  );
+await (IS_SHORT
+  ? measureShort(named ?? ROWS.filter((row) => !NOT_IN_SHORT.includes(row)))
+  : measureInTurn(named ?? rowsLeft()));
 if (stopping.signal.aborted) process.exit(INTERRUPTED);
-if (kept?.isCommitted === true) {
-  const missing = USUAL_ROWS.filter(({ name }) => kept.read(name) === undefined).map(({ name }) => name);
-  if (missing.length === 0) writePage(kept);
-  else console.error(`The page is not written. Commit ${kept.commit} lacks the rows ${missing.join(', ')}.`);
-}
 if (failed.length > 0) console.error(`FAILED: ${failed.join(', ')}`);
 process.exitCode = failed.length > 0 ? 1 : 0;
 
@@ -57,7 +58,7 @@ function refuse(message: string): never {
 function namedRows(): readonly Row[] | undefined {
   if (!(SCALE > 0 && Number.isFinite(SCALE))) refuse('BENCH_SCALE is a number above 0, such as 0.1.');
   if (!(SOAK_MINUTES >= 0)) refuse('MINUTES is a number, such as 60.');
-  for (const name of ['BENCH_SHORT', 'BENCH_PAGE'])
+  for (const name of ['BENCH_SHORT', 'BENCH_PAGE', 'BENCH_RELEASE', 'BENCH_TIMELINE'])
     if (!['', 'true', 'false'].includes(process.env[name] ?? '')) refuse(`${name} is true or false.`);
   const names = new Set((process.env['ROW'] ?? '').split(/[\s,]+/).filter(Boolean));
   const all = ROWS.map(({ name }) => name).join(', ');
@@ -70,12 +71,11 @@ function namedRows(): readonly Row[] | undefined {
 /** Continues an interrupted or failed run of this commit. After a complete one, it measures everything again. */
 function rowsLeft(): readonly Row[] {
   if (kept?.isCommitted !== true) return USUAL_ROWS;
-  const left = USUAL_ROWS.filter(({ name }) => kept.read(name)?.faults.length !== 0);
-  if (left.length === 0) for (const { name } of USUAL_ROWS) kept.forget(name);
+  const left = USUAL_ROWS.filter(({ name }) => kept.readCurrent(name)?.faults.length !== 0);
   if (left.length === 0) return USUAL_ROWS;
   for (const row of USUAL_ROWS.filter((one) => !left.includes(one))) {
     console.log(`${row.name}: kept from an earlier run at commit ${kept.commit}`);
-    console.log(JSON.stringify(kept.read(row.name)));
+    console.log(JSON.stringify(kept.readCurrent(row.name)));
   }
   return left;
 }
@@ -117,19 +117,15 @@ function measure(rows: readonly Row[]): Promise<void> {
 
 function onResult(row: Row, result: Result): void {
   if (failsCommand(row, result)) failed.push(row.name);
-  if (kept?.isCommitted === true) kept.keep(result);
   console.log(`${row.name} took ${result.seconds} s`);
   for (const line of describe(result)) console.log(`  ${line}`);
   console.log(JSON.stringify(result));
-}
-
-function resultsIn(results: KeptResults): Result[] {
-  return ROWS.flatMap(({ name }) => results.read(name) ?? []);
+  if (kept?.isCommitted !== true) return;
+  kept.keep(result);
+  writePage(kept);
+  console.error(`docs/BENCHMARKS.md now has ${row.name} of commit ${kept.commit}.`);
 }
 
 function writePage(results: KeptResults): void {
-  const { commit, machine } = results;
-  const report = { commit, machine, rows: ROWS, results: resultsIn(results) };
-  writeFileSync(PAGE, withReport(readFileSync(PAGE, 'utf8'), report));
-  console.error(`docs/BENCHMARKS.md now has the rows of commit ${commit}.`);
+  writeFileSync(PAGE, withReport(readFileSync(PAGE, 'utf8'), { rows: ROWS, results: results.readAll() }));
 }

@@ -6,13 +6,16 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { cacheDirectory, repositoryRoot, withFileLock } from '@whoosh/devkit';
 import { IS_SHORT } from './row.ts';
-import { startCommand, UP } from './systems/start-command.ts';
+import { type CommandOptions, startCommand, type StartedCommand, UP } from './systems/start-command.ts';
 import { startTeamGitea } from './systems/team-gitea.ts';
 import { startWorkingWhoosh, type WorkingWhoosh } from './systems/working-whoosh.ts';
 
 /** The arguments of Node that start each. */
-const COMMANDS = { '2d83196c': ['packages/devkit/src/run-dev.ts'], '36e944f0': UP } as const;
+const COMMANDS = { '2d83196c': ['packages/devkit/src/run-dev.ts'], '070a2473': UP } as const;
 type Release = keyof typeof COMMANDS;
+
+/** False in the short form and in a trial with `BENCH_RELEASE=false`. Rows that have another baseline or aim then leave the release out. */
+export const HAS_RELEASE: boolean = !IS_SHORT && process.env['BENCH_RELEASE'] !== 'false';
 
 /** What `startRelease` starts, as the name of a baseline. */
 export function baselineOf(release: Release): string {
@@ -40,16 +43,22 @@ async function installRelease(release: Release): Promise<string> {
   return checkout;
 }
 
-/** Starts a Gitea and the release. The short form compares no figures, so it takes the running system of this checkout. */
-export function startRelease(release: Release): Promise<WorkingWhoosh> {
-  return IS_SHORT ? startWorkingWhoosh() : start(release);
+export async function startReleaseOn(release: Release, options: CommandOptions): Promise<StartedCommand> {
+  return await startCommand(await installRelease(release), COMMANDS[release], options);
 }
 
-async function start(release: Release): Promise<WorkingWhoosh> {
-  const checkout = await installRelease(release);
+/** Starts a Gitea and the release. The short form compares no figures, so it takes the running system of this checkout. */
+export function startRelease(
+  release: Release,
+  env: Readonly<Record<string, string>> = {},
+): Promise<WorkingWhoosh> {
+  return IS_SHORT ? startWorkingWhoosh() : start(release, env);
+}
+
+async function start(release: Release, env: Readonly<Record<string, string>>): Promise<WorkingWhoosh> {
   await using resources = new AsyncDisposableStack();
   const gitea = resources.use(await startTeamGitea());
-  const whoosh = resources.use(await startCommand(checkout, COMMANDS[release], { gitea }));
+  const whoosh = resources.use(await startReleaseOn(release, { gitea, env }));
   const owned = resources.move();
   return { ...whoosh, giteaServer: gitea, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }

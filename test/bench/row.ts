@@ -5,7 +5,8 @@ export interface Figures {
 
 /** The page has one table for each, in this order. */
 export const SUBJECTS = {
-  ready: 'How long until a pull request is ready',
+  builds: 'Real builds',
+  ready: 'A slow test suite',
   tasks: 'What a task costs',
   footprint: 'What an idle WHOOSH needs',
   levels: 'Service levels of BACKBEAT',
@@ -68,6 +69,12 @@ export const SCALE: number = Number(process.env['BENCH_SCALE'] || '1');
 /** The full count, its share in `BENCH_SCALE` for a trial run, or `short` in the short form. It is never below `short`. */
 export function scaled(count: number, short = 1): number {
   return IS_SHORT ? short : Math.max(short, Math.round(count * SCALE));
+}
+
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startedMs = performance.now();
+  await work();
+  return Math.round((performance.now() - startedMs) / 100) / 10;
 }
 
 /** A whole number for a text, as in "10,000". */

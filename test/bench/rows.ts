@@ -13,6 +13,7 @@ import { frozenLeader } from './backbeat/frozen-leader-row.ts';
 import { driverJitter } from './backbeat/jitter-row.ts';
 import { memory } from './backbeat/memory-row.ts';
 import { takeOver } from './backbeat/take-over-row.ts';
+import { goBuild, otherBuilds } from './builds/build-rows.ts';
 import { idleCost } from './footprint/idle-row.ts';
 import { coldStart, install } from './footprint/start-rows.ts';
 import { besideAgents } from './intake/agents-row.ts';
@@ -30,6 +31,8 @@ import { timeToReady } from './tasks/time-to-ready-row.ts';
 
 /** In the order of the page. */
 export const ROWS: readonly Row[] = [
+  goBuild,
+  ...otherBuilds,
   timeToReady,
 
   // Tasks
@@ -79,12 +82,15 @@ export const ROWS: readonly Row[] = [
   soak,
 ];
 
+/** The short form has no real build, so these rows would only repeat M19. */
+export const NOT_IN_SHORT: readonly Row[] = otherBuilds;
+
 /** In the short form, the rows of a group run one after another in one process, and share their system. Other rows run alone, afterwards. */
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
-  [coldStart, timeToReady, labelToPullRequest, largeRepository, tenTimesTheSize, processorTime, idleCost],
-  [projectGraph, inboxThroughput, install, sandboxCost],
+  [coldStart, timeToReady, goBuild, labelToPullRequest, largeRepository, tenTimesTheSize, idleCost],
+  [projectGraph, inboxThroughput, install, sandboxCost, processorTime],
   [soak],
   // These share no system, but each process needs seconds to load the rows.
   [takeOver, driverJitter, delivery, brokerLoss, alone, raftCommit],

@@ -4,9 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 /** USER_HZ, which is the same on all architectures. */
 const TICKS_PER_SECOND = 100;
 
-interface Process {
+export interface Process {
   readonly pid: number;
   readonly parent: number;
+  readonly ownSeconds: number;
   /** With the children that have ended. */
   readonly seconds: number;
 }
@@ -22,19 +23,20 @@ function readProcess(pid: number): Process[] {
     .slice(stat.lastIndexOf(')') + 2)
     .split(' ')
     .map(Number);
-  const ticks = fields.slice(11, 15).reduce((sum, value) => sum + value, 0);
-  return [{ pid, parent: fields[1] ?? 0, seconds: ticks / TICKS_PER_SECOND }];
+  // proc_pid_stat(5): utime, stime, cutime, cstime.
+  const secondsUntil = (end: number) =>
+    fields.slice(11, end).reduce((sum, value) => sum + value, 0) / TICKS_PER_SECOND;
+  return [{ pid, parent: fields[1] ?? 0, ownSeconds: secondsUntil(13), seconds: secondsUntil(15) }];
 }
 
-function readProcesses(): Process[] {
+export function readProcesses(): Process[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((name) => readProcess(Number(name)));
 }
 
 /** The pids of a process and of all that it has started. */
-export function processTree(root: number): number[] {
-  const all = readProcesses();
+export function processTree(root: number, all: readonly Process[] = readProcesses()): number[] {
   const tree = (pid: number): number[] => [
     pid,
     ...all.filter(({ parent }) => parent === pid).flatMap((child) => tree(child.pid)),

@@ -56,6 +56,11 @@ export class UserRepository {
     return repository;
   }
 
+  /** Its id in WHOOSH, after `watch`. */
+  get id(): string {
+    return this.#id;
+  }
+
   api<Data>(method: string, path: string, body?: object): Promise<Data> {
     return this.#whoosh.gitea.send<Data>(method, `/repos/${this.fullName}${path}`, body);
   }
@@ -101,7 +106,10 @@ export class UserRepository {
   }
 
   /** The pull request of an issue when WHOOSH has decided whether it is ready. Rejects when the round ends without one. */
-  async pullOf(issue: number): Promise<{
+  async pullOf(
+    issue: number,
+    timeoutMs = WAIT_MS,
+  ): Promise<{
     readonly number: number;
     readonly draft: boolean;
     readonly body: string;
@@ -121,7 +129,7 @@ export class UserRepository {
           .map(({ body }) => ended.exec(body)?.[1])
           .find(Boolean);
       },
-      { timeoutMs: WAIT_MS, everyMs: 500, describe: `the pull request for ${this.fullName}#${issue}` },
+      { timeoutMs, everyMs: 500, describe: `the pull request for ${this.fullName}#${issue}` },
     );
     if (number instanceof Error) throw number;
     return await this.api('GET', `/pulls/${number}`);

@@ -1,6 +1,6 @@
 /** Writes the tables of docs/BENCHMARKS.md. The text outside the two markers is written by hand. */
 import { type Row, SUBJECTS } from '../row.ts';
-import { type Result } from './result.ts';
+import { type KeptResult, type Result } from './result.ts';
 
 const BEGIN = '<!-- generated:rows -->';
 const END = '<!-- /generated:rows -->';
@@ -9,11 +9,8 @@ const FAULT_CHARS_MAX = 120;
 const STOLEN_PERCENT_MAX = 5;
 
 export interface Report {
-  readonly commit: string;
-  readonly machine: string;
   readonly rows: readonly Row[];
-  /** All are from that commit and that machine. */
-  readonly results: readonly Result[];
+  readonly results: readonly KeptResult[];
 }
 
 export function withReport(page: string, report: Report): string {
@@ -34,8 +31,9 @@ export function describe(result: Result): string[] {
   ];
 }
 
-function sections({ commit, machine, rows, results }: Report): string[] {
-  const resultOf = (row: Row) => results.find((result) => result.row === row.name);
+function sections({ rows, results: kept }: Report): string[] {
+  const resultOf = (row: Row) => kept.find((result) => result.row === row.name);
+  const results = rows.flatMap((row) => resultOf(row) ?? []);
   const tables = Object.entries(SUBJECTS).flatMap(([subject, title]) => {
     const isLevel = subject === 'levels';
     const own = rows.filter((row) => (isLevel ? row.hasLevel : row.subject === subject));
@@ -49,9 +47,7 @@ function sections({ commit, machine, rows, results }: Report): string[] {
     return [
       ...(own.length > 0 ? [`## ${title}`] : []),
       ...(measured.length > 0 ? [table(measured)] : []),
-      ...(missing.length > 0
-        ? [`Not measured at this commit: \`make bench ROW=${missing.join(',')}\`.`]
-        : []),
+      ...(missing.length > 0 ? [`Not measured yet: \`make bench ROW=${missing.join(',')}\`.`] : []),
     ];
   });
   const disturbed = results.filter(({ stolen_percent: stolen = 0 }) => stolen > STOLEN_PERCENT_MAX);
@@ -60,12 +56,17 @@ function sections({ commit, machine, rows, results }: Report): string[] {
     ...tables,
     '## Method',
     results.map(({ row, method }) => `- **${row}.** ${method}`).join('\n'),
-    '## Machine',
-    `All rows were measured at commit ${commit}, on ${machine}.${shares && ` The host of this virtual machine took a part of the processor time: ${shares}.`}`,
+    '## Machines',
+    [...Map.groupBy(results, ({ commit, machine }) => `At commit ${commit}, on ${machine}`)]
+      .map(([place, own]) => `- ${place}: ${own.map(({ row }) => row).join(', ')}.`)
+      .join('\n'),
+    ...(shares === ''
+      ? []
+      : [`The host of the virtual machine took a part of the processor time: ${shares}.`]),
   ];
 }
 
-function table(results: readonly Result[]): string {
+function table(results: readonly KeptResult[]): string {
   const lines = results.flatMap((result) => [
     ...result.lines.map(({ what, figure, baseline, ratio, aim, met }) => [
       result.row,
@@ -75,14 +76,15 @@ function table(results: readonly Result[]): string {
       ratio,
       aim,
       verdict(met, result),
+      result.commit,
     ]),
-    ...result.faults.map((fault) => [result.row, asCell(fault), '', '', '', '', '**failed**']),
+    ...result.faults.map((fault) => [result.row, asCell(fault), '', '', '', '', '**failed**', result.commit]),
   ]);
-  const head = ['row', 'what', 'figure', 'baseline', 'ratio', 'aim', 'result'];
+  const head = ['row', 'what', 'figure', 'baseline', 'ratio', 'aim', 'result', 'commit'];
   return [head, head.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
-function verdict(met: boolean | null, { faults }: Result): string {
+function verdict(met: boolean | null, { faults }: Pick<Result, 'faults'>): string {
   if (faults.length > 0) return 'failed';
   return met === null ? '' : met ? 'met' : 'missed';
 }

@@ -18,6 +18,12 @@ export interface Result {
   readonly stolen_percent?: number | undefined;
 }
 
+export interface KeptResult extends Omit<Result, 'seconds'> {
+  /** The last commit that had changed code when the row was measured. */
+  readonly commit: string;
+  readonly machine: string;
+}
+
 /** @param isJudged false in the short form, whose figures mean nothing */
 export function resultOf(
   { name, method }: Row,

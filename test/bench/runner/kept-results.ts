@@ -1,11 +1,10 @@
-/** Results stay in the cache, in one folder for each commit and machine. So a page never mixes them. */
+/** The newest result of each row is one line of docs/benchmarks.jsonl. The page is generated from that file. */
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { cacheDirectory, repositoryRoot } from '@whoosh/devkit';
-import { type Result } from '../report/result.ts';
+import { repositoryRoot } from '@whoosh/devkit';
+import { type KeptResult, type Result } from '../report/result.ts';
 
 /** A change of the manual changes no figure. */
 const CODE = ['--', '.', ':!docs', ':!README.md', ':!CONTRIBUTING.md'];
@@ -15,13 +14,12 @@ export class KeptResults {
   readonly commit: string;
   readonly machine: string = `${cpus().length} × ${cpus()[0]?.model.trim() ?? 'unknown processor'} with ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.versions.node} and ${process.platform}`;
   readonly #checkout: string;
-  readonly #folder: string;
+  readonly #file: string;
 
-  constructor(checkout = repositoryRoot, cache = cacheDirectory) {
+  constructor(checkout = repositoryRoot) {
     this.#checkout = checkout;
+    this.#file = join(checkout, 'docs', 'benchmarks.jsonl');
     this.commit = this.#lastCommit();
-    const machine = createHash('sha256').update(this.machine).digest('hex').slice(0, 8);
-    this.#folder = join(cache, 'bench', `${this.commit}-${machine}`);
   }
 
   /** False when the code has uncommitted changes, or when another commit has been checked out meanwhile. */
@@ -29,20 +27,23 @@ export class KeptResults {
     return this.#git('status', '--porcelain', ...CODE) === '' && this.#lastCommit() === this.commit;
   }
 
-  read(row: string): Result | undefined {
-    const file = join(this.#folder, `${row}.json`);
-    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Result) : undefined;
+  readAll(): KeptResult[] {
+    const lines = existsSync(this.#file) ? readFileSync(this.#file, 'utf8').split('\n') : [];
+    return lines.filter(Boolean).map((line) => JSON.parse(line) as KeptResult);
+  }
+
+  /** Returns undefined unless the row was last measured at this commit and on this machine. */
+  readCurrent(name: string): KeptResult | undefined {
+    return this.readAll().find(
+      ({ row, commit, machine }) => row === name && commit === this.commit && machine === this.machine,
+    );
   }
 
   keep(result: Result): void {
-    const file = join(this.#folder, `${result.row}.json`);
-    mkdirSync(this.#folder, { recursive: true });
-    writeFileSync(`${file}.new`, JSON.stringify(result));
-    renameSync(`${file}.new`, file);
-  }
-
-  forget(row: string): void {
-    rmSync(join(this.#folder, `${row}.json`), { force: true });
+    const { commit, machine } = this;
+    const byRow = new Map(this.readAll().map((kept) => [kept.row, kept]));
+    byRow.set(result.row, { ...result, commit, machine });
+    writeFileSync(this.#file, [...byRow.values()].map((kept) => `${JSON.stringify(kept)}\n`).join(''));
   }
 
   #lastCommit(): string {

@@ -37,17 +37,23 @@ test('a broken row fails the command and appears on the page, and the rows after
     ['fast', false, true],
   ]);
   const old = 'Before\n<!-- generated:rows -->\nold figures\n<!-- /generated:rows -->\nAfter\n';
-  const page = withReport(old, { commit: 'abcd1234', machine: 'two cores', rows: ROWS, results });
+  const kept = results.map((result) =>
+    result.row === 'fast'
+      ? { ...result, commit: 'ef567890', machine: 'four cores' }
+      : { ...result, commit: 'abcd1234', machine: 'two cores' },
+  );
+  const page = withReport(old, { rows: ROWS, results: kept });
   expect(page.split('\n')).toEqual(
     expect.arrayContaining([
       'Before',
-      String.raw`| throws | crashed: Error: no \| \<b>table\</b> |  |  |  |  | **failed** |`,
-      '| failedRequest | a request | 12 ms | bare: 10 ms | 1.2 × | ratio at most 1.5 × | failed |',
-      '| failedRequest | 7 failed writes |  |  |  |  | **failed** |',
-      '| slow | a request | 1,235 ms | bare: 10 ms | 123 × | ratio at most 1.5 × | missed |',
-      '| fast | a request | 5 ms | bare: 10 ms | 50 % | ratio at most 1.5 × | met |',
-      'Not measured at this commit: `make bench ROW=hangs`.',
-      expect.stringContaining('All rows were measured at commit abcd1234, on two cores.'),
+      String.raw`| throws | crashed: Error: no \| \<b>table\</b> |  |  |  |  | **failed** | abcd1234 |`,
+      '| failedRequest | a request | 12 ms | bare: 10 ms | 1.2 × | ratio at most 1.5 × | failed | abcd1234 |',
+      '| failedRequest | 7 failed writes |  |  |  |  | **failed** | abcd1234 |',
+      '| slow | a request | 1,235 ms | bare: 10 ms | 123 × | ratio at most 1.5 × | missed | abcd1234 |',
+      '| fast | a request | 5 ms | bare: 10 ms | 50 % | ratio at most 1.5 × | met | ef567890 |',
+      'Not measured yet: `make bench ROW=hangs`.',
+      '- At commit abcd1234, on two cores: throws, exits, unawaited, failedRequest, noFigure, slow.',
+      '- At commit ef567890, on four cores: fast.',
       'After',
     ]),
   );
@@ -64,7 +70,7 @@ test('the short form judges no aim, but needs each figure', async () => {
   expect((await short('noFigure')).faults).toContain('no figure for a request');
 });
 
-test('results belong to the last commit that changed code', () => {
+test('a result names the last commit that changed code, and replaces only its own row', () => {
   const folder = mkdtempSync(join(tmpdir(), 'whoosh-kept-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const cwd = join(folder, 'checkout');
@@ -75,15 +81,23 @@ test('results belong to the last commit that changed code', () => {
     writeFileSync(join(cwd, file), 'text');
     git('add', '.');
     git('commit', '--quiet', '--no-gpg-sign', '--message', file);
-    return new KeptResults(cwd, folder);
+    return new KeptResults(cwd);
   };
   git('init', '--quiet');
   const first = commit('one.ts');
   first.keep(crashOf(rowNamed('fast'), 'kept', 1));
-  expect(commit('docs/page.md').read('fast')?.faults).toEqual(['kept']);
+  first.keep(crashOf(rowNamed('slow'), 'kept', 1));
+  expect(first.isCommitted).toBe(true);
+  expect(commit('docs/page.md').readCurrent('fast')?.faults).toEqual(['kept']);
   expect(first.isCommitted).toBe(true);
   writeFileSync(join(cwd, 'two.ts'), 'text');
   expect(first.isCommitted).toBe(false);
-  expect(commit('two.ts').read('fast')).toBeUndefined();
+  const second = commit('two.ts');
+  expect(second.readCurrent('fast')).toBeUndefined();
   expect(first.isCommitted).toBe(false);
+  second.keep(crashOf(rowNamed('fast'), 'again', 1));
+  expect(second.readAll()).toMatchObject([
+    { row: 'fast', commit: second.commit, faults: ['again'] },
+    { row: 'slow', commit: first.commit, faults: ['kept'] },
+  ]);
 });

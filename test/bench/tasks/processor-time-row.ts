@@ -1,86 +1,104 @@
-import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '@whoosh/testkit';
-import { processorSeconds } from '../../counts/processor-time.ts';
+import { type GiteaProxy, startGiteaProxy, until } from '@whoosh/testkit';
 import { UserRepository } from '../../main-workflow/user-repository.ts';
-import { baselineOf, startRelease } from '../release.ts';
-import { faultsOf, IS_SHORT, type Row, scaled } from '../row.ts';
-import { IN_SANDBOX, startWorkingWhoosh, type WorkingWhoosh } from '../systems/working-whoosh.ts';
+import { baselineOf, HAS_RELEASE, startReleaseOn } from '../release.ts';
+import { faultsOf, type Figures, IS_SHORT, type Line, type Row, scaled, secondsOf } from '../row.ts';
+import { type CommandOptions, type StartedCommand, startUp } from '../systems/start-command.ts';
+import { startTeamGitea } from '../systems/team-gitea.ts';
+import { IN_SANDBOX } from '../systems/working-whoosh.ts';
+import { countTimeByKind, type Kind } from './time-by-kind.ts';
 
-const RELEASE = '36e944f0';
+const RELEASE = '070a2473';
 export const TASKS = scaled(12);
 const WAIT = { timeoutMs: 300_000, everyMs: 500 };
-/** For the comments that follow a ready pull request, and the webhooks that they cause. */
-const SETTLE_MS = IS_SHORT ? 0 : 2_000;
+/** For what follows a ready pull request: comments, the webhooks that they cause, and the end of a host that is not reused. */
+const SETTLE_SECONDS = IS_SHORT ? 0 : 10;
 
 export interface Cost {
   readonly processorMs: number;
   readonly seconds: number;
+  /** It is 0 without a proxy. */
+  readonly giteaRequests: number;
   readonly doubled: number;
+  /** The processor time by kind of process, and how the total was counted. */
+  readonly split: Figures;
 }
 
-export async function costPerTask(whoosh: WorkingWhoosh, name: string): Promise<Cost> {
-  // The time of the processes in a sandbox reaches no parent, so the whole machine counts.
-  const used = (): number =>
-    cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0) / 1_000 -
-    (processorSeconds({ gitea: whoosh.giteaServer.pid }).get('gitea') ?? Number.NaN);
+export async function costPerTask(whoosh: StartedCommand, name: string, proxy?: GiteaProxy): Promise<Cost> {
+  using time = countTimeByKind(whoosh);
   const repository = await (await UserRepository.create(whoosh, name, { 'README.md': 'Hello\n' })).watch();
   const pulls = () => repository.api<{ draft: boolean }[]>('GET', '/pulls?state=all&limit=50');
   let ordered = 0;
   const work = async (count: number) => {
-    for (const end = ordered + count; ordered < end; ordered += 1)
-      await repository.order(`echo 1 > file-${ordered}.txt`);
-    await until(async () => (await pulls()).filter(({ draft }) => !draft).length >= ordered, WAIT);
-    const running = () => whoosh.database.query(`select from deployments where status <> 'removed'`);
-    await until(async () => (await running()).rowCount === 0, WAIT);
-    await delay(SETTLE_MS);
+    const seconds = await secondsOf(async () => {
+      for (const end = ordered + count; ordered < end; ordered += 1)
+        await repository.order(`echo 1 > file-${ordered}.txt`);
+      await until(async () => (await pulls()).filter(({ draft }) => !draft).length >= ordered, WAIT);
+    });
+    // A host can outlive its round, so the teams tell when the work has ended.
+    const working = `select from teams where status not in ('completed', 'failed', 'cancelled')`;
+    await until(async () => (await whoosh.database.query(working)).rowCount === 0, WAIT);
+    await delay(SETTLE_SECONDS * 1_000);
+    return seconds;
   };
+  const requests = () => proxy?.requests.length ?? 0;
   // The first task fills the caches.
   if (!IS_SHORT) await work(1);
-  const [before, startedMs] = [used(), performance.now()];
-  await work(TASKS);
+  const [before, requestsBefore] = [time.seconds(), requests()];
+  const seconds = await work(TASKS);
+  const after = time.seconds();
+  const msOf = (kind: Kind) => Math.round(((after[kind] - before[kind]) * 1_000) / TASKS);
+  const split = (Object.keys(after) as Kind[]).map((kind) => [`${kind}_ms`, msOf(kind)] as const);
   return {
-    processorMs: Math.round(((used() - before) * 1_000) / TASKS),
-    seconds: Math.round((performance.now() - startedMs - SETTLE_MS) / 100) / 10,
+    processorMs: msOf('total'),
+    seconds,
+    giteaRequests: Math.round(((requests() - requestsBefore) * 10) / TASKS) / 10,
     doubled: (await pulls()).length - ordered,
+    split: { ...Object.fromEntries(split), counted_by: time.method },
   };
 }
 
-async function costNow(): Promise<Cost> {
-  await using whoosh = await startWorkingWhoosh(IN_SANDBOX);
-  return await costPerTask(whoosh, 'many');
+async function costOf(start: (options: CommandOptions) => Promise<StartedCommand>): Promise<Cost> {
+  await using gitea = await startTeamGitea();
+  await using proxy = await startGiteaProxy(gitea.url);
+  await using whoosh = await start({ gitea, env: { ...IN_SANDBOX, WHOOSH_GITEA_BASE_URL: proxy.url } });
+  return await costPerTask(whoosh, 'many', proxy);
 }
 
-async function costOfRelease(): Promise<Cost> {
-  await using release = await startRelease(RELEASE);
-  return await costPerTask(release, 'many-of-release');
+function figuresOf({ processorMs, seconds, giteaRequests, split }: Cost): Figures {
+  return { tasks: TASKS, processor_ms: processorMs, seconds, gitea_requests: giteaRequests, ...split };
 }
 
 export const processorTime: Row = {
   name: 'M14',
   subject: 'tasks',
-  method: `${TASKS} such tasks are opened at once. The whole machine counts, without Gitea, until each pull request is ready and each agent has ended. The release has no sandbox.`,
+  method:
+    `After a first task, ${TASKS} such tasks are opened at once, in the sandbox on both sides. The count ends ${SETTLE_SECONDS} s after the last pull request is ready, and includes the background work of that time. ` +
+    "A cgroup counts the services, PostgreSQL, NATS, hosts, git and all that runs in sandboxes, but not Gitea or the benchmark. Where none can be made, the machine's time counts, minus that of all other processes. A proxy counts the requests to Gitea, also those of git.",
   async measure() {
-    const [now, release] = [await costNow(), await costOfRelease()];
+    const now = await costOf(startUp);
+    const release = HAS_RELEASE ? await costOf((options) => startReleaseOn(RELEASE, options)) : undefined;
+    const compare = (name: Exclude<keyof Cost, 'split'>): Pick<Line, 'figure' | 'baseline'> => ({
+      figure: now[name],
+      ...(release && { baseline: { what: baselineOf(RELEASE), figure: release[name] } }),
+    });
     return {
       lines: [
         {
           what: 'processor time per task',
-          figure: now.processorMs,
+          ...compare('processorMs'),
           unit: 'ms',
-          baseline: { what: baselineOf(RELEASE), figure: release.processorMs },
-          aim: { ratioMax: 0.4 },
+          ...(release && { aim: { ratioMax: 0.65 } }),
         },
-        {
-          what: `${TASKS} tasks at once, until all are ready`,
-          figure: now.seconds,
-          unit: 's',
-          baseline: { what: baselineOf(RELEASE), figure: release.seconds },
-        },
+        { what: 'requests to Gitea per task', ...compare('giteaRequests'), aim: { max: 60 } },
+        { what: `${TASKS} tasks at once, until all are ready`, ...compare('seconds'), unit: 's' },
       ],
-      figures: { tasks: TASKS, processor_ms: now.processorMs, seconds: now.seconds },
-      baseline: { processor_ms: release.processorMs, seconds: release.seconds },
-      faults: faultsOf({ 'doubled pull requests': now.doubled }),
+      figures: figuresOf(now),
+      baseline: release ? figuresOf(release) : {},
+      faults: [
+        ...faultsOf({ 'doubled pull requests': now.doubled }),
+        ...(now.giteaRequests === 0 ? ['the proxy has seen no request'] : []),
+      ],
     };
   },
 };

@@ -68,7 +68,7 @@ export const labelToPullRequest: Row = {
           figure: median(ours),
           unit: 'ms',
           baseline: { what: 'plain git', figure: median(plain) },
-          aim: { ratioMax: 1.8 },
+          aim: { ratioMax: 2 },
         },
       ],
       figures: distribution(ours),

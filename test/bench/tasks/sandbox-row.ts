@@ -7,7 +7,7 @@ const AIM = { ratioMax: 1.1 };
 
 async function costWith(gitea: TeamGitea, mode: 'on' | 'off'): Promise<Cost> {
   await using whoosh = await startUp({ gitea, env: { WHOOSH_SANDBOX: mode } });
-  return await costPerTask({ ...whoosh, giteaServer: gitea }, `sandbox-${mode}`);
+  return await costPerTask(whoosh, `sandbox-${mode}`);
 }
 
 export const sandboxCost: Row = {

@@ -1,6 +1,6 @@
 import { until } from '@whoosh/testkit';
 import { UserRepository } from '../../main-workflow/user-repository.ts';
-import { IS_SHORT, type Line, type Row, scaled } from '../row.ts';
+import { IS_SHORT, type Line, type Row, scaled, secondsOf } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { IN_SANDBOX, startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
@@ -23,12 +23,6 @@ function createRepository(whoosh: StartedCommand): Promise<UserRepository> {
     ),
     'review.sh': `sleep ${SUITE_SECONDS}\n`,
   });
-}
-
-async function secondsOf(work: () => Promise<unknown>): Promise<number> {
-  const startedMs = performance.now();
-  await work();
-  return Math.round((performance.now() - startedMs) / 100) / 10;
 }
 
 /** Returns the number of its pull request, when that is ready with proof. */
