@@ -272,6 +272,21 @@ test('publishes the events again that one of their consumers has not stored', as
   expect(ids.rowCount).toBe(2);
 });
 
+test('publishes no event again that a consumer has ignored before its cursor', async () => {
+  const [ignored, missed] = [randomUUID(), randomUUID()];
+  await addEvent(ignored, { 'monitor-milestones': 'monitor' });
+  await sql.query(`update council_outbox set published_at = now() - interval '1 hour'`);
+  await addEvent(missed, { 'monitor-milestones': 'monitor' });
+  await sql.query(
+    `update inbox_horizons set checked_until = jsonb_build_object('orchestrator-owners council', now() - interval '1 minute')
+     where service = 'orchestrator'`,
+  );
+  await save();
+  await restore();
+  const { rows } = await sql.query('select id from council_outbox where published_at is null');
+  expect(rows).toEqual([{ id: missed }]);
+});
+
 test('publishes missed events again when WHOOSH was stopped days before the backup', async () => {
   const all = { 'monitor-milestones': 'monitor', 'orchestrator-owners': 'orchestrator' };
   const [forgotten, known, missed] = [randomUUID(), randomUUID(), randomUUID()];

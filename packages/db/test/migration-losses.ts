@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  84: ['inbox_horizons.checked_until'],
   83: ['repository_plan_choices'],
   82: ['task_results.setup'],
   81: ['later_heads.inputs', 'later_heads.renewal', 'task_results.base'],

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { CONSUMERS, tasks } from '@whoosh/contracts';
+import { type CloudEvent, CONSUMERS, tasks } from '@whoosh/contracts';
 import { taskView } from '@whoosh/contracts/testing';
 import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
 import { sql } from 'kysely';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { deleteOldRows, Inbox, inboxEvent } from '../src/index.ts';
+import { deleteOldRows, Inbox, type InboxConsumeOptions, inboxEvent } from '../src/index.ts';
 import { OutboxEnvironment } from './outbox-environment.ts';
 
 const TASK = randomUUID();
@@ -19,11 +19,11 @@ beforeEach(async () => {
 });
 afterEach(() => env[Symbol.asyncDispose]());
 
-async function startInbox(): Promise<Inbox> {
+async function startInbox(options: InboxConsumeOptions = {}): Promise<Inbox> {
   const { db, bus } = env;
   const inbox = new Inbox({ service: 'council', db, bus, log: quietLog(), registry: new Registry() });
   const handler = async (message: { body: unknown }) => void handled.push(inboxEvent(message).revision);
-  await inbox.consume(CONSUMERS['council-tasks'], handler, { openTasks: 'brief' });
+  await inbox.consume(CONSUMERS['council-tasks'], handler, { openTasks: 'brief', ...options });
   return inbox;
 }
 
@@ -68,6 +68,29 @@ test('a running inbox gets an event that the stream has dropped, but none whose 
   await inbox.reconcile();
   await untilIdle();
   expect(handled).toEqual([1, 2]);
+});
+
+test('an ignored event is not taken for a missed one, also after a restart, but a lost one is still found', async () => {
+  const judged: number[] = [];
+  const ignores = ({ revision }: CloudEvent): boolean => {
+    judged.push(revision);
+    return revision === 1;
+  };
+  {
+    await using inbox = await startInbox({ ignores });
+    await publish(1);
+    await until(() => judged.length > 0);
+    // The cursor stays a minute behind the present.
+    await sql`update monitor_outbox set published_at = now() - interval '2 minutes'`.execute(env.db);
+    judged.length = 0;
+    await inbox.reconcile();
+    expect(judged).toEqual([]);
+  }
+  const id = await env.change(TASK, 2);
+  await env.db.updateTable('monitor_outbox').set({ published_at: new Date() }).where('id', '=', id).execute();
+  await using _ = await startInbox({ ignores });
+  await until(() => handled.length === 1);
+  expect({ judged, handled }).toEqual({ judged: [2], handled: [2] });
 });
 
 test('lost events come in their order when they need several replies, and one that fits in none stops no other', async () => {

@@ -88,7 +88,7 @@ describe('the inbox', () => {
   });
 });
 
-test('an event that the consumer ignores is stored as done, and reaches no handler', async () => {
+test('an event that the consumer ignores is acknowledged, and neither stored nor handled', async () => {
   await using environment = await InboxEnvironment.start();
   const handled: string[] = [];
   await using _replica = await environment.replica(async (message) => void handled.push(titleOf(message)), {
@@ -96,11 +96,11 @@ test('an event that the consumer ignores is stored as done, and reaches no handl
   });
   const id = randomUUID();
   for (const title of ['ignored', 'wanted', 'ignored']) await environment.publish(id, title);
-  const done = environment.db
-    .selectFrom('composer_inbox')
-    .select('position')
-    .where('done_at', 'is not', null);
-  await until(async () => (await done.execute()).length === 3);
+  await until(async () => {
+    const { ack_floor: floor } = await environment.bus.jsm.consumers.info(TASKS.stream, TASKS.name);
+    return floor.stream_seq === 3 && handled.length > 0;
+  });
+  expect(await environment.db.selectFrom('composer_inbox').select('position').execute()).toHaveLength(1);
   expect(handled).toEqual(['wanted']);
 });
 

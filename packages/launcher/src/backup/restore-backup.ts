@@ -203,7 +203,7 @@ async function restoreDatabase(
     const input = createReadStream(join(path, DATABASE_FILE));
     await postgres.run('pg_restore', [...options, `--dbname=${database}`], { input, signal });
     await postgres.query(
-      `${republishEventsSql(manifest.created_at)} drop schema ${REPLACED_SCHEMA} cascade;`,
+      `${republishEventsSql(manifest.created_at, manifest.schema)} drop schema ${REPLACED_SCHEMA} cascade;`,
     );
   } catch (cause) {
     await postgres.query(`drop schema public cascade; alter schema ${REPLACED_SCHEMA} rename to public;`);

@@ -24,7 +24,7 @@ interface InboxReaderOptions {
   readonly openMax: number;
   readonly metrics: InboxMetrics;
   readonly log: Log;
-  /** Whether no handler needs the message. */
+  /** Whether no handler needs the message. Such a message is acknowledged and not stored. */
   readonly ignores: (message: MissedEvent) => boolean;
   /** Stores messages in the table. */
   readonly append: (messages: readonly ReceivedMessage[]) => Promise<void>;
@@ -40,15 +40,12 @@ const FULL_CHECK_MS = 1_000;
 const COUNT_EVERY = 1_000;
 /** The former reader may store its last messages. Nothing else wakes this one then. */
 const OLDER_CHECK_MS = 100;
-/** Messages that no handler needs wait this long for further ones, so that one statement stores them all. NATS repeats them after 2 s. */
-const IGNORED_WAIT_MS = 800;
 const SLEEP_MS_MAX = 60_000;
 const PIN_HEADER = 'Nats-Pin-Id';
 
 interface Delivery {
   readonly message: JsMsg;
   readonly received: ReceivedMessage;
-  readonly atMs: number;
 }
 
 /**
@@ -108,16 +105,18 @@ export class InboxReader {
     const { missed, consumer, log } = this.#options;
     if (missed === undefined || this.#isFull) return;
     for await (const events of missed.find({ needsAll })) {
-      await this.store(events);
-      log.info({ consumer: consumer.name, events: events.length }, 'events read from the outboxes');
+      const stored = await this.store(events);
+      if (stored === 0) continue;
+      log.info({ consumer: consumer.name, events: stored }, 'events read from the outboxes');
       if (!(await this.#hasSpace())) return;
     }
   }
 
-  /** Stores events that do not come from the stream. */
-  async store(events: readonly MissedEvent[]): Promise<void> {
-    if (events.length === 0) return;
-    await this.#append(events.map((event) => this.#withEntity(event)));
+  /** Stores events that do not come from the stream. Returns how many of them the consumer does not ignore. */
+  async store(events: readonly MissedEvent[]): Promise<number> {
+    const wanted = events.filter((event) => !this.#isIgnored(event));
+    if (wanted.length > 0) await this.#append(wanted.map((event) => this.#withEntity(event)));
+    return wanted.length;
   }
 
   async #waitForSpace(signal: AbortSignal): Promise<void> {
@@ -160,8 +159,7 @@ export class InboxReader {
     try {
       if (signal.aborted) stop();
       while (!isEnded || this.#received.length > 0) {
-        const waitMs = isEnded ? 0 : this.#waitMs();
-        if (waitMs > 0) await this.#arrived.sleep(waitMs);
+        if (this.#received.length === 0) await this.#arrived.sleep(SLEEP_MS_MAX);
         else if (!this.#isPinNew) await this.#storeBatch();
         else if (!(await this.#hasOlderMessages())) {
           // NATS delivers the received messages again, to the next reader.
@@ -178,15 +176,6 @@ export class InboxReader {
     }
   }
 
-  /** How long the received messages may wait for further ones. */
-  #waitMs(): number {
-    const [first] = this.#received;
-    if (first === undefined) return SLEEP_MS_MAX;
-    const mayWait =
-      this.#received.length < BATCH_MAX && this.#received.every(({ received }) => received.isIgnored);
-    return mayWait ? Math.floor(first.atMs + IGNORED_WAIT_MS - performance.now()) : 0;
-  }
-
   async #receive(messages: ConsumerMessages): Promise<void> {
     for await (const message of messages) {
       const pin = message.headers?.get(PIN_HEADER) ?? '';
@@ -195,8 +184,12 @@ export class InboxReader {
         this.#isPinNew = true;
       }
       const received = this.#toReceived(message);
-      const count = this.#received.push({ message, received, atMs: performance.now() });
-      if (received.isIgnored !== true || count === 1 || count >= BATCH_MAX) this.#arrived.wake();
+      if (this.#isIgnored(received)) {
+        message.ack();
+        continue;
+      }
+      this.#received.push({ message, received });
+      this.#arrived.wake();
     }
   }
 
@@ -248,7 +241,7 @@ export class InboxReader {
       await append([received]);
     } catch (error) {
       if (!isMessageAtFault(error)) throw error;
-      const { messageId: key, isIgnored: _, ...message } = received;
+      const { messageId: key, ...message } = received;
       log.error(
         { err: error, consumer: consumer.name, subject: message.subject },
         'message cannot be stored, stored as dead letter',
@@ -267,8 +260,13 @@ export class InboxReader {
 
   #withEntity({ messageId, subject, headers, body }: MissedEvent): ReceivedMessage {
     const entity = this.#options.entityOf?.({ subject, headers, body }) ?? subject.split('.').at(-1) ?? '';
-    const message = { messageId, entity, subject, headers, body };
-    return { ...message, isIgnored: this.#options.ignores(message) };
+    return { messageId, entity, subject, headers, body };
+  }
+
+  #isIgnored(event: MissedEvent): boolean {
+    const isIgnored = this.#options.ignores(event);
+    if (isIgnored) this.#options.missed?.noteIgnored(event.messageId);
+    return isIgnored;
   }
 
   /** Lets another replica read at once. */

@@ -14,8 +14,6 @@ export interface ReceivedMessage {
   readonly subject: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
-  /** No handler needs it. The table only remembers its id. */
-  readonly isIgnored?: boolean;
 }
 
 export interface StoredMessage extends ReceivedMessage {
@@ -86,24 +84,23 @@ export class InboxStore {
   ): Promise<Appended> {
     const column = <T>(pick: (message: ReceivedMessage) => T) => messages.map(pick);
     const ids = column(({ messageId }) => storableText(messageId));
-    const hasWork = messages.some(({ isIgnored }) => isIgnored !== true);
     // The update of an entity always writes its row. So `complete` and `release` notice the new message.
     const { rows } = await sql<{ position: string; id: string; isMine: boolean | null; isNew: boolean }>`
       with stored as (
-        insert into ${this.#messages} (consumer, message_id, entity, subject, headers, body, done_at)
-        select ${consumer}, m.id, m.entity, m.subject, m.headers::jsonb, m.body, case when m.body is null then now() end
+        insert into ${this.#messages} (consumer, message_id, entity, subject, headers, body)
+        select ${consumer}, m.id, m.entity, m.subject, m.headers::jsonb, m.body
         from unnest(
           ${ids}::text[], ${column(({ entity }) => entity)}::text[], ${column(({ subject }) => subject)}::text[],
-          ${column(({ headers, isIgnored }) => (isIgnored ? '{}' : jsonText(headers)))}::text[],
-          ${column(({ body, isIgnored }) => (isIgnored ? null : Buffer.from(body)))}::bytea[]
+          ${column(({ headers }) => jsonText(headers))}::text[],
+          ${column(({ body }) => Buffer.from(body))}::bytea[]
         ) with ordinality as m (id, entity, subject, headers, body, position)
-        where ${hasWork ? sql`true` : WITHOUT_FLUSH} order by m.position
-        on conflict (consumer, message_id) do nothing returning position, message_id, entity, done_at
+        order by m.position
+        on conflict (consumer, message_id) do nothing returning position, message_id, entity
       ), touched as (
         insert into ${this.#entities} as e (consumer, entity, owner, next_at)
         select ${consumer}, entity, case when is_wanted then ${this.#owner} end,
           case when is_wanted then now() + ${this.#lease} else now() end
-        from (select distinct entity, entity = any(${wanted}::text[]) as is_wanted from stored where done_at is null) as open
+        from (select distinct entity, entity = any(${wanted}::text[]) as is_wanted from stored) as open
         order by entity
         on conflict (consumer, entity) do update set next_at = case
           when e.owner is null and e.failing_since is null then least(e.next_at, now()) else e.next_at
@@ -111,7 +108,7 @@ export class InboxStore {
         returning entity, owner = ${this.#owner} as is_mine, e.xmax = 0 as is_new
       )
       select position, message_id as id, is_mine as "isMine", is_new as "isNew"
-      from stored join touched using (entity) where done_at is null order by position`.execute(this.#db);
+      from stored join touched using (entity) order by position`.execute(this.#db);
     const claimed = rows.flatMap(({ position, id, isMine, isNew }) => {
       const message = messages[ids.indexOf(id)];
       return isMine === true && isNew && message !== undefined

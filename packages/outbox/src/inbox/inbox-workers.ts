@@ -83,7 +83,7 @@ export class InboxWorkers {
     const { store, consumer, signal } = this.#options;
     // Entities that wait in the table go first.
     const mayClaim = !signal.aborted && !this.#due.isDue && this.#pause.reason === undefined;
-    const entities = new Set(messages.flatMap(({ entity, isIgnored }) => (isIgnored ? [] : [entity])));
+    const entities = new Set(messages.map(({ entity }) => entity));
     const wanted = mayClaim ? [...entities].slice(0, this.#free()) : [];
     const { claimed, hasOthers } = await this.#reserving(wanted.length, async () => {
       const appended = await store.append(consumer.name, messages, wanted);

@@ -43,7 +43,7 @@ export interface InboxOptions {
 export interface InboxConsumeOptions {
   /** The last token of the subject when left out. */
   readonly entityOf?: EntityOf;
-  /** True for an event with which the handler would do nothing, whatever is stored. Such an event costs no worker. */
+  /** True for an event with which the handler would do nothing, whatever is stored. The inbox does not store such an event. */
   readonly ignores?: (event: CloudEvent) => boolean;
   /** Entities that this process handles at once. */
   readonly concurrency?: number;

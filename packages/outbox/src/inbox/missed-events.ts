@@ -33,6 +33,10 @@ const BATCH_MAX = 200;
 const MISSED_MAX = 100_000;
 /** `published_at` is the start of a statement, so a row can become visible after rows with a later time. */
 const OVERLAP_MS = 60_000;
+/** After a restart, the ignored events of this time are read once more. */
+const SAVE_EVERY_MS = 300_000;
+/** An ignored event whose id was forgotten is read from its publisher, and ignored again. */
+const IGNORED_KEPT = 50_000;
 /** The event of a younger task is probably on its way. */
 const OPEN_TASK_AGE_MS = 30_000;
 
@@ -51,11 +55,17 @@ interface Gap {
   readonly until: number;
 }
 
-/** The events that the services have published for a consumer, and that its inbox has never stored. */
+/** The events that the services have published for a consumer, and that its inbox has neither stored nor ignored. */
 export class MissedEvents {
   readonly #options: MissedEventsOptions;
-  /** The inbox has all events that a service has published before this time, by the clock of that service's database. */
+  /** The inbox has seen all events that a service has published before this time, by the clock of that service's database. */
   readonly #checkedUntil = new Map<OutboxService, number>();
+  /** Only the ids of recent events matter, because no search goes back beyond `#checkedUntil`. */
+  readonly #ignored = new Set<string>();
+  /** The cursors as the database has them. Undefined until they were read. */
+  #saved: string | undefined;
+  /** In monotonic milliseconds. */
+  #savedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: MissedEventsOptions) {
     this.#options = options;
@@ -66,12 +76,18 @@ export class MissedEvents {
     }
   }
 
+  noteIgnored(id: string): void {
+    if (this.#ignored.size >= IGNORED_KEPT) this.#ignored.clear();
+    this.#ignored.add(id);
+  }
+
   /**
    * Yields them in the order of their publication. A service that does not answer, such as one of an earlier release, is asked again next time.
    *
    * @param needsAll yields nothing unless every publisher answers, so that no event overtakes one that waits in the stream
    */
   async *find({ needsAll }: { readonly needsAll: boolean }): AsyncGenerator<MissedEvent[]> {
+    if (this.#saved === undefined) await this.#loadCursors();
     const answers = await Promise.all(
       [...this.#checkedUntil.keys()].map((each) => this.#gapOf(each).catch(unanswered)),
     );
@@ -85,6 +101,38 @@ export class MissedEvents {
       yield batch;
     }
     for (const { publisher, until } of gaps) this.#checkedUntil.set(publisher, until);
+    await this.#saveCursors();
+  }
+
+  /** A cursor in the future is left out, because the clock of PostgreSQL was set back. */
+  async #loadCursors(): Promise<void> {
+    const { db, service } = this.#options;
+    const { rows } = await sql<{ key: string; until: Date }>`
+      select key, value::timestamptz as until from inbox_horizons, jsonb_each_text(checked_until)
+      where service = ${service} and value::timestamptz <= now()`.execute(db);
+    for (const publisher of this.#checkedUntil.keys()) {
+      const stored = rows.find(({ key }) => key === this.#cursorKey(publisher));
+      if (stored !== undefined) this.#checkedUntil.set(publisher, stored.until.getTime());
+    }
+    this.#saved = this.#cursorsJson();
+  }
+
+  async #saveCursors(): Promise<void> {
+    const { db, service } = this.#options;
+    const cursors = this.#cursorsJson();
+    if (cursors === this.#saved || performance.now() - this.#savedAt < SAVE_EVERY_MS) return;
+    await sql`update inbox_horizons set checked_until = checked_until || ${cursors}::jsonb where service = ${service}`.execute(db);
+    [this.#saved, this.#savedAt] = [cursors, performance.now()];
+  }
+
+  #cursorsJson(): string {
+    const cursors = [...this.#checkedUntil].map(([publisher, until]) => [this.#cursorKey(publisher), new Date(until)]);
+    return JSON.stringify(Object.fromEntries(cursors));
+  }
+
+  /** The restore of a backup reads these keys too. */
+  #cursorKey(publisher: OutboxService): string {
+    return `${this.#options.consumer.name} ${publisher}`;
   }
 
   async #gapOf(publisher: OutboxService): Promise<Gap> {
@@ -100,7 +148,8 @@ export class MissedEvents {
   }
 
   /** The inbox has forgotten the ids of events that are older than its horizon. */
-  async #unknown(page: readonly Published[]): Promise<Published[]> {
+  async #unknown(listed: readonly Published[]): Promise<Published[]> {
+    const page = listed.filter(({ id }) => !this.#ignored.has(id));
     if (page.length === 0) return [];
     const { db, service, consumer } = this.#options;
     const { rows } = await sql<{ id: string }>`

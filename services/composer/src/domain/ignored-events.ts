@@ -1,4 +1,4 @@
-/** The events that can change no team. The inbox stores them as done. */
+/** The events that can change no team. The inbox does not store them. */
 import { agents, type Change, type CloudEvent, type deployments, tasks } from '@whoosh/contracts';
 
 export function ignoresTaskEvent({ type, data }: Pick<CloudEvent, 'type' | 'data'>): boolean {

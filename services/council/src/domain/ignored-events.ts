@@ -1,4 +1,4 @@
-/** The events that can change no council. The inbox stores them as done. */
+/** The events that can change no council. The inbox does not store them. */
 import { agents, type CloudEvent, type deployments, tasks } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 

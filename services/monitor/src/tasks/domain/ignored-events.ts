@@ -1,6 +1,6 @@
 import { type CloudEvent, teams } from '@whoosh/contracts';
 
-/** Whether this event of a council, team or deployment changes neither a task nor a comment. The inbox stores it as done. */
+/** Whether this event of a council, team or deployment changes neither a task nor a comment. The inbox does not store it. */
 export function ignoresProgress({ type, data }: Pick<CloudEvent, 'type' | 'data'>): boolean {
   // The event that follows `team.joined` in the same transaction has the team's new status.
   if (type.startsWith('whoosh.deployment.') || type === teams.teamJoined.type) return true;

@@ -1,0 +1,1 @@
+ALTER TABLE inbox_horizons DROP COLUMN checked_until;
