@@ -44,6 +44,8 @@ export interface ParsedDelivery {
   readonly name: string;
   /** Undefined when WHOOSH has no use for the delivery, or cannot read it. */
   readonly event: ForgeEvent | undefined;
+  /** It reports a commit status of WHOOSH itself. */
+  readonly isOwnStatus?: true;
 }
 
 export interface WebhookRequest {

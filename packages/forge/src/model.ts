@@ -243,6 +243,8 @@ export interface PullRequest {
   readonly headCommit: string;
   /** The issues that title and body name after a standard closing word. {@link Timeline.closedBy} also knows other words. */
   readonly closes: readonly number[];
+  /** The forge's counter, which can be wrong after a comment was deleted. It can include reviews. */
+  readonly commentCount?: number;
 }
 
 export interface ChangedFile {

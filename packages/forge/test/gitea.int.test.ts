@@ -6,9 +6,9 @@ import { buffer } from 'node:stream/consumers';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { giteaContent, giteaWebhooks } from '../src/gitea/index.ts';
-import { type ForgeEvent } from '../src/index.ts';
+import { type Forge, type ForgeEvent, type ForgeRepository } from '../src/index.ts';
 import { commitOf, expectKind, issueOf, openShop } from './conformance.ts';
-import { connectionTo, openAdapter, openGiteaWorld } from './gitea-world.ts';
+import { connectionTo, isPinnedGitea, openAdapter, openGiteaWorld } from './gitea-world.ts';
 
 const SHOP = 'dev/shop';
 const PULL = { base: 'main', head: 'topic', title: 'Retry', body: '' };
@@ -30,6 +30,27 @@ test('reads a long timeline to its end, also from an old server that returns eve
     world.proxy.setFaults({ path, body });
     expect((await bot.issues.getTimeline(number)).events).toEqual([]);
   }
+});
+
+test('a short timeline takes one request once the server has shown that it ignores limits, and a server with pages gets two', async () => {
+  await using world = await openGiteaWorld();
+  const { id, dev, bot } = await openShop(world);
+  const { number } = await dev.issues.create(issueOf('One'));
+  for (const body of ['1', '2', '3']) await dev.issues.createComment(number, body);
+  const requests = () => world.proxy.count('GET /repos/*/issues/*/timeline');
+  const costOf = async ({ issues }: ForgeRepository) => {
+    await issues.getTimeline(number);
+    const before = requests();
+    expect((await issues.getTimeline(number)).activity).toHaveLength(3);
+    return requests() - before;
+  };
+  if (await isPinnedGitea(world)) expect(await costOf(bot)).toBe(1);
+
+  world.proxy.intercept(({ query }, forward) => {
+    if (!query.has('page')) query.set('page', '1');
+    return forward();
+  });
+  expect(await costOf(world.as('bot').repository(id))).toBe(2);
 });
 
 test('a pull request is read and a comment edited without asking for the name, until another repository has it', async () => {
@@ -97,6 +118,33 @@ test('one check of 60 decides, also when it is the oldest', async () => {
   const body = JSON.stringify({ statuses: [null, { context: 'ci', status: 'success' }] });
   world.proxy.setFaults({ path: '*/status', body });
   expect(await bot.branches.getChecks(commit.id)).toMatchObject({ state: 'pending', reported: ['ci'] });
+});
+
+test('a short list of checks takes one request, but not from another repository with the name or a server with small pages', async () => {
+  await using world = await openGiteaWorld();
+  const { id, forge, bot } = await openShop(world);
+  const commit = (await bot.branches.findCommit('main')) ?? '';
+  await world.setCheck(id, commit, 'whoosh/checks', 'success');
+  const namesBy = async (adapter: Forge) =>
+    (await adapter.repository(id).branches.getChecks(commit)).reported.toSorted();
+  await namesBy(forge);
+  const before = world.proxy.requests.length;
+  expect(await namesBy(forge)).toEqual([]);
+  expect(world.proxy.requests.slice(before)).toHaveLength(1);
+
+  for (const name of ['a', 'b', 'c']) await world.setCheck(id, commit, name, 'success');
+  await world.editRepository(id, { fullName: 'dev/store' });
+  await world.setRole(await world.createRepository(SHOP), 'bot', 'write');
+  expect(await namesBy(forge)).toEqual(['a', 'b', 'c']);
+
+  world.proxy.intercept(async ({ path, query }, forward) => {
+    if (query.has('limit')) query.set('limit', '2');
+    const response = await forward();
+    // Such a server counts only the checks of the page.
+    response.headers.set('x-total-count', '0');
+    return path === '/settings/api' ? { ...response, body: { max_response_items: 2 } } : response;
+  });
+  expect(await namesBy(world.as('bot'))).toEqual(['a', 'b', 'c']);
 });
 
 test('learns its own user from its first comment without the scope read:user, and forgets it with the connection', async () => {

@@ -15,8 +15,9 @@ import {
 import { encodePath } from './domain/address.ts';
 import { listChecks, summarizeChecks } from './checks.ts';
 import { Flag, Text, orElse } from './documents.ts';
-import { type Api } from './http/api.ts';
+import { type Api, parse } from './http/api.ts';
 import { emptyWhenHidden, recover } from './http/errors.ts';
+import { type GiteaResponse } from './http/requests.ts';
 import {
   blockingRule,
   missingChecks,
@@ -48,6 +49,8 @@ export class GiteaBranches implements Branches {
   readonly #api: Api;
   readonly #getOwnUser: () => Promise<User | undefined>;
   #protections: Promise<Protection[]> | undefined;
+  /** The branch that was read for its signature rule. It also shows the required checks, which a reconciliation asks for next. */
+  #lastRead: { readonly name: string; readonly response: GiteaResponse } | undefined;
 
   constructor(scope: RepositoryScope, getOwnUser: () => Promise<User | undefined>) {
     this.#scope = scope;
@@ -142,13 +145,12 @@ export class GiteaBranches implements Branches {
   }
 
   async getSignatureRule(name: string): Promise<SignatureRule> {
+    const usesRules = this.#protections !== undefined && (await this.#scope.get()).canAdminister;
+    const isProtected = usesRules ? undefined : await this.#findProtected(name);
+    if (isProtected === false) return 'not_required';
     if ((await this.#scope.get()).canAdminister)
       return needsSignatures(await this.#readProtections(), name) ? 'required' : 'not_required';
-    const branch = await this.#api
-      .get(await this.#path(name), z.object({ protected: Flag }))
-      .catch(recover(undefined, 'forbidden', 'not_found'));
-    if (branch === undefined) return 'unknown';
-    return branch.protected ? 'hidden' : 'not_required';
+    return isProtected ? 'hidden' : 'unknown';
   }
 
   async findBlockingRule(name: string): Promise<string | undefined> {
@@ -162,7 +164,10 @@ export class GiteaBranches implements Branches {
   }
 
   async listMissingChecks(name: string, reported: readonly string[]): Promise<MissingChecks> {
-    return missingChecks(await this.#api.get(await this.#path(name), RequiredChecksDocument), reported);
+    const known = this.#lastRead?.name === name ? this.#lastRead.response : undefined;
+    this.#lastRead = undefined;
+    const response = known ?? (await this.#api.send('GET', await this.#path(name)));
+    return missingChecks(parse(RequiredChecksDocument, response), reported);
   }
 
   async getRequirements(name: string): Promise<Requirements> {
@@ -178,9 +183,19 @@ export class GiteaBranches implements Branches {
   }
 
   /** Only administrators of the repository may read the rules. */
-  async #readProtections(): Promise<Protection[]> {
-    const path = await this.#scope.path('branch_protections');
-    return (this.#protections ??= this.#api.listUnpaged(path, ProtectionDocument).catch(emptyWhenHidden));
+  #readProtections(): Promise<Protection[]> {
+    return (this.#protections ??= this.#scope
+      .path('branch_protections')
+      .then((path) => this.#api.listUnpaged(path, ProtectionDocument).catch(emptyWhenHidden)));
+  }
+
+  /** Undefined when the branch does not exist, or the token may not read it. */
+  async #findProtected(name: string): Promise<boolean | undefined> {
+    const response = await this.#api
+      .send('GET', await this.#path(name))
+      .catch(recover(undefined, 'forbidden', 'not_found'));
+    this.#lastRead = response && { name, response };
+    return response && parse(z.object({ protected: Flag }), response).protected;
   }
 
   async #createAt(name: string, commit: string): Promise<void> {

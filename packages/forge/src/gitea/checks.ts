@@ -4,7 +4,8 @@ import { type Check, type CheckList, type Checks } from '../model.ts';
 import { isOwnCheck } from './domain/protections.ts';
 import { OptionalTime, orElse, Text } from './documents.ts';
 import { Entries, pagePath, parse } from './http/api.ts';
-import { type RepositoryScope } from './scope.ts';
+import { type GiteaResponse } from './http/requests.ts';
+import { type RepositoryScope, WRONG_NAME } from './scope.ts';
 
 /** With more checks, the commit never counts as successful, because nobody knows the rest. */
 const STATUS_PAGES_MAX = 20;
@@ -34,20 +35,30 @@ type Status = z.infer<typeof StatusDocument>;
 /** Gitea's combined state covers only the checks of the page, so it is not read. */
 const StatusPage = z.object({ statuses: Entries.optional() });
 
-/** Versions count the checks in different ways, and a missed one could be a failure. So only a page without a new check ends the list. */
+const NamedPage = z.object({ repository: z.object({ id: z.number(), full_name: z.string() }) });
+
+/**
+ * Versions count the checks in different ways, and a missed one could be a failure. So a page without a new check ends the list, or one
+ * that is shorter than the server's limit, unless the server counts more checks.
+ */
 export async function listChecks(scope: RepositoryScope, commit: string): Promise<CheckList> {
-  const { api } = scope;
-  const path = await scope.path(`commits/${commit}/status`);
+  const { api, session } = scope;
+  const rest = `commits/${commit}/status`;
+  const guessed = await guessFirstPage(scope, rest);
+  const path = await scope.path(rest);
   // Newest first. A check that reports meanwhile moves others to the next page, so a check can come twice.
   const found = new Map<string, Status>();
   let [hasEnded, hasUnreadable] = [false, false];
   for (let page = 1; page <= STATUS_PAGES_MAX && !hasEnded; page++) {
-    const entries = parse(StatusPage, await api.send('GET', pagePath(path, page))).statuses ?? [];
+    const response = (page === 1 && guessed) || (await api.send('GET', pagePath(path, page)));
+    const entries = parse(StatusPage, response).statuses ?? [];
     const statuses = api.readable(path, entries, StatusDocument);
     hasUnreadable ||= statuses.length < entries.length;
     const known = found.size;
     for (const status of statuses) found.getOrInsert(`${status.context} ${status.target_url}`, status);
-    hasEnded = found.size === known;
+    const hasAllCounted = Number(response.headers['x-total-count'] ?? Number.NaN) <= found.size;
+    hasEnded =
+      found.size === known || (hasAllCounted && entries.length < ((await session.lists.pageItems(api)) ?? 0));
   }
   const isComplete = hasEnded && !hasUnreadable;
   if (found.values().every(({ context }) => isOwnCheck(context))) return { checks: [], isComplete };
@@ -56,6 +67,17 @@ export async function listChecks(scope: RepositoryScope, commit: string): Promis
     (check) => hasActions || check.state !== 'pending' || !isOfActions(url, check),
   );
   return { checks, isComplete };
+}
+
+/** A page with checks names its repository, so the last known name saves a request. */
+async function guessFirstPage(scope: RepositoryScope, rest: string): Promise<GiteaResponse | undefined> {
+  const path = scope.guessPath(rest);
+  const response =
+    path === undefined ? undefined : await scope.api.send('GET', pagePath(path, 1)).catch(WRONG_NAME);
+  const repository = NamedPage.safeParse(response?.data).data?.repository;
+  if (repository?.id !== scope.id) return undefined;
+  scope.confirmName(repository.full_name);
+  return response;
 }
 
 /** @param page the address of the repository's page, because the links of Actions are relative */

@@ -18,13 +18,21 @@ const SYMBOLIC_LINK = '120000';
 
 export class GiteaConflicts implements Conflicts {
   readonly #scope: RepositoryScope;
+  /** The fork point and the search for conflicts ask for the same commits. */
+  readonly #mergeBases = new Map<string, string | undefined>();
 
   constructor(scope: RepositoryScope) {
     this.#scope = scope;
   }
 
-  /** The field `merge_base` of a pull request is that of the former head until Gitea's search has ended. */
   async findMergeBase(base: string, head: string): Promise<string | undefined> {
+    const key = `${base} ${head}`;
+    if (!this.#mergeBases.has(key)) this.#mergeBases.set(key, await this.#readMergeBase(base, head));
+    return this.#mergeBases.get(key);
+  }
+
+  /** The field `merge_base` of a pull request is that of the former head until Gitea's search has ended. */
+  async #readMergeBase(base: string, head: string): Promise<string | undefined> {
     const own = await this.#listCommits(head, base, COMMITS_MAX + 1);
     if (own.length === 0) return head;
     if (own.length > COMMITS_MAX) return undefined;

@@ -202,8 +202,8 @@ export class GiteaIssues implements Issues {
     return inherited === undefined ? names : add(inherited.id);
   }
 
-  async getTimeline(number: number): Promise<Timeline> {
-    return readTimeline(this.#api, await this.#scope.path(`issues/${number}/timeline`), this.#scope.id);
+  getTimeline(number: number): Promise<Timeline> {
+    return readTimeline(this.#scope, number);
   }
 
   async listComments(number: number): Promise<Comment[]> {

@@ -50,6 +50,7 @@ const PullDocument = z.object({
   mergeable: z.boolean().nullable().default(null),
   merge_commit_sha: z.string().nullable().default(null),
   merged_by: Author,
+  comments: z.number().optional().catch(undefined),
   head: Branch,
   base: Branch.extend({
     repo: z.object({ id: z.number(), full_name: z.string() }).optional().catch(undefined),
@@ -287,8 +288,7 @@ export class GiteaPullRequests implements PullRequests {
     const repeated = reviews.filter((review) => review.isDismissed && isFollowedByRequest(review, reviews));
     // From Gitea 1.27, the link of a review does not name its entry.
     if (repeated.length === 0 && reviews.every(({ entry }) => entry > 0)) return reviews;
-    const timeline = await this.#scope.path(`issues/${number}/timeline`);
-    const { submitted, dismissed } = await readReviewEntries(this.#api, timeline);
+    const { submitted, dismissed } = await readReviewEntries(this.#scope, number);
     return reviews.map((review) => ({
       ...review,
       entry: review.entry || (submitted.get(review.id) ?? 0),
@@ -377,6 +377,7 @@ export class GiteaPullRequests implements PullRequests {
       headRepository: (head.repo_id ?? 0) > 0 ? (head.repo_id ?? null) : null,
       headCommit: head.sha,
       closes: closedIssues(title, body),
+      ...(document.comments !== undefined && { commentCount: document.comments }),
     };
   }
 }

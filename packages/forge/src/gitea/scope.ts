@@ -7,6 +7,7 @@ import { DraftPrefixes } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
 import { type GiteaResponse } from './http/requests.ts';
+import { ListLimits } from './list-limits.ts';
 
 /** Catches what a request gets when another repository, or none, has the guessed name. */
 export const WRONG_NAME = recover(undefined, 'not_found', 'forbidden', 'archived');
@@ -16,6 +17,7 @@ export class Session {
   /** The last known name of each repository. */
   readonly names = new Map<number, string>();
   readonly drafts = new DraftPrefixes();
+  readonly lists = new ListLimits();
   readonly runs = new RunSearch();
   /** How far the id of the last job was ahead of its task's id. */
   jobsAhead = 0;

@@ -3,14 +3,18 @@ import * as z from 'zod';
 import { type Instant, parseJson } from '@whoosh/stdx';
 import { type Activity, type Timeline, type TimelineEvent } from '../model.ts';
 import { Author, Flag, LabelDocument, OptionalTime, orElse, Text, Time } from './documents.ts';
-import { type Api, Entries, pagePath, parse } from './http/api.ts';
-import { giteaError } from './http/errors.ts';
+import { Entries, pagePath, parse } from './http/api.ts';
+import { giteaError, recover } from './http/errors.ts';
+import { PAGE_ITEMS } from './http/paging.ts';
 import { responseTime } from './http/requests.ts';
+import { type RepositoryScope } from './scope.ts';
 
 /** Gitea returns all comments of an issue at once, and each can have several megabytes. */
 export const DISCUSSION_BYTES_MAX = 32 * 1_048_576;
 /** No issue that people still read is longer. Beyond it, nobody knows who set a label, so nothing starts. */
 const TIMELINE_PAGES_MAX = 200;
+/** A longer response could be a first page, if the server has been upgraded since it last sent whole timelines. */
+const SHORT_ENTRIES_MAX = 20;
 /** Gitea shows a deleted account as the user `Ghost`. */
 const GHOST_ID = -1;
 
@@ -37,10 +41,10 @@ type Entry = z.infer<typeof EntryDocument>;
 /** The new commits, oldest first. After a forced push, the old and the new head. */
 const PushDocument = z.object({ is_force_push: Flag, commit_ids: orElse(z.array(z.string()), []) });
 
-export async function readTimeline(api: Api, path: string, repositoryId: number): Promise<Timeline> {
-  const { entries, serverTime } = await readEntries(api, path);
+export async function readTimeline(scope: RepositoryScope, number: number): Promise<Timeline> {
+  const { entries, serverTime } = await readEntries(scope, number);
   const closedBy = entries.flatMap(({ ref_action: action, ref_issue: pull }) =>
-    action === 'closes' && pull?.repository.id === repositoryId ? [pull.number] : [],
+    action === 'closes' && pull?.repository.id === scope.id ? [pull.number] : [],
   );
   const newestEntry = entries.at(-1)?.id ?? 0;
   const closer = entries.findLast(({ type }) => type === 'close')?.user;
@@ -59,10 +63,10 @@ export async function readTimeline(api: Api, path: string, repositoryId: number)
 
 /** By the id of a review: its entry, and the entry with which a person has dismissed it. */
 export async function readReviewEntries(
-  api: Api,
-  path: string,
+  scope: RepositoryScope,
+  number: number,
 ): Promise<Record<'submitted' | 'dismissed', Map<number, number>>> {
-  const { entries } = await readEntries(api, path);
+  const { entries } = await readEntries(scope, number);
   const ofType = (wanted: string) =>
     new Map(entries.filter(({ type }) => type === wanted).map(({ review_id: review, id }) => [review, id]));
   return { submitted: ofType('review'), dismissed: ofType('dismiss_review') };
@@ -70,17 +74,24 @@ export async function readReviewEntries(
 
 /**
  * The headers do not tell which page is the last one: Gitea counts only the entries of the page, without those that the user may not see.
- * Old servers ignore `page` and return everything each time, so a page without new entries ends the list too.
+ * Old servers ignore `page` and return everything each time, so a page without new entries ends the list too. Without `page`, some servers
+ * send the first page, and others the whole timeline. Then one request is enough.
  */
 async function readEntries(
-  api: Api,
-  path: string,
+  scope: RepositoryScope,
+  number: number,
 ): Promise<{ entries: Entry[]; serverTime: Instant | undefined }> {
+  const { api, session } = scope;
+  const path = await scope.path(`issues/${number}/timeline`);
   const entries = new Map<number, Entry>();
   const limited = api.with({ bytesMax: DISCUSSION_BYTES_MAX });
   const read = (page: number) => limited.send('GET', pagePath(path, page));
+  const whole = (await session.lists.sendsWholeTimelines(api))
+    ? await limited.send('GET', `${path}?limit=${PAGE_ITEMS}`).catch(recover(undefined, 'too_large'))
+    : undefined;
+  const isWhole = whole !== undefined && parse(Entries, whole).length <= SHORT_ENTRIES_MAX;
   // A timeline with an entry needs at least two pages.
-  const first = await Promise.all([read(1), read(2)]);
+  const first = await Promise.all(whole === undefined ? [read(1), read(2)] : [whole]);
   const times = first.flatMap((response) => responseTime(response) ?? []);
   const serverTime = times.length === 0 ? undefined : Math.min(...times);
   for (let page = 1; page <= TIMELINE_PAGES_MAX; page++) {
@@ -89,7 +100,9 @@ async function readEntries(
     // Gitea sends null for a reference to a deleted issue, which is no problem.
     const present = parse(Entries, response).filter((entry) => entry !== null);
     for (const entry of api.readable(path, present, EntryDocument)) entries.set(entry.id, entry);
-    if (entries.size > known) continue;
+    if (entries.size > known && !isWhole) continue;
+    if (entries.size > 1 && entries.size <= SHORT_ENTRIES_MAX)
+      await session.lists.sendsWholeTimelines(api, path);
     // Gitea sorts by time. After its clock was set back, only the ids tell the order.
     return { entries: [...entries.values()].toSorted((a, b) => a.id - b.id), serverTime };
   }

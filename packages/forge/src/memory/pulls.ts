@@ -72,6 +72,7 @@ function pullView(repository: StoredRepository, stored: StoredPull): PullRequest
     headRepository: repository.facts.id,
     headCommit: pull.headCommit.id,
     closes: closedIssues(title, body),
+    commentCount: stored.comments.length,
   };
 }
 

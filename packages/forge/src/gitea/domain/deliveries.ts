@@ -111,6 +111,7 @@ function parse({ headers, body }: StoredDelivery): ParsedDelivery {
     id: headers[DELIVERY],
     name: type === undefined ? 'other' : name,
     event: type && payload && toEvent(type, payload),
+    ...(type === 'checks' && isOwnCheck(payload?.context ?? '') && { isOwnStatus: true }),
   };
 }
 
