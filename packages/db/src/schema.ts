@@ -484,6 +484,7 @@ export interface GiteaConnection {
 }
 
 export interface InboxHorizons {
+  checked_until: Generated<Json>;
   complete_since: Generated<Timestamp>;
   service: string;
 }

@@ -96,6 +96,23 @@ test('for another CI, a failure of the base starts no repair, a new head waits f
   await untilChecks('success');
 });
 
+test('a look for a late check reads only the checks, and finds one that fails', async () => {
+  const { calls } = on.environment;
+  const untilLooks = (count: number) => {
+    const wanted = calls.count('ci.listChecks') + count;
+    return until(() => calls.count('ci.listChecks') >= wanted, { describe: 'the looks', timeoutMs: 60_000 });
+  };
+  await on.newTask();
+  const head = await submit('1');
+  // The poll reports the writes of the monitor first.
+  await untilLooks(3);
+  const reconciled = calls.count('pulls.find');
+  await untilLooks(1);
+  expect(calls.count('pulls.find')).toBe(reconciled);
+  await on.dev.setStatus(REPO, head, 'ci/test', 'failure');
+  await until(async () => (await feedback()).length === 1, { describe: 'the failure', timeoutMs: 60_000 });
+});
+
 test('a repair stays a draft while the CI that has failed before is silent', async () => {
   await on.newTask();
   await on.dev.setStatus(REPO, await submit('1'), 'ci/test', 'failure');

@@ -16,15 +16,20 @@ const OUTBOXES = ['monitor', 'council', 'composer', 'orchestrator'] as const;
 export function republishEventsSql(createdAt: string, schema: number): string {
   const consumers = Object.values(CONSUMERS).filter(({ stream }) => stream === 'WHOOSH_EVENTS');
   // An inbox has no row for an event that it ignores. Before its cursor, it has missed none.
-  const isMissed = (publisher: string) => consumers.map(
-    ({ name, service, filters }) =>
-      `subject ~ '${patternOf(filters)}' and not exists (
+  const isMissed = (publisher: string) =>
+    consumers.map(
+      ({ name, service, filters }) =>
+        `subject ~ '${patternOf(filters)}' and not exists (
          select from ${service}_inbox where consumer = '${name}' and message_id = event.id::text
-       ) ${schema < CURSORS_SCHEMA ? '' : `and not exists (
+       ) ${
+         schema < CURSORS_SCHEMA
+           ? ''
+           : `and not exists (
          select from inbox_horizons where service = '${service}'
            and event.published_at < (checked_until ->> '${name} ${publisher}')::timestamptz
-       )`}`,
-  );
+       )`
+       }`,
+    );
   const since = `timestamptz '${createdAt}' - interval '${MISSED_HOURS_MAX} hours'`;
   // A stopped service deletes no ids: it has all since its oldest one. An event can be handled shortly before it is marked as published.
   const isRemembered = consumers.map(
@@ -36,7 +41,9 @@ export function republishEventsSql(createdAt: string, schema: number): string {
     ...OUTBOXES.map(
       (service) =>
         `update ${service}_outbox as event set published_at = null
-         where ${isRemembered.join(' and ')} and (${isMissed(service).map((condition) => `(${condition})`).join(' or ')});`,
+         where ${isRemembered.join(' and ')} and (${isMissed(service)
+           .map((condition) => `(${condition})`)
+           .join(' or ')});`,
     ),
     // The services delete these ids 24 hours after this time.
     ...OUTBOXES.map((service) => `update ${service}_inbox set done_at = now() where done_at is not null;`),

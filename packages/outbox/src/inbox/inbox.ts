@@ -45,6 +45,8 @@ export interface InboxConsumeOptions {
   readonly entityOf?: EntityOf;
   /** True for an event with which the handler would do nothing, whatever is stored. The inbox does not store such an event. */
   readonly ignores?: (event: CloudEvent) => boolean;
+  /** As `ignores`, for a message that is no event, such as a webhook. */
+  readonly ignoresMessage?: (message: MissedEvent) => boolean;
   /** Entities that this process handles at once. */
   readonly concurrency?: number;
   /** The handler also gets `task.changed` for each task of this kind that stays open. */
@@ -120,7 +122,13 @@ export class Inbox implements AsyncDisposable {
   async consume(
     consumer: ConsumerDecl,
     handler: InboxHandler,
-    { entityOf, ignores, openTasks, concurrency = CONCURRENCY_DEFAULT }: InboxConsumeOptions = {},
+    {
+      entityOf,
+      ignores,
+      ignoresMessage,
+      openTasks,
+      concurrency = CONCURRENCY_DEFAULT,
+    }: InboxConsumeOptions = {},
   ): Promise<void> {
     const { service, db, bus, log, probes = {}, backoffs = BACKOFFS, openMax = OPEN_MAX } = this.#options;
     const store = this.#store;
@@ -149,7 +157,10 @@ export class Inbox implements AsyncDisposable {
       openMax,
       metrics: this.#metrics,
       log,
-      ignores: (message) => ignores !== undefined && this.#isIgnored(message, ignores),
+      ignores: (message) =>
+        isEventSubject(message.subject)
+          ? ignores !== undefined && this.#isIgnored(message, ignores)
+          : ignoresMessage?.(message) === true,
       append: (messages) => workers.store(messages),
     });
     await reader.open();
@@ -226,8 +237,7 @@ export class Inbox implements AsyncDisposable {
   }
 
   /** An event that breaks its contract, or that a predicate fails for, goes to the workers. They report what is wrong with it. */
-  #isIgnored({ subject, body }: MissedEvent, ignores: (event: CloudEvent) => boolean): boolean {
-    if (!isEventSubject(subject)) return false;
+  #isIgnored({ body }: MissedEvent, ignores: (event: CloudEvent) => boolean): boolean {
     const reading = readEvent(body, this.#contractOf);
     try {
       return reading.kind === 'event' && ignores(reading.event);

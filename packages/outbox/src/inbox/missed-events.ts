@@ -121,12 +121,17 @@ export class MissedEvents {
     const { db, service } = this.#options;
     const cursors = this.#cursorsJson();
     if (cursors === this.#saved || performance.now() - this.#savedAt < SAVE_EVERY_MS) return;
-    await sql`update inbox_horizons set checked_until = checked_until || ${cursors}::jsonb where service = ${service}`.execute(db);
+    await sql`update inbox_horizons set checked_until = checked_until || ${cursors}::jsonb where service = ${service}`.execute(
+      db,
+    );
     [this.#saved, this.#savedAt] = [cursors, performance.now()];
   }
 
   #cursorsJson(): string {
-    const cursors = [...this.#checkedUntil].map(([publisher, until]) => [this.#cursorKey(publisher), new Date(until)]);
+    const cursors = [...this.#checkedUntil].map(([publisher, until]) => [
+      this.#cursorKey(publisher),
+      new Date(until),
+    ]);
     return JSON.stringify(Object.fromEntries(cursors));
   }
 

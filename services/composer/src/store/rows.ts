@@ -1,5 +1,5 @@
 import { type DB } from '@whoosh/db';
-import { type Insertable, type Selectable } from 'kysely';
+import { type Insertable, type Nullable, type Selectable } from 'kysely';
 import { SEAT_ORDER } from '../domain/compose.ts';
 import { type Missing } from '../domain/decide.ts';
 import { type TeamRole } from '../domain/match.ts';
@@ -11,13 +11,16 @@ import {
   type TeamStatus,
 } from '../domain/team.ts';
 
+type Assignment = Omit<Selectable<DB['team_assignments']>, 'id' | 'team_id' | 'team_role_id'>;
+/** A role with the columns of its assignment, which are null while it has no agent. */
+type SeatRow = Selectable<DB['team_roles']> & Nullable<Assignment>;
+
 export interface TeamRows {
   readonly team: Selectable<DB['teams']>;
-  readonly roles: readonly Selectable<DB['team_roles']>[];
-  readonly assignments: readonly Selectable<DB['team_assignments']>[];
+  readonly seats: readonly SeatRow[];
 }
 
-export function fromRows({ team: row, roles, assignments }: TeamRows): Team {
+export function fromRows({ team: row, seats }: TeamRows): Team {
   const missing = row.missing as unknown as Missing[];
   const status = row.status as TeamStatus;
   return {
@@ -32,10 +35,9 @@ export function fromRows({ team: row, roles, assignments }: TeamRows): Team {
     deploymentStatus: row.deployment_status as DeploymentStatus,
     confidence: row.confidence,
     classification: row.classification as unknown as Team['classification'],
-    members: roles.toSorted(bySeat).map((role) => {
-      const assignment = assignments.find((one) => one.team_role_id === role.id);
-      return assignment ? filled(role, assignment) : empty(role, status, missing);
-    }),
+    members: seats
+      .toSorted(bySeat)
+      .map((seat) => (seat.agent_id === null ? empty(seat, status, missing) : filled(seat))),
     round: row.round as unknown as Team['round'],
     missing,
     reason: row.reason,
@@ -49,18 +51,18 @@ function bySeat(a: { role: string }, b: { role: string }): number {
   return SEAT_ORDER.indexOf(a.role as TeamRole) - SEAT_ORDER.indexOf(b.role as TeamRole);
 }
 
-function filled(role: Selectable<DB['team_roles']>, row: Selectable<DB['team_assignments']>): Member {
+function filled(row: SeatRow): Member {
   return {
-    id: role.id,
-    role: role.role as TeamRole,
-    requiredSkills: role.required_skills as string[],
+    id: row.id,
+    role: row.role as TeamRole,
+    requiredSkills: row.required_skills as string[],
     agentId: row.agent_id,
     score: row.score,
     reasons: row.reasons as string[],
     status: row.status as SeatStatus,
     deploymentId: row.deployment_id,
     deploymentStatus: row.deployment_status,
-    assignedAt: row.assigned_at.getTime(),
+    assignedAt: row.assigned_at?.getTime() ?? null,
   };
 }
 

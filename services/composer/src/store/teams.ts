@@ -32,17 +32,17 @@ export async function loadAll(
     .where('id', 'in', ids)
     .$if(lock, (query) => query.forUpdate())
     .execute();
-  const roles = await db.selectFrom('team_roles').selectAll().where('team_id', 'in', ids).execute();
-  const assignments = await db
-    .selectFrom('team_assignments')
-    .selectAll()
-    .where('team_id', 'in', ids)
+  const seats = await db
+    .selectFrom('team_roles as seat')
+    .leftJoin('team_assignments as assignment', 'assignment.team_role_id', 'seat.id')
+    .selectAll('seat')
+    .select(['agent_id', 'score', 'reasons', 'status', 'deployment_id', 'deployment_status', 'assigned_at'])
+    .where('seat.team_id', 'in', ids)
     .execute();
   return ids.flatMap((id) => {
     const team = rows.find((row) => row.id === id);
-    const ofTeam = (row: { team_id: string }): boolean => row.team_id === id;
     if (team === undefined) return [];
-    return fromRows({ team, roles: roles.filter(ofTeam), assignments: assignments.filter(ofTeam) });
+    return fromRows({ team, seats: seats.filter((seat) => seat.team_id === id) });
   });
 }
 

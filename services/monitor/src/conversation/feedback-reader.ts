@@ -1,6 +1,7 @@
 /** Gives the agents of an attempt what people say on its issue and pull request, and shows each author that it has arrived. */
 import { type Bus } from '@whoosh/bus';
 import { type Forge, type PullRequest, type Review } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type TeamState } from '../tasks/domain/team-state.ts';
 import { type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
@@ -12,6 +13,8 @@ import { type OwnUsers, readComments, readLineComments, reviewComments } from '.
 import { routeComments, type RouterDeps } from './route-comments.ts';
 
 const REMEMBERED_MAX = 10_000;
+/** Gitea's counter of comments can become wrong when one is deleted, so only that of a new pull request is believed. */
+const COUNTER_TRUSTED_MS = 60_000;
 
 export interface FeedbackReaderDeps extends RouterDeps, StoreFeedbackDeps {
   readonly bus: Bus;
@@ -26,6 +29,8 @@ export interface WorkState {
   readonly ready?: ReadySince | undefined;
   /** The reviews of the pull request, when the caller has read them already. */
   readonly reviews?: readonly Review[];
+  /** The pull request, when the caller has just read it. */
+  readonly snapshot?: PullRequest | undefined;
 }
 
 export class FeedbackReader {
@@ -38,13 +43,18 @@ export class FeedbackReader {
   }
 
   /** Stores the new feedback of people. Each step can be repeated after a crash without a second effect. */
-  async collect(context: AttemptContext, { pull, team, ready, reviews: given }: WorkState): Promise<void> {
+  async collect(
+    context: AttemptContext,
+    { pull, team, ready, reviews: given, snapshot }: WorkState,
+  ): Promise<void> {
     // No agent would get it. A mention then starts a new attempt.
     if (team.feedback === null) return;
     const { forge, access, clock } = this.#deps;
     const { due, task, results, remote } = context;
     const own = await this.#ownUsers();
-    const numbers = [...new Set([task.number, pull ?? task.number])];
+    const numbers = [...new Set([task.number, pull ?? task.number])].filter(
+      (number) => number !== snapshot?.number || mayHaveComments(snapshot, forge.time),
+    );
     const all = (await Promise.all(numbers.map((number) => readComments(remote, number, own)))).flat();
     const offsetMs = clockOffset(forge.time, clock.now());
     const commentContext = contextOf(
@@ -88,4 +98,9 @@ export class FeedbackReader {
     const { forge, reviewer = forge } = this.#deps;
     return [await forge.getOwnUser(), await reviewer.getOwnUser()];
   }
+}
+
+function mayHaveComments({ commentCount, openedAt }: PullRequest, forgeTime: Instant | undefined): boolean {
+  if (commentCount !== 0 || openedAt === null || forgeTime === undefined) return true;
+  return Math.abs(forgeTime - openedAt) > COUNTER_TRUSTED_MS;
 }

@@ -31,7 +31,7 @@ import { LabelWatch } from './label-watch.ts';
 import { Scanner } from './scanner.ts';
 import * as triggerCheckStore from './triggers/trigger-check-store.ts';
 import { TriggerChecker } from './triggers/trigger-checker.ts';
-import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
+import { ignoresDelivery, issueOfDelivery, onDelivery } from './webhook-consumer.ts';
 
 export { planSetupAnswer } from './trigger-events/setup-command.ts';
 export { wakeCheck } from './trigger-events/wake-check.ts';
@@ -82,7 +82,10 @@ export async function wireIntake(needs: Needs): Promise<Intake> {
   const reading = { ...needs, recorder, problems, hints, syncLog, recentWrites: new RecentWrites(clock) };
 
   const receive = onDelivery({ ...reading, account: access.account });
-  await needs.inbox.consume(CONSUMERS['monitor-inbox'], receive, { entityOf: issueOfDelivery(webhooks) });
+  await needs.inbox.consume(CONSUMERS['monitor-inbox'], receive, {
+    entityOf: issueOfDelivery(webhooks),
+    ignoresMessage: ignoresDelivery(needs),
+  });
 
   const labelWatch = new LabelWatch(forge, clock, settings.pollIntervalMs);
   const poller = new Poller({ ...reading, labelWatch, lock: lockFor('monitor-poll') });

@@ -15,9 +15,8 @@ import { recordContents, type SeenInput } from '../tasks/entity.ts';
 import { toReading, toReadTexts } from '../tasks/issue-content.ts';
 import { type Shared } from '../tasks/shared.ts';
 import * as taskStore from '../tasks/store.ts';
-import { awaitsWebhook } from './domain/settling.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
-import { isRunning } from './triggers/domain/check-trigger.ts';
+import { isUnchangedWork } from './triggers/domain/check-trigger.ts';
 import * as issueTextStore from './issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
@@ -68,16 +67,14 @@ export class IssueRecorder {
       db,
       contents.map(({ externalId }) => externalId),
     );
-    // The monitor's own comments change the issue of running work again and again. Only a label that was set again would be news.
-    const mayWait = (content: Content): boolean =>
-      source === 'poll' &&
-      isRunning(known.get(content.externalId), content) &&
-      known.get(content.externalId)?.contentRevision === content.contentRevision &&
-      awaitsWebhook(repository, content.sourceUpdatedAt, this.#deps.forge.time);
-    const due = readings.filter(({ content }) => !mayWait(content));
+    // The monitor's own comments change the issue of running work again and again.
+    const due = readings.filter(
+      ({ content }) => source !== 'poll' || !isUnchangedWork(known.get(content.externalId), content),
+    );
     const { triggers, problems } = await this.#deps.triggerChecker.checkAll(repository, due, known);
     // After the check, which compares with the text of the reading before.
-    await issueTextStore.save(db, repository.id, toReadTexts(issues), { isReadAgain: source === 'poll' });
+    const read = issues.filter((issue) => due.some(({ content }) => content.number === issue.number));
+    await issueTextStore.save(db, repository.id, toReadTexts(read), { isReadAgain: source === 'poll' });
     problems.push(...(await this.#readPullRequests(repository, contents, known)));
     const unchecked = new Set(problems.map(({ number }) => number));
     const news = contents
@@ -200,6 +197,8 @@ export class IssueRecorder {
     const { content } = reading;
     const { externalId } = content;
     const task = known.get(externalId);
+    if (source === 'webhook' && isUnchangedWork(task, content) && !hasEarlierTimeThanKnown(known, content))
+      return 0;
     if (isClosing(task, content)) await this.#deps.readPullRequest(repository.giteaId, task.id);
     const trigger = await triggerChecker.checkOne(repository, reading, task, remote);
     await issueTextStore.save(db, repository.id, toReadTexts([issue]));

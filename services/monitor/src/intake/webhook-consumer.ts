@@ -3,7 +3,7 @@
  * pushes and pull requests become events too.
  */
 import { repositories as contract } from '@whoosh/contracts';
-import { type ForgeEvent, type WebhookFormat } from '@whoosh/forge';
+import { type ForgeEvent, type StoredDelivery, type WebhookFormat } from '@whoosh/forge';
 import { type EntityOf, type InboxHandler, type InboxMessage, type OutboxWriter } from '@whoosh/outbox';
 import { truncateUtf8 } from '@whoosh/stdx';
 import { type Service } from '../base/service.ts';
@@ -12,6 +12,7 @@ import * as repositoryStore from '../repositories/store.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { type IssueRecorder } from './issue-recorder.ts';
 import { isOwnWrite, type OwnWritesDeps, type RecentWrites } from './own-writes.ts';
+import { BURST_MS } from './trigger-events/trigger-event-hints.ts';
 
 export interface InboxDeps extends OwnWritesDeps, Pick<Service, 'db' | 'writer' | 'metrics' | 'log'> {
   readonly outbox: OutboxWriter;
@@ -32,9 +33,20 @@ export function issueOfDelivery(webhooks: WebhookFormat): EntityOf {
   };
 }
 
+/** Gitea reports each commit status that WHOOSH sets. These deliveries are only counted. */
+export function ignoresDelivery({ webhooks, metrics }: Pick<InboxDeps, 'webhooks' | 'metrics'>) {
+  return (delivery: StoredDelivery): boolean => {
+    const { name, isOwnStatus = false } = webhooks.parse(delivery);
+    if (isOwnStatus) metrics.deliveries.inc({ event: name });
+    return isOwnStatus;
+  };
+}
+
 export function onDelivery(deps: InboxDeps): InboxHandler {
   /** The types of events for which a batch has read its issue. Otherwise a backlog would take one request to Gitea per delivery. */
   const covered = new WeakMap<object, Set<ForgeEvent['type']>>();
+  /** The issue whose delivery has last changed a task. The planned check for trigger events covers the rest of its burst. */
+  let recorded: { readonly entity: string; readonly atMs: number } | undefined;
   return async (message) => {
     const { id: deliveryId = message.eventId, name, event } = deps.webhooks.parse(message);
     deps.metrics.deliveries.inc({ event: name });
@@ -45,9 +57,16 @@ export function onDelivery(deps: InboxDeps): InboxHandler {
     if (isOwn && 'number' in event) deps.recentWrites.note(event.repositoryId, event.number);
     const types = covered.getOrInsert(message.batch ?? message, new Set());
     const isKnown = isOwn || types.has(event.type);
-    await handle(deps, event, { deliveryId, repository, message, isKnown });
+    if (event.type !== 'issue') await handle(deps, event, { deliveryId, repository, message, isKnown });
+    else if (
+      !isKnown &&
+      (recorded?.entity !== message.entity || performance.now() - recorded.atMs > BURST_MS)
+    ) {
+      const hasChanged = await deps.recorder.recordNumber(repository, event.number, 'webhook', message);
+      if (hasChanged) recorded = { entity: message.entity, atMs: performance.now() };
+    }
     if (!('number' in event) || isKnown) return;
-    await deps.hints.triggerEvents.delivered(repository, event.number);
+    await deps.hints.triggerEvents.delivered(repository, event);
     types.add(event.type);
   };
 }
@@ -62,7 +81,7 @@ interface Delivery {
 
 async function handle(
   deps: InboxDeps,
-  event: ForgeEvent,
+  event: Exclude<ForgeEvent, { type: 'issue' }>,
   { deliveryId, repository, message, isKnown }: Delivery,
 ): Promise<void> {
   const { writer, outbox, recorder, hints } = deps;
@@ -82,9 +101,6 @@ async function handle(
     );
   };
   switch (event.type) {
-    case 'issue':
-      if (!isKnown) await recorder.recordNumber(repository, event.number, 'webhook', message);
-      return;
     case 'comment': {
       const { number, action, commentId, author } = event;
       const excerpt = truncateUtf8(event.body, EXCERPT_BYTES_MAX).text;

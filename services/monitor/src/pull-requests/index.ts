@@ -18,6 +18,7 @@ import { CiFeedback } from './ci/ci-feedback.ts';
 import { CiReader } from './ci/ci-reader.ts';
 import { ConflictReader } from './ci/conflict-reader.ts';
 import { type CiLimits } from './ci/domain/judge-ci.ts';
+import { LateChecks } from './ci/late-checks.ts';
 import { type StepAdmission } from './merge-queue/admission/rule.ts';
 import { wireMergeQueue } from './merge-queue/wiring.ts';
 import { wireProposals } from './proposals/wiring.ts';
@@ -50,6 +51,7 @@ export function wirePullRequests(needs: Needs): PullRequests {
   wireProposals(needs);
   const readers = { ci: new CiReader(needs), conflicts: new ConflictReader(needs) };
   const ciFeedback = new CiFeedback({ ...needs, ...readers });
+  const lateChecks = new LateChecks(needs);
   const onTransition: TaskType['onTransition'] = ({ state }) => {
     if (state.step) needs.onStepChanged();
     if (['merged', 'closed'].includes(state.work?.pullRequest?.state ?? '')) needs.onEnded();
@@ -57,7 +59,7 @@ export function wirePullRequests(needs: Needs): PullRequests {
   const writing = { ...needs, taskType: { ...needs.taskType, onTransition } };
   const feedbackReader = new FeedbackReader(writing);
   const setStuck = stuckSetter(writing);
-  const deps = { ...writing, ...readers, feedbackReader, ciFeedback, setStuck, mergeQueue };
+  const deps = { ...writing, ...readers, feedbackReader, ciFeedback, lateChecks, setStuck, mergeQueue };
   const reconciler: Reconciler<workStore.DueAttempt> = {
     due: (now, limit) => workStore.due(db, now, limit),
     reconcile: withRecheckBudget(

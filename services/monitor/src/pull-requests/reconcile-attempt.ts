@@ -15,6 +15,7 @@ import * as taskStore from '../tasks/store.ts';
 import * as workStore from '../tasks/work-store.ts';
 import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
+import { type LateChecks } from './ci/late-checks.ts';
 import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
 import { closedComment } from './domain/issue-comments.ts';
@@ -37,6 +38,7 @@ import { ShownRecord } from './shown-record.ts';
 export interface ReconcileDeps extends RequestAttemptDeps, RequestDeps, LaterHeadDeps {
   readonly ci: CiReader;
   readonly ciFeedback: CiFeedback;
+  readonly lateChecks: LateChecks;
   readonly mergeQueue: MergeQueue;
 }
 
@@ -46,7 +48,7 @@ export async function reconcileAttempt(
   due: workStore.DueAttempt,
 ): Promise<Instant | null> {
   try {
-    return await reconcile(deps, due);
+    return (await deps.lateChecks.look(due)) ?? (await reconcile(deps, due));
   } catch (error) {
     // The next reconciliation reads the present state of the task.
     if (error instanceof AttemptEnded) return deps.clock.now();
@@ -163,14 +165,15 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     clock.now(),
   );
   const reviews = await remote.pulls.listReviews(pull.number);
-  const collect = () =>
+  const collect = (snapshot?: PullRequest) =>
     deps.feedbackReader.collect(context, {
       pull: pull.number,
       reviews,
+      snapshot,
       team: context.team,
       ready: context.shown.value.ready,
     });
-  await collect();
+  await collect(pull);
   await storeFeedback(deps, task, [...ci.found, ...found]);
   const feedback = (await taskStore.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
@@ -189,10 +192,15 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   // The queue gives a failure on its own merge to the agent. Before that, the brief would take the step for stopped.
   const isQueueFirst = task.step !== undefined && later !== undefined && judged.readiness.state === 'blocked';
   if (!isQueueFirst) await store();
-  const nextAt = clock.now() + ci.waitMs;
-  const queueAt = await deps.mergeQueue.follow(context, judged, reviews, collect);
+  const now = clock.now();
+  const queueAt = await deps.mergeQueue.follow(context, judged, reviews, () => collect());
   if (isQueueFirst) await store();
-  return Math.min(nextAt, queueAt ?? nextAt);
+  const otherAt = Math.min(now + ci.waitMs, queueAt ?? Infinity);
+  const checksAt = Math.floor(now + (checks.recheckMs ?? Infinity));
+  if (otherAt <= checksAt) return otherAt;
+  if (checks.ended !== undefined)
+    deps.lateChecks.watch(due, pull.headCommit, checks.ended, { checksAt, otherAt });
+  return checksAt;
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */

@@ -109,6 +109,7 @@ export async function showReadiness(
     });
     await ensureComment(deps, context, comment);
   }
+  await shown.save();
   return { ...judged, own };
 }
 
@@ -133,15 +134,19 @@ async function writeStatuses(
   evidence: Evidence,
   url: string,
 ): Promise<void> {
-  for (const status of commitStatuses(evidence, url)) {
-    const digest = sha256Hex(JSON.stringify([evidence.head, status]));
-    if (shown.value.statuses?.[status.name] === digest) continue;
-    await requireWanted(deps, task);
-    // After a lost response, the former status must not count as shown.
-    if (shown.value.statuses?.[status.name] !== undefined)
-      await shown.save({ statuses: { ...shown.value.statuses, [status.name]: undefined } });
-    await remote.statuses.create(evidence.head, status);
-    await shown.save({ statuses: { ...shown.value.statuses, [status.name]: digest } });
+  try {
+    for (const status of commitStatuses(evidence, url)) {
+      const digest = sha256Hex(JSON.stringify([evidence.head, status]));
+      if (shown.value.statuses?.[status.name] === digest) continue;
+      await requireWanted(deps, task);
+      // After a lost response, the former status must not count as shown.
+      if (shown.value.statuses?.[status.name] !== undefined)
+        await shown.save({ statuses: { ...shown.value.statuses, [status.name]: undefined } });
+      await remote.statuses.create(evidence.head, status);
+      shown.note({ statuses: { ...shown.value.statuses, [status.name]: digest } });
+    }
+  } finally {
+    await shown.save();
   }
 }
 
@@ -151,7 +156,7 @@ async function readCost(deps: PublishDeps, { task, results, team, shown }: PullC
   if (shown.value.cost?.cacheKey === cacheKey) return shown.value.cost.text;
   const cost = await costOf(deps, task.id);
   const text = costText(cost);
-  if (cost !== 'unknown') await shown.save({ cost: { cacheKey, text } });
+  if (cost !== 'unknown') shown.note({ cost: { cacheKey, text } });
   return text;
 }
 
@@ -165,5 +170,5 @@ async function ensureComment(
   await requireWanted(deps, task);
   await shown.save({ comments: { ...shown.value.comments, [comment.topic]: '' } });
   await deps.comments.ensure(due, comment);
-  await shown.save({ comments: { ...shown.value.comments, [comment.topic]: digest } });
+  shown.note({ comments: { ...shown.value.comments, [comment.topic]: digest } });
 }

@@ -51,11 +51,13 @@ export class ShownRecord {
   readonly #db: Connection;
   readonly #key: AttemptKey;
   #value: Shown;
+  #stored: Shown;
 
   private constructor(db: Connection, key: AttemptKey, value: Shown) {
     this.#db = db;
     this.#key = key;
     this.#value = value;
+    this.#stored = value;
   }
 
   static async read(db: Connection, key: AttemptKey): Promise<ShownRecord> {
@@ -71,15 +73,21 @@ export class ShownRecord {
     return this.#value;
   }
 
-  async save(change: Shown): Promise<void> {
+  /** For a change whose loss only repeats harmless work. The next {@link save} stores it. */
+  note(change: Shown): void {
+    this.#value = { ...this.#value, ...change };
+  }
+
+  async save(change: Shown = {}): Promise<void> {
     const value = { ...this.#value, ...change };
     // PostgreSQL returns the keys in its own order.
-    if (canonicalJson(value) === canonicalJson(this.#value)) return;
-    await this.#db
-      .updateTable('task_attempts')
-      .where(ofAttempt(this.#key))
-      .set({ pull_request_shown: JSON.stringify(renameKeys(value, 'cacheKey', STORED_KEY)) })
-      .execute();
+    if (canonicalJson(value) !== canonicalJson(this.#stored))
+      await this.#db
+        .updateTable('task_attempts')
+        .where(ofAttempt(this.#key))
+        .set({ pull_request_shown: JSON.stringify(renameKeys(value, 'cacheKey', STORED_KEY)) })
+        .execute();
     this.#value = value;
+    this.#stored = value;
   }
 }

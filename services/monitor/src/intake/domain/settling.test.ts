@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitsOwnWrites, awaitsWebhook, followsIssue } from './settling.ts';
+import { awaitsOwnWrites, awaitsWebhook, followsIssue, isReadAfter } from './settling.ts';
 
 test.for([
   ['a new change', 'installed', 101_000, true],
@@ -29,3 +29,33 @@ test.each([
   const pull = { pullRequest: { isMerged: false, closes }, updatedAt: 100_000 };
   expect(followsIssue(pull, new Set([7]), serverTime)).toBe(follows);
 });
+
+const SET = {
+  type: 'label_set',
+  entry: 1,
+  at: 100_000,
+  user: 'dev',
+  labelId: 1,
+  label: 'bzzz-task',
+} as const;
+
+test.for([
+  ['is from seconds before', [], [{ ...SET, at: 98_000 }], true],
+  ['is new, and the issue lacks its label', [], [SET], false],
+  ['is new, and the issue has its label', ['bzzz-task'], [SET], true],
+  [
+    'sets a label again',
+    ['bzzz-task'],
+    [
+      { ...SET, at: 0 },
+      { ...SET, entry: 3 },
+    ],
+    false,
+  ],
+  ['reopens the issue', ['bzzz-task'], [{ type: 'reopened', entry: 1, at: 99_000, user: 'dev' }], false],
+] as const)(
+  'whether an issue was read after an entry of its timeline that %s',
+  ([, labels, events, isAfter]) => {
+    expect(isReadAfter({ labels }, 100_000, { events, activity: [] })).toBe(isAfter);
+  },
+);

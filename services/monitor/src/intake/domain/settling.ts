@@ -1,4 +1,4 @@
-import { type Issue } from '@whoosh/forge';
+import { type Issue, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { isAheadOfClock } from './cursor.ts';
@@ -11,6 +11,25 @@ export function isSettled(updatedAt: Instant, serverTime: Instant | undefined): 
   return (
     serverTime !== undefined &&
     (serverTime - updatedAt >= SETTLED_MS || isAheadOfClock(updatedAt, serverTime))
+  );
+}
+
+/**
+ * Whether an issue was read after all that its timeline shows. A label that the issue has, and that was set only once, proves that of itself.
+ *
+ * @param readAt by Gitea's clock
+ */
+export function isReadAfter(
+  { labels }: Pick<Issue, 'labels'>,
+  readAt: Instant,
+  { events, activity }: Pick<Timeline, 'events' | 'activity'>,
+): boolean {
+  const isShown = (event: TimelineEvent): boolean =>
+    event.type === 'label_set' &&
+    labels.includes(event.label) &&
+    !events.some((other) => other !== event && other.type !== 'reopened' && other.label === event.label);
+  return [...events.filter((event) => !isShown(event)), ...activity].every(
+    (each) => readAt - ('updatedAt' in each ? each.updatedAt : each.at) >= SETTLED_MS,
   );
 }
 

@@ -1,10 +1,10 @@
 import { type ForgeRepository, isForgeError, type User } from '@whoosh/forge';
 import { readTimelineComments } from '../../conversation/read-comments.ts';
 import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
-import { isChorusLabel } from '../../repositories/domain/labels.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Shared } from '../../tasks/shared.ts';
-import { type TriggerEventFacts } from './domain/trigger-event.ts';
+import { isReadAfter } from '../domain/settling.ts';
+import { isQuietPull, type TriggerEventFacts } from './domain/trigger-event.ts';
 import * as triggerEventStore from './store.ts';
 
 export type DiscussionDeps = Pick<Shared, 'db' | 'forge' | 'reviewer' | 'access'>;
@@ -33,16 +33,17 @@ export async function readDiscussion(
   // The reconciliation hands `@whoosh setup` over as a waiting trigger event.
   const isAsked =
     stored === 'followed' && (await triggerEventStore.list(db, key)).some(({ state }) => state === 'waiting');
-  if (stored === 'followed' && !isAsked && deps.reviewer === undefined) {
-    const { assignees = [], labels = [], state } = (await remote.issues.find(number)) ?? {};
-    if (state !== 'closed' && assignees.length === 0 && !labels.some(isChorusLabel)) return 'quiet';
-  }
-  // The timeline comes first, so that the text is not older than any trigger event.
+  const before = forge.time;
+  const first = await remote.issues.find(number);
+  if (first === undefined) return 'gone';
+  const readAt = Math.min(before ?? 0, forge.time ?? 0);
+  if (stored === 'followed' && !isAsked && deps.reviewer === undefined && isQuietPull(first)) return 'quiet';
   const timeline = await remote.issues.getTimeline(number).catch((error: unknown) => {
     if (isForgeError(error, 'not_found')) return undefined;
     throw error;
   });
-  const issue = await remote.issues.find(number);
+  // The text must not be older than any trigger event.
+  const issue = timeline && isReadAfter(first, readAt, timeline) ? first : await remote.issues.find(number);
   if (issue === undefined || timeline === undefined) return 'gone';
   const [own, bot, names] = [
     await forge.getOwnUser(),

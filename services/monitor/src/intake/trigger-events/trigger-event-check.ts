@@ -13,6 +13,7 @@ import * as taskStore from '../../tasks/store.ts';
 import { SETTLED_MS } from '../domain/settling.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
 import * as issueTextStore from '../issue-text-store.ts';
+import { isKnownTrigger, isRunning, needsTriggerCheck } from '../triggers/domain/check-trigger.ts';
 import { type AnswerDeps, answerTriggerEvents, type Refused } from './answer-trigger-events.ts';
 import { changeTask, type ChangeTaskDeps, prepareStart } from './change-task.ts';
 import { type NextCheck } from './check-store.ts';
@@ -108,11 +109,17 @@ export class TriggerEventCheck {
   /** Brings the task up to date with the issue, its labels and its blockers. */
   async #record(open: readonly TriggerEvent[]): Promise<void> {
     const { db, recorder } = this.#deps;
-    const { repository, key } = this.#discussion;
+    const { repository, key, timeline } = this.#discussion;
+    const task = this.#task && { ...this.#task, needsNoLabel: needsNoLabel(this.#task) };
+    const isTriggeredAgain =
+      isRunning(task, this.#content) &&
+      needsTriggerCheck(task, this.#content) &&
+      !isKnownTrigger(task, this.#content, timeline.events);
     const isOutdated =
       this.#task !== undefined && this.#task.contentRevision !== this.#content.contentRevision;
     if (
       !isOutdated &&
+      !isTriggeredAgain &&
       !open.some((triggerEvent) => this.#isRecorded(triggerEvent) && !this.#follows(triggerEvent))
     )
       return;

@@ -1,4 +1,4 @@
-import { ForgeError, type Issue, isUnavailableAfter } from '@whoosh/forge';
+import { ForgeError, type ForgeEvent, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import * as repositoryStore from '../../repositories/store.ts';
@@ -9,7 +9,7 @@ import { type ScanOperation } from '../domain/scan-schedule.ts';
 import { awaitsWebhook, isSettled } from '../domain/settling.ts';
 import * as issueTextStore from '../issue-text-store.ts';
 import * as eventCheckStore from './check-store.ts';
-import { mayHaveTriggerEvents } from './domain/trigger-event.ts';
+import { isQuietPull, mayHaveTriggerEvents } from './domain/trigger-event.ts';
 import * as triggerEventStore from './store.ts';
 
 const REMEMBERED_MAX = 10_000;
@@ -17,8 +17,10 @@ const REMEMBERED_MAX = 10_000;
 const POLLED_MS = 60_000;
 /** The call that adds a repository waits this long for Gitea. */
 const ADDED_WAIT_MS = 3_000;
+/** Gitea sends a delivery for a new issue, and one more for its labels and for each assignee. After this time, one check covers them all. */
+export const BURST_MS = 250;
 
-export interface TriggerEventHintsDeps extends Pick<Shared, 'db' | 'forge' | 'clock' | 'log'> {
+export interface TriggerEventHintsDeps extends Pick<Shared, 'db' | 'forge' | 'reviewer' | 'clock' | 'log'> {
   readonly checkNow: () => void;
 }
 
@@ -83,11 +85,15 @@ export class TriggerEventHints {
   }
 
   /** A webhook has named this issue or pull request. */
-  async delivered({ id, giteaId }: Repository, number: number): Promise<void> {
+  async delivered(
+    { id, giteaId }: Repository,
+    { type, number }: Pick<ForgeEvent, 'type'> & { readonly number: number },
+  ): Promise<void> {
     const { db, clock, checkNow } = this.#deps;
     await eventCheckStore.add(db, id, [number], clock.now());
     await eventCheckStore.wakeBlocked(db, [`${giteaId}#${number}`], clock.now());
-    checkNow();
+    if (type === 'issue') setTimeout(checkNow, BURST_MS).unref();
+    else checkNow();
   }
 
   /** Closing an issue does not change those that it blocks. It can be in any repository. */
@@ -121,12 +127,22 @@ export class TriggerEventHints {
     if (news.length === 0) return;
     const pulls = news.filter(({ pullRequest }) => pullRequest !== null);
     await issueTextStore.save(db, id, toReadTexts(pulls), { isReadAgain: true });
-    const numbers = news.map(({ number }) => number);
+    const numbers: number[] = [];
+    for (const issue of news)
+      if (!isFinal(issue.updatedAt) || !(await this.#isLeftToReconciliation(id, issue)))
+        numbers.push(issue.number);
     await eventCheckStore.add(db, id, numbers, clock.now());
     if (this.#planned.size >= REMEMBERED_MAX) this.#planned.clear();
     for (const { number, updatedAt } of news)
       this.#planned.set(`${id}#${number}`, { updatedAt, isFinal: isFinal(updatedAt) });
-    checkNow();
+    if (numbers.length > 0) checkNow();
+  }
+
+  /** The check of such a pull request of WHOOSH would end after reading what the poll has read already. */
+  async #isLeftToReconciliation(repositoryId: string, issue: Issue): Promise<boolean> {
+    const { db, reviewer } = this.#deps;
+    if (reviewer !== undefined || !isQuietPull(issue)) return false;
+    return (await triggerEventStore.findOwnPull(db, { repositoryId, number: issue.number })) === 'followed';
   }
 
   /** One repository must not stop the poll of the others. */

@@ -86,9 +86,9 @@ export function prefetch(
   { kind, baseBranch }: Pick<Content, 'kind' | 'baseBranch'>,
 ): void {
   void Promise.allSettled([
-    baseBranch !== null && read.base(baseBranch),
-    // One request has the rules of all branches.
+    // One request has the rules of all branches. It comes first, so that the base uses it too.
     baseBranch !== null && read.remote.branches.findBlockingRule(baseBranch),
+    baseBranch !== null && read.base(baseBranch),
     kind === 'work' && read.openPulls(),
   ]);
 }

@@ -6,6 +6,8 @@ import { baseMoved, listWatchedBases, type WatchedBase } from './seen-commits.ts
 
 /** Gitea's times have whole seconds, and a pull request can be stored a moment after a push that it has missed. */
 const OVERLAP_MS = 5_000;
+/** A webhook reports each push at once. Where all bases have one, the poll only finds a lost delivery, so it leaves out this many turns. */
+const SKIPPED_WITH_WEBHOOKS = 9;
 
 interface BaseWatcherDeps extends Pick<Shared, 'db' | 'forge' | 'clock' | 'log'> {
   readonly lock: AdvisoryLock;
@@ -20,6 +22,7 @@ export class BaseWatcher {
   readonly #deps: BaseWatcherDeps;
   /** By Gitea's clock. Undefined: every base may have moved. */
   #since: Instant | undefined;
+  #skipped = 0;
 
   constructor(deps: BaseWatcherDeps) {
     this.#deps = deps;
@@ -28,6 +31,9 @@ export class BaseWatcher {
   async poll(): Promise<void> {
     const { db, forge, log, lock } = this.#deps;
     const bases = (await lock.tryAcquire()) ? await listWatchedBases(db) : [];
+    const mayWait = bases.length > 0 && bases.every(({ hasWebhook }) => hasWebhook);
+    if (mayWait && this.#skipped++ < SKIPPED_WITH_WEBHOOKS) return;
+    this.#skipped = 0;
     const [since, startedAt] = [this.#since, forge.time];
     try {
       const pushed =
@@ -41,7 +47,7 @@ export class BaseWatcher {
     }
   }
 
-  async moved(base: Omit<WatchedBase, 'giteaId'>, tip: string): Promise<void> {
+  async moved(base: Pick<WatchedBase, 'repositoryId' | 'branch'>, tip: string): Promise<void> {
     const { db, clock, reconcileNow } = this.#deps;
     if ((await baseMoved(db, base, tip, clock.now())) > 0) reconcileNow();
   }

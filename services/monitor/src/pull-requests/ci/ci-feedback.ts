@@ -36,7 +36,7 @@ export class CiFeedback {
   }
 
   /**
-   * Also returns how long the next reconciliation may wait.
+   * Also returns how long the next reconciliation may wait for Gitea's search for conflicts.
    * @param known the feedback that is stored already
    */
   async read(
@@ -56,10 +56,7 @@ export class CiFeedback {
     return {
       found: found.filter((one) => one !== undefined),
       hasConflict: state === 'conflict',
-      waitMs: Math.min(
-        state === 'checking' ? searchMs : OPEN_INTERVAL_MS,
-        head.checks.recheckMs ?? OPEN_INTERVAL_MS,
-      ),
+      waitMs: state === 'checking' ? searchMs : OPEN_INTERVAL_MS,
     };
   }
 

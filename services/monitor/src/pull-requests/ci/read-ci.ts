@@ -33,5 +33,7 @@ export async function readCi(
     remote.ci.listWaiting(checks),
     ci.compareWithBase(remote, pull, failed),
   ]);
-  return judgeCi({ ...times, isComplete, expected, required, waiting, onBase }, ci.limits);
+  const state = judgeCi({ ...times, isComplete, expected, required, waiting, onBase }, ci.limits);
+  const hasEnded = state.state !== 'pending' && failed.length === 0;
+  return hasEnded ? { ...state, ended: { list: { checks, isComplete }, ageMs } } : state;
 }

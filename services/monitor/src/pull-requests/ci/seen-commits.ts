@@ -13,6 +13,7 @@ export interface WatchedBase {
   readonly repositoryId: string;
   readonly giteaId: number;
   readonly branch: string;
+  readonly hasWebhook: boolean;
 }
 
 /** Returns when the present head was first seen, and the head before it. */
@@ -53,7 +54,7 @@ export async function listWatchedBases(db: Connection): Promise<WatchedBase[]> {
       join.onRef('task.id', '=', 'work.task_id').onRef('task.attempt', '=', 'work.attempt'),
     )
     .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
-    .select(['repository.id', 'repository.gitea_id', 'work.base_branch'])
+    .select(['repository.id', 'repository.gitea_id', 'repository.webhook', 'work.base_branch'])
     .distinct()
     .where('work.due_at', 'is not', null)
     .where(IS_OPEN)
@@ -65,13 +66,14 @@ export async function listWatchedBases(db: Connection): Promise<WatchedBase[]> {
     repositoryId: row.id,
     giteaId: Number(row.gitea_id),
     branch: row.base_branch,
+    hasWebhook: row.webhook === 'installed',
   }));
 }
 
 /** Makes the open pull requests due that were read with another tip of this base. Returns how many. */
 export async function baseMoved(
   db: Connection,
-  { repositoryId, branch }: Omit<WatchedBase, 'giteaId'>,
+  { repositoryId, branch }: Pick<WatchedBase, 'repositoryId' | 'branch'>,
   tip: string,
   now: Instant,
 ): Promise<number> {

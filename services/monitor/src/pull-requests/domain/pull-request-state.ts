@@ -1,5 +1,5 @@
 import { type tasks } from '@whoosh/contracts';
-import { type Check, type Checks, type PullRequest } from '@whoosh/forge';
+import { type Check, type CheckList, type Checks, type PullRequest } from '@whoosh/forge';
 
 /** What CI says about the head of a pull request. The statuses of WHOOSH itself are no part of it. */
 export interface CiState extends Checks {
@@ -23,6 +23,8 @@ export interface CiState extends Checks {
   readonly mayStillReport?: boolean;
   /** When to read CI again, if its state can still change. */
   readonly recheckMs?: number;
+  /** What was read, when no check is pending or has failed. Then only another list can change the state. */
+  readonly ended?: { readonly list: CheckList; readonly ageMs: number };
 }
 
 /** A pull request with the checks of its newest commit. */

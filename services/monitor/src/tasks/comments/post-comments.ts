@@ -56,7 +56,9 @@ async function post(
   if (id !== null && (await issues.updateComment(id, body))) return id;
   // Everybody can write the marker, so the author must match too.
   const own = await forge.getOwnUser();
-  const known = (await issues.listComments(number)).find(
+  // Reading the issue also confirms the name of its repository, so it costs no further request.
+  const isFirst = id === null && (await issues.find(number))?.commentCount === 0;
+  const known = (isFirst ? [] : await issues.listComments(number)).find(
     ({ body: text, author }) =>
       own !== undefined && author?.id === own.id && marks.some((mark) => text.includes(mark)),
   );

@@ -48,9 +48,7 @@ export class StatusComments {
   async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {
     const { db, clock, isEnabled, postNow } = this.#options;
     if (!isEnabled) return;
-    await db
-      .transaction()
-      .execute((trx) => commentStore.want(trx, { taskId, attempt, ...comment, at: clock.now() }));
+    await commentStore.want(db, { taskId, attempt, ...comment, at: clock.now() });
     postNow();
   }
 }

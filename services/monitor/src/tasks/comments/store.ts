@@ -46,7 +46,7 @@ export async function list(
 
 /** Stores the text that the comment should have. Returns whether it changed. */
 export async function want(
-  trx: Transaction<DB>,
+  db: Connection,
   comment: CommentText & {
     readonly taskId: string;
     readonly attempt: number;
@@ -61,7 +61,7 @@ export async function want(
   const digest = sha256Hex(comment.body);
   const at = new Date(comment.at);
   const notice = JSON.stringify({ ...comment.notice, sha256: digest });
-  const written = await trx
+  const written = await db
     .insertInto('issue_comments')
     .values({
       task_id: comment.taskId,

@@ -41,6 +41,11 @@ export function mayHaveTriggerEvents({ pullRequest, commentCount, assignees, lab
   return hasSign || pullRequest !== null || labels.some(isChorusLabel);
 }
 
+/** Whether an open pull request has no sign of a trigger event, apart from mentions and review requests. */
+export function isQuietPull({ pullRequest, state, assignees, labels }: Issue): boolean {
+  return pullRequest !== null && state !== 'closed' && assignees.length === 0 && !labels.some(isChorusLabel);
+}
+
 /** The trigger events that nobody has taken back, oldest first. A mention is only a candidate: it can be in a quote or in code. */
 export function findTriggerEvents(facts: TriggerEventFacts): TriggerEvent[] {
   const names = facts.names.map((name) => `@${name.toLowerCase()}`);

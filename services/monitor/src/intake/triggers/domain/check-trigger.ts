@@ -28,6 +28,18 @@ export function isRunning(task: TriggeredTask | undefined, content: Content): ta
   return task?.issueState === 'open' && task.removedAt === null && task.kind === content.kind;
 }
 
+/**
+ * Whether a reading shows running work as it is stored. Only a label that was set again, or a reopening, would be news then. The check
+ * for trigger events finds both, because it reads the timeline after each change anyway.
+ */
+export function isUnchangedWork(
+  task: (TriggeredTask & Pick<Task, 'contentRevision' | 'repository'>) | undefined,
+  content: Content,
+): boolean {
+  const isSame = task?.contentRevision === content.contentRevision && task.repository === content.repository;
+  return isSame && content.kind !== 'other' && isRunning(task, content);
+}
+
 /** Whether the timeline has no newer trigger than the one that running work follows. Then nobody's rights matter. */
 export function isKnownTrigger(
   task: TriggeredTask | undefined,

@@ -80,6 +80,7 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
   const ended = checks.some(({ state }) => state === 'passed') ? 'success' : 'none';
   const intervalMs = Math.max(INTERVAL.msMin, quietMs * INTERVAL.share);
   const mayStillReport = checks.length === 0 && facts.expected.isAny && ageMs < limits.startMs;
+  const lateMs = lateCheckWaitMs(ageMs, limits);
   return {
     state: failed.length > 0 ? 'failure' : isPending ? 'pending' : ended,
     failed,
@@ -93,9 +94,7 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
     ...(mayStillReport && { mayStillReport }),
     ...(withoutRunner.length > 0 && { withoutRunner }),
     ...(isPending && running.every(({ name }) => waiting.includes(name)) && { isIdle: true }),
-    ...(ageMs < limits.startMs && {
-      recheckMs: Math.min(Math.max(UNANNOUNCED.msMin, ageMs * UNANNOUNCED.share), UNANNOUNCED.msMax),
-    }),
+    ...(lateMs !== undefined && { recheckMs: lateMs }),
     // A re-run can turn a failure green.
     ...((isPending || allFailed.length > 0) && {
       recheckMs: Math.min(
@@ -104,6 +103,12 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
       ),
     }),
   };
+}
+
+/** When to look for a check that nothing has announced. Undefined once CI must have started. */
+export function lateCheckWaitMs(ageMs: number, { startMs }: CiLimits): number | undefined {
+  if (ageMs >= startMs) return undefined;
+  return Math.min(Math.max(UNANNOUNCED.msMin, ageMs * UNANNOUNCED.share), UNANNOUNCED.msMax);
 }
 
 /**
