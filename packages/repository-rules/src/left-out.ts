@@ -17,6 +17,7 @@ export const LEFT_OUT_REASONS = {
   condition: 'it does not run for a change',
   optional: 'its failure does not count in CI',
   repeated: 'WHOOSH runs each test command once, with the servers and variables of one job',
+  second_build: 'another job tests this folder with the build tool that WHOOSH installs for',
   matrix: 'WHOOSH takes one entry of a matrix',
   no_tests: 'WHOOSH finds no tests in it that it can run',
   after_tests: 'it comes after the tests',

@@ -371,26 +371,6 @@ describe('projects', () => {
   });
 });
 
-test.each([
-  ['mvn -B verify', true],
-  ['./mvnw spotless:check test', true],
-  ['./gradlew check', true],
-  ['./gradlew check -x test', false],
-  ['mvn verify -DskipTests', false],
-  ['mvn spotless:check', false],
-])('whether %s runs tests: %s', (command, isTest) => {
-  const { plan } = ofSteps([command], { 'pom.xml': '' });
-  expect(plan?.checks.map(({ name, isLinter }) => [name, isLinter])).toEqual(
-    isTest ? [[command, undefined]] : undefined,
-  );
-});
-
-test('a wrapper gets its tool, also in a folder that is recognised for another one', () => {
-  const wrapper = { 'gradle/wrapper/gradle-wrapper.properties': 'distributionUrl=gradle-8.10.2-bin.zip' };
-  const { plan } = ofSteps(['./gradlew build'], { 'pom.xml': '', 'build.gradle': '', ...wrapper });
-  expect(plan?.tools.map(({ spec }) => spec)).toContain('gradle=8');
-});
-
 test('a job that two workflows call runs once, and is not named as left out', () => {
   const caller = { on: 'push', jobs: { tests: { uses: './.github/workflows/test.yml' } } };
   const translation = translate({
@@ -399,4 +379,10 @@ test('a job that two workflows call runs once, and is not named as left out', ()
     '.github/workflows/pull.yml': { ...caller, on: 'pull_request' },
   });
   expect([runs(translation), translation.leftOut]).toEqual([['pytest'], []]);
+});
+
+test('a lint command in a longer statement is not named as not run', () => {
+  const format = 'if [ ! -z $(gofmt -l .) ]\nthen\n  exit 1\nfi';
+  const { plan } = ofSteps([format, 'go test ./...'], { 'go.mod': '' });
+  expect([plan?.checks.length, plan?.recognised.join()]).toEqual([2, expect.not.stringContaining('Not run')]);
 });

@@ -1,4 +1,4 @@
-import { type Folder, listsDependencies } from '@whoosh/ecosystems';
+import { commandsOf, type Folder, listsDependencies } from '@whoosh/ecosystems';
 import { pathList } from '@whoosh/stdx';
 import { type RulesFile } from '../file/rules-file.ts';
 import {
@@ -17,7 +17,7 @@ import { remainingProjects, testedPlaces } from './match-projects.ts';
 import { type Texts, withoutMarks } from './read/expressions.ts';
 import { pathInRepository } from './read/paths.ts';
 import { type JobLine, type RepositoryView } from './translate/job.ts';
-import { describeLine, joinLines } from './translate/lines.ts';
+import { asWritten, describeLine, joinLines } from './translate/lines.ts';
 import { portOf, type Server } from './translate/servers.ts';
 import { commonVariables, planVariables } from './variables.ts';
 import { withoutOverridden } from './overridden.ts';
@@ -71,7 +71,9 @@ function planJobs(
     tools: jobs.flatMap(({ tools }) => tools),
     commands: [...own.map(({ line }) => line), ...jobs.flatMap(({ setup }) => setup)].flatMap(
       ({ text, folder, reached }) =>
-        [text, ...reached.map(({ words }) => words.join(' '))].map((command) => ({ command, folder })),
+        [text, ...commandsOf(asWritten(text)), ...reached.map(({ words }) => words.join(' '))].map(
+          (command) => ({ command, folder }),
+        ),
     ),
   });
   const [install, setup] = [linesOnce(jobs, 'install'), linesOnce(jobs, 'setup')];

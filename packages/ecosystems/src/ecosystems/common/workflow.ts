@@ -71,6 +71,8 @@ export interface CommandTranslation {
   readonly run?: readonly string[];
   /** Whether the command makes the guessed install of the project needless. */
   readonly installsProject?: boolean;
+  /** The folder has a second build, and WHOOSH installs and caches only for the other one. */
+  readonly isSecondBuild?: boolean;
 }
 
 /** An action that only provides a program, in the version of one input, or of the file that `INPUT-file` names. */

@@ -17,11 +17,17 @@ export const workflow: WorkflowFacts = {
   choosesMembers: /^mvnw? .*-(?:pl|-projects)\b|^gradlew? .*\w:\w/,
   publishes:
     /mvnw? (?:.* )?(?:deploy|release:\w+|jib:build)|gradlew? (?:.* )?(?:publish(?!ToMavenLocal)\w*|jib)/,
-  translate(command, { folder }) {
-    const [, tool, rest] = /^\.\/(mvn|gradle)w( .*)/s.exec(command) ?? [];
+  translate(command, { folder, findProject }) {
+    const [, wrapped, plain, rest] = /^(?:\.\/(mvn|gradle)w|(mvn|gradle))( .*)/s.exec(command) ?? [];
+    const tool = wrapped ?? plain;
     if (tool === undefined) return undefined;
+    const evidence = findProject()?.evidence;
     // The folder can be recognised for the other tool, and then no project provides this one.
     const wish = tool === 'mvn' ? { program: 'maven' } : { program: tool, version: gradleVersion(folder) };
-    return { tools: [wish], run: [`${wrapperOr(`${tool}w`, tool)}${rest}`] };
+    return {
+      tools: [wish],
+      run: [wrapped ? `${wrapperOr(`${tool}w`, tool)}${rest}` : command],
+      isSecondBuild: evidence !== undefined && (evidence === 'pom.xml') !== (tool === 'mvn'),
+    };
   },
 };

@@ -213,6 +213,7 @@ class JobTranslation implements TranslatedJob {
       installsProject,
     }: CommandTranslation = translation ?? { run: [text] };
     if (tools.length + install.length + run.length === 0) this.#leave(text, step, 'not_needed');
+    if (translation?.isSecondBuild) this.gap ??= 'second_build';
     this.#addTools(tools, step.file);
     for (const { name, file = step.file } of translation?.systemPackages ?? [])
       this.#addSystemPackages([name], file);

@@ -49,9 +49,11 @@ export function joinLines(lines: readonly Line[], common: Texts): string {
 
 /** The line as people read it, such as `npm test (web)`. */
 export function describeLine({ text, folder }: Pick<Line, 'text' | 'folder'>, max: number): string {
-  const line = text
-    .replace(/^"\$\((\S+) --version .*?\)"/, '$1')
-    .replaceAll(/\s+/g, ' ')
-    .trim();
+  const line = asWritten(text).replaceAll(/\s+/g, ' ').trim();
   return `${line.length > max ? `${line.slice(0, max - 1).toWellFormed()}…` : line}${folder ? ` (${folder.slice(0, max)})` : ''}`;
+}
+
+/** Returns `./mvnw test` for the line that falls back from the wrapper to the installed tool. */
+export function asWritten(text: string): string {
+  return text.replace(/^"\$\((\S+) --version .*?\)"/, '$1');
 }
