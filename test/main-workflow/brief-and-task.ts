@@ -36,13 +36,13 @@ export interface BothJobs {
  */
 export async function runBothJobs(
   whoosh: RunningWhoosh,
-  disturb: (whoosh: RunningWhoosh) => void = () => {},
+  disturb: (whoosh: RunningWhoosh) => void | Promise<void> = () => {},
 ): Promise<BothJobs> {
   return withWarnings(whoosh.directory, async () => {
     await openInvalidIssues(whoosh);
     await addRepository(whoosh);
     await fleetIdle(whoosh);
-    disturb(whoosh);
+    await disturb(whoosh);
     const brief = await openBrief(whoosh);
     const task = await openTask(whoosh);
     const council = await councilBecomes(whoosh, brief, 'completed', 180_000);

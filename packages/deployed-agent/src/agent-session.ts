@@ -70,7 +70,7 @@ export class AgentSession {
     { onResult }: Pick<RestOptions, 'onResult'>,
   ): Promise<AgentSession> {
     const { log, resources } = ctx;
-    const contact = new LastContact();
+    const contact = resources.use(new LastContact());
     const lease = await takeLease(ctx, contact);
     const session = new AgentSession(ctx, (result) => {
       onResult(result);

@@ -5,9 +5,13 @@ import { contactState, LOST_AFTER_MS } from './domain/lost-contact.ts';
 const CHECK_INTERVAL_MS = 1_000;
 
 /** When this process last had contact with the orchestrator, the gateway or the pulse. The sleep of the machine does not count. */
-export class LastContact {
+export class LastContact implements Disposable {
   readonly #awake = new AwakeTime();
   #lastMs = 0;
+
+  [Symbol.dispose](): void {
+    this.#awake[Symbol.dispose]();
+  }
 
   refresh(): void {
     this.#lastMs = this.#awake.ms;

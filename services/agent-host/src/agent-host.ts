@@ -1,18 +1,29 @@
 import { AgentSession, isPoolAgent, stopSelf } from '@whoosh/deployed-agent';
-import { type ServiceContext, supervise } from '@whoosh/lifecycle';
+import { type ServiceContext, type ServiceSpec, supervise } from '@whoosh/lifecycle';
+import { withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { assert } from '@whoosh/stdx';
-import { type StartEnv } from './config.ts';
+import { problems, StartEnv } from './config.ts';
 import { type HostWork } from './host-work.ts';
 import { PollTimer } from './poll-timer.ts';
 import { type Activity } from './status/domain/activity.ts';
 import { sendHeartbeats } from './status/heartbeats.ts';
 import { StatusClaims } from './status/status-claims.ts';
 
+/** @param allowReuse is called when the work has ended in a way that lets this process become a further agent */
+export function agentHost(allowReuse: () => void = () => undefined): ServiceSpec<typeof StartEnv> {
+  return {
+    service: 'agent-host',
+    env: StartEnv,
+    check: problems,
+    start: (ctx) => withRemoteTrace(ctx.env.TRACEPARENT, () => startAgentHost(ctx, allowReuse)),
+  };
+}
+
 /**
  * Runs one round of work on a task, one member of a council, or one run without a coding agent: registers, works, submits the result, and claims `completed` until the
  * orchestrator stops it. The agent of a pool works on one task after another. The work does not wait for the beat.
  */
-export async function startAgentHost(ctx: ServiceContext<StartEnv>): Promise<void> {
+async function startAgentHost(ctx: ServiceContext<StartEnv>, allowReuse: () => void): Promise<void> {
   const { env, log, resources, stopping } = ctx;
   const [session, work] = await Promise.all([
     AgentSession.start(ctx, { onResult: () => undefined }),
@@ -23,12 +34,16 @@ export async function startAgentHost(ctx: ServiceContext<StartEnv>): Promise<voi
   const claims = new StatusClaims(taskId, log);
   const report = (activity: Activity) => claims.report(activity);
   const polls = new PollTimer();
-  const working = work({ session, report, signal: stopping, log, polls }).catch((cause: unknown) => {
-    if (stopping.aborted) return;
-    log.error({ err: cause }, 'work ended without a result');
-    // Nobody else learns of the failure: the orchestrator starts this agent again, and its deployment shows the reason.
-    stopSelf(log, cause instanceof Error ? cause.message : String(cause));
-  });
+  // Without a sandbox, the code of a repository can have changed this process.
+  const onCleanEnd = env.WHOOSH_SANDBOX === 'on' ? allowReuse : undefined;
+  const working = work({ session, report, signal: stopping, log, polls, onCleanEnd }).catch(
+    (cause: unknown) => {
+      if (stopping.aborted) return;
+      log.error({ err: cause }, 'work ended without a result');
+      // Nobody else learns of the failure: the orchestrator starts this agent again, and its deployment shows the reason.
+      stopSelf(log, cause instanceof Error ? cause.message : String(cause));
+    },
+  );
   // The process can be stopped while it still waits for NATS.
   resources.defer(() => working);
   const agent = await session.join(async () => claims.claim());

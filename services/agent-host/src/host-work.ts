@@ -12,4 +12,6 @@ export interface HostWork {
   readonly signal: AbortSignal;
   readonly log: Log;
   readonly polls: PollTimer;
+  /** Is called when the result is submitted, unless the work has failed, has had secrets, or was about the code of an outsider. */
+  readonly onCleanEnd?: (() => void) | undefined;
 }

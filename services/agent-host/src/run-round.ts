@@ -3,6 +3,7 @@ import { RestError } from '@whoosh/deployed-agent';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { inSpan, type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from './config.ts';
+import { type HostWork } from './host-work.ts';
 import { FolderLimit } from './machine/folder-limit.ts';
 import { openCache, openRunSlots } from './machine/shared-resources.ts';
 import { RoundTimer } from './round/round-timer.ts';
@@ -14,7 +15,7 @@ import { workInRole } from './work-in-role.ts';
 
 export type { WorkSession };
 
-export interface RoundOptions {
+export interface RoundOptions extends Pick<HostWork, 'onCleanEnd'> {
   readonly env: Readonly<Env>;
   readonly session: WorkSession;
   readonly report: (activity: Activity) => void;
@@ -33,10 +34,11 @@ export interface RoundOptions {
 export async function runRound(options: RoundOptions): Promise<void> {
   const { taskId, role, agentId } = options.session;
   const attributes = { 'whoosh.task': taskId, 'whoosh.role': role, 'gen_ai.agent.id': agentId };
-  await inSpan('agent round', { attributes }, () => workOnRound(options));
+  if (await inSpan('agent round', { attributes }, () => workOnRound(options))) options.onCleanEnd?.();
 }
 
-async function workOnRound(options: RoundOptions): Promise<void> {
+/** Returns whether the round has ended cleanly. */
+async function workOnRound(options: RoundOptions): Promise<boolean> {
   const { env, session, signal, log, report } = options;
   const { rest, taskId, role } = session;
   const timer = new RoundTimer();
@@ -47,7 +49,7 @@ async function workOnRound(options: RoundOptions): Promise<void> {
   const { CHORUS_TASK_ATTEMPT: attempt = task.attempt } = env;
   if (task.attempt !== attempt) {
     log.info({ attempt, current: task.attempt }, 'this attempt of the task has ended');
-    return;
+    return false;
   }
   const run = options.run ?? `${taskId}.${task.attempt}.${role}`;
   const folderName = options.run === undefined ? role : `${role}-${run}`;
@@ -67,13 +69,14 @@ async function workOnRound(options: RoundOptions): Promise<void> {
     const known = { task, answeredFeedback, ...parts };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
     const open = () => openRound({ ...options, run, path: folder, limit }, known, resources);
-    const submit = await workInRole(open, role, known);
+    const { submit, hasFailed } = await workInRole(open, role, known);
     await withRetry(() => submit(session, common), signal, log).catch((cause: unknown) => {
       if (signal.aborted || !(cause instanceof RestError)) throw cause;
       log.warn({ err: cause }, 'result rejected');
       // Without any result, the task would wait for ever.
       return withRetry(() => submit(session, common, cause.message), signal, log);
     });
+    return !hasFailed && task.request?.pull?.is_trusted !== false;
   } finally {
     await killProcessesWith('WHOOSH_RUN', run);
     report({ state: 'completed' });

@@ -26,7 +26,7 @@ export async function workInRole(
   open: () => Promise<Round>,
   role: string,
   known: KnownRound,
-): Promise<Submit> {
+): Promise<{ readonly submit: Submit; readonly hasFailed: boolean }> {
   const { task, answeredFeedback, transcript, signal, log } = known;
   const failed = { outcome: 'failed' as const, head: null };
   const reason = (cause: unknown) => {
@@ -48,13 +48,14 @@ export async function workInRole(
     );
     log.info({ outcome: review.outcome, head: review.head }, 'round ended');
     if (review.outcome === 'failed') transcript.add({ kind: 'error', text: review.summary });
-    return ({ rest, taskId }, common, rejection) => {
+    const submit: Submit = ({ rest, taskId }, common, rejection) => {
       const sent =
         rejection === undefined
           ? withKnownCause(task, review)
           : { ...failedReview(rejected(rejection)), feedback: review.feedback };
       return rest.submitReview(taskId, { ...fitReview(sent), ...common });
     };
+    return { submit, hasFailed: review.outcome === 'failed' };
   }
   const failedResult = (why: FailedRound): ExecutorResult => ({
     ...failed,
@@ -76,13 +77,14 @@ export async function workInRole(
   const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done, isolation)] };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
-  return ({ rest, taskId }, common, rejection) => {
+  const submit: Submit = ({ rest, taskId }, common, rejection) => {
     const sent =
       rejection === undefined
         ? withKnownCause(task, readableBy(task, result))
         : { ...failedResult(rejected(rejection)), head: result.head };
     return rest.submitResult(taskId, { ...fitResult(sent), ...common });
   };
+  return { submit, hasFailed: result.outcome === 'failed' };
 }
 
 function rejected(reason: string): FailedRound {

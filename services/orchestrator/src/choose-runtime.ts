@@ -83,6 +83,7 @@ function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime>
     stateDirectory: stateDirectory(env),
     programs: { council: env.WHOOSH_AGENT_PROGRAM, team: env.WHOOSH_AGENT_HOST_PROGRAM },
     spareProgram: spareHostProgram(env),
+    reusesHosts: env.WHOOSH_SANDBOX === 'on',
     workDirectory: workDirectory(env),
     environment: agentProcessEnvironment(
       process.env,

@@ -135,7 +135,10 @@ export const Env = z.object({
    * @example services/agent-host/src/main.ts
    */
   WHOOSH_AGENT_HOST_PROGRAM: z.string().min(1).default(AGENT_HOST),
-  /** One agent process waits for the next task, which then starts sooner. false saves its memory. */
+  /**
+   * One agent process waits for the next task, which then starts sooner. With the sandbox, a process also serves one round after another,
+   * and up to four wait. false saves their memory, and starts a process for each round.
+   */
   WHOOSH_AGENT_SPARE_HOST: flag(true),
   /** The log of an agent process is deleted after this time. */
   WHOOSH_AGENT_LOG_RETENTION: duration('24h'),

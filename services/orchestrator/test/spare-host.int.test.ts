@@ -1,13 +1,14 @@
-import { spawn } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, mkdtempDisposable, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { killProcessesWith, newId, processesWith } from '@whoosh/lifecycle';
 import { compiledProgram, freePort, INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ProcessRuntime } from '../src/runtime/process/process-runtime.ts';
+import { SpareHosts } from '../src/runtime/process/spare-hosts.ts';
 
 const HOST = compiledProgram(fileURLToPath(new URL('../../agent-host/src/main.ts', import.meta.url)));
 const SPARE = compiledProgram(fileURLToPath(new URL('../../agent-host/src/spare.ts', import.meta.url)));
@@ -28,6 +29,7 @@ async function runtimeWithSpare() {
       stateDirectory,
       programs: { council: HOST, team: HOST },
       spareProgram,
+      reusesHosts: true,
       workDirectory: stateDirectory,
       environment: { ...INHERITED_VARIABLES, TEST_OWNER: stateDirectory, NATS_CREDENTIALS_FILE: '' },
       logs: { keptMs: 60_000, bytesMax: 1_000_000 },
@@ -96,14 +98,35 @@ test('an agent starts although the spare was killed', async () => {
   await expect(running()).resolves.toBe(true);
 });
 
-test.each(['', '{"CHORUS_AGENT_ID":'])(
-  'a spare ends when its orchestrator ends after writing %j',
-  async (input) => {
-    const spare = spawn(process.execPath, [SPARE], {
-      env: INHERITED_VARIABLES,
-      stdio: ['pipe', 'ignore', 'inherit'],
-    });
-    spare.stdin.end(input);
-    expect(await once(spare, 'exit')).toEqual([0, null]);
-  },
-);
+test('a spare ends when its orchestrator has ended', async () => {
+  const spare = fork(SPARE, { env: INHERITED_VARIABLES, execArgv: [], stdio: 'inherit' });
+  spare.disconnect();
+  expect(await once(spare, 'exit')).toEqual([0, null]);
+});
+
+test('at most four hosts wait, the newest one works next, and only the last one waits for ever', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'whoosh-spare-'));
+  const program = join(folder.path, 'host.mjs');
+  await writeFile(program, `process.on('message', () => undefined);`);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const spares = new SpareHosts({
+    program,
+    directory: join(folder.path, 'spare'),
+    workDirectory: folder.path,
+    environment: {},
+    reusesHosts: true,
+    log: quietLog(),
+  });
+  const hosts = Array.from({ length: 5 }, () => spares.take({})!);
+  onTestFinished(() => hosts.forEach((host) => host.dismiss()));
+  const waiting = () => hosts.flatMap(({ child }, index) => (child.connected ? index : []));
+  for (const host of hosts) spares.keep(host);
+  expect(waiting()).toEqual([1, 2, 3, 4]);
+  expect(spares.take({})).toBe(hosts[4]);
+  vi.advanceTimersByTime(60 * 60_000);
+  expect(waiting()).toEqual([3, 4]);
+  spares.keep(hosts[4]!);
+  vi.advanceTimersByTime(60 * 60_000);
+  expect(waiting()).toEqual([4]);
+});

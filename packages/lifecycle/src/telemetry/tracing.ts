@@ -67,9 +67,15 @@ export async function startTracing(options: TracingOptions): Promise<Tracing> {
   ]);
   const collector = otlpEndpoint(options.endpoint, log);
   const limits = { timeoutMillis: EXPORT_TIMEOUT_MS };
+  let readToken: (() => string) | undefined;
   let target: SpanExporter = new OTLPTraceExporter({ url: collector, ...limits });
+  // Spans can outlive the shutdown. They must not keep a token, which is in the request of an error too.
   const exporter: SpanExporter = {
-    export: (spans, onResult) => target.export(spans, onResult),
+    export: (spans, onResult) =>
+      target.export(spans, ({ code, error }) => {
+        if (error) log?.debug({ detail: error.message }, 'tracing: spans not sent');
+        onResult({ code });
+      }),
     shutdown: async () => target.shutdown(),
   };
   const provider = new sdk.TracerProvider({
@@ -91,14 +97,17 @@ export async function startTracing(options: TracingOptions): Promise<Tracing> {
   });
   trace.setGlobalTracerProvider(provider);
   isOn = true;
+  const headers = async () => Promise.resolve({ Authorization: `Bearer ${readToken?.() ?? ''}` });
   return {
     collector,
     sendTo(url, token) {
-      const headers = async () => Promise.resolve({ Authorization: `Bearer ${token()}` });
-      target = new OTLPTraceExporter({ url, headers, ...limits });
+      readToken = token;
+      // An open connection would keep the headers of its first request.
+      target = new OTLPTraceExporter({ url, headers, keepAlive: false, ...limits });
     },
     async shutdown() {
       await endWithin(SHUTDOWN_TIMEOUT_MS, provider.shutdown());
+      readToken = undefined;
       unregister();
     },
   };

@@ -10,6 +10,7 @@ import { readCommitRules } from '@whoosh/verifier';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { type StartEnv } from '../config.ts';
 import { openRepository } from '../git/open-repository.ts';
+import { type HostWork } from '../host-work.ts';
 import { FolderLimit } from '../machine/folder-limit.ts';
 import { checkImage } from '../machine/image.ts';
 import { isIsolated, openIsolation } from '../machine/open-isolation.ts';
@@ -25,7 +26,7 @@ import { trySetup } from './try-setup.ts';
 import { openPlanChoices } from '../installs/plan-choices.ts';
 import { NEEDS_SANDBOX } from '../results/setup-evidence.ts';
 
-export interface RunOptions {
+export interface RunOptions extends Pick<HostWork, 'onCleanEnd'> {
   readonly env: Readonly<StartEnv>;
   readonly session: AgentSession;
   readonly report: (activity: Activity) => void;
@@ -52,8 +53,10 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
   };
   await clean();
   let result: RunResult;
+  let work: environments.RunWork | undefined;
+  const readWork = async (): Promise<environments.RunWork> => (work = await session.rest.runWork(id));
   try {
-    result = await workInFolder(options, id, folder);
+    result = await workInFolder(options, readWork, folder);
   } finally {
     await clean();
   }
@@ -64,15 +67,22 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
     return submit(failedRun(`The run has finished, but its result was rejected: ${cause.message}`));
   });
   options.report({ state: 'completed' });
+  // Only an install gets the secrets of the repository.
+  const isHarmless = work?.kind !== 'install' && work?.head?.pull?.is_trusted !== false;
+  if (isHarmless && result.outcome !== 'failed') options.onCleanEnd?.();
 }
 
-async function workInFolder(options: RunOptions, id: string, folder: string): Promise<RunResult> {
-  const { env, session, log } = options;
+async function workInFolder(
+  options: RunOptions,
+  read: () => Promise<environments.RunWork>,
+  folder: string,
+): Promise<RunResult> {
+  const { env, log } = options;
   const slots = openRunSlots(env, openCache(env, log));
   const mibMax = env.WHOOSH_AGENT_DISK_MAX_MIB;
   await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => slots.close() });
   const signal = AbortSignal.any([options.signal, limit.full]);
-  const readWork = () => withRetry(() => session.rest.runWork(id), signal, log, READ_ATTEMPTS_MAX);
+  const readWork = () => withRetry(read, signal, log, READ_ATTEMPTS_MAX);
   try {
     const result = await workOnBranch({ ...options, signal, slots, limit }, readWork, folder);
     signal.throwIfAborted();

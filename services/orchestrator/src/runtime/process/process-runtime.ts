@@ -10,8 +10,9 @@ import { type Observed } from '../domain/observed.ts';
 import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { type AgentFile, AgentFiles, type LogLimits, parseRef, formatRef } from './agent-files.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
+import { type HostProcess, newNonce, NONCE } from './host-process.ts';
 import { probeAgent, requestStop } from './probe-agent.ts';
-import { newNonce, NONCE, SpareHost } from './spare-host.ts';
+import { SpareHosts } from './spare-hosts.ts';
 
 export interface ProcessRuntimeOptions {
   readonly stateDirectory: string;
@@ -19,6 +20,8 @@ export interface ProcessRuntimeOptions {
   readonly programs: Readonly<Record<'council' | 'team', string>>;
   /** An agent host that waits for its variables. Without it, each agent starts when it is needed. */
   readonly spareProgram?: string | undefined;
+  /** Whether such a host becomes one agent after another. */
+  readonly reusesHosts?: boolean;
   /** Holds the checkouts of teams. Their agents start here. */
   readonly workDirectory: string;
   /** Variables of all agents. */
@@ -51,24 +54,27 @@ export class ProcessRuntime implements AgentRuntime {
   readonly startingPollMs = 150;
   readonly #options: ProcessRuntimeOptions;
   readonly #files: AgentFiles;
-  readonly #spare: SpareHost | undefined;
+  readonly #spares: SpareHosts | undefined;
   /** Agents that this process started: Node reports their end. */
   readonly #children = new Map<string, ChildProcess>();
+  /** Those of them whose process can become a further agent. */
+  readonly #reusable = new Map<string, HostProcess>();
   /** Agents whose lease is written and whose process does not run yet. */
   readonly #starting = new Set<string>();
   readonly #unresponsiveSince = new Map<string, number>();
-  readonly #answeredAtMs = new WeakMap<ChildProcess, number>();
+  readonly #answeredAtMs = new Map<string, number>();
   readonly #changes = new EventEmitter();
+  readonly #onChange = (): void => void this.#changes.emit('change');
   #cleanedAtMs = performance.now();
 
   private constructor(options: ProcessRuntimeOptions, files: AgentFiles) {
     this.#options = options;
     this.#files = files;
-    const { spareProgram: program, stateDirectory } = options;
-    this.#spare =
+    const { spareProgram: program, stateDirectory, reusesHosts = false } = options;
+    this.#spares =
       program === undefined
         ? undefined
-        : new SpareHost({ ...options, program, directory: join(stateDirectory, 'spare') });
+        : new SpareHosts({ ...options, program, reusesHosts, directory: join(stateDirectory, 'spare') });
   }
 
   static async open(options: ProcessRuntimeOptions): Promise<ProcessRuntime> {
@@ -92,7 +98,7 @@ export class ProcessRuntime implements AgentRuntime {
 
   async #start(ref: string, spec: AgentSpec): Promise<void> {
     const isHost = spec.ownerKind !== 'council' || spec.environment['WHOOSH_AGENT_PROFILE'] !== undefined;
-    const spare = isHost ? this.#spare?.take(spec.environment) : undefined;
+    const spare = isHost ? this.#spares?.take(spec.environment) : undefined;
     const nonce = spare?.nonce ?? newNonce();
     const { joinToken, key, run = null } = spec;
     const file = { nonce, started_at: new Date().toISOString(), pid: null, admin_url: null, run };
@@ -114,8 +120,9 @@ export class ProcessRuntime implements AgentRuntime {
       await this.#files.write(ref, file, { joinToken, privateKey: key?.privateKey });
       const child = spare?.assign(env, this.#files.logPath(ref)) ?? (await this.#spawn(ref, isHost, env));
       this.#children.set(ref, child);
-      this.#changes.emit('change');
-      child.once('exit', () => this.#changes.emit('change'));
+      if (child === spare?.child && this.#spares?.reusesHosts) this.#reusable.set(ref, spare);
+      this.#onChange();
+      child.once('exit', this.#onChange);
     } catch (cause) {
       spare?.dismiss();
       await this.#files.remove(ref);
@@ -142,7 +149,7 @@ export class ProcessRuntime implements AgentRuntime {
 
   async list(): Promise<Observed[]> {
     // Only the replica that starts agents reads the list.
-    this.#spare?.begin();
+    this.#spares?.begin();
     if (performance.now() - this.#cleanedAtMs > CLEAN_INTERVAL_MS) {
       this.#cleanedAtMs = performance.now();
       await this.#files.clean();
@@ -172,15 +179,20 @@ export class ProcessRuntime implements AgentRuntime {
 
   async remove(ref: string): Promise<void> {
     const file = await this.#files.read(ref);
+    let released: HostProcess | undefined;
     if (file !== undefined && file !== 'invalid') {
-      await this.#stop(ref, file);
+      released = await this.#stop(ref, file);
       // What the agent has started can continue in a process group of its own.
       if (file.run !== null) await killProcessesWith('WHOOSH_RUN', file.run);
     }
     // A process that still runs stops when it finds no lease.
     await this.#files.remove(ref);
-    this.#children.delete(ref);
-    this.#unresponsiveSince.delete(ref);
+    this.#children.get(ref)?.off('exit', this.#onChange);
+    for (const known of [this.#children, this.#reusable, this.#unresponsiveSince, this.#answeredAtMs])
+      known.delete(ref);
+    if (released === undefined) return;
+    if (released.leaveLog(this.#files.logPath(ref))) this.#spares?.keep(released);
+    this.#onChange();
   }
 
   async logs(ref: string, linesMax: number): Promise<string[]> {
@@ -207,15 +219,16 @@ export class ProcessRuntime implements AgentRuntime {
       const isLate = Date.now() - Date.parse(file.started_at) > START_WITHIN_MS;
       return isLate ? ended('it did not start') : { state: 'starting' };
     }
-    const answeredAtMs = (child && this.#answeredAtMs.get(child)) ?? -Infinity;
+    const answeredAtMs = this.#answeredAtMs.get(ref) ?? -Infinity;
     if (performance.now() - answeredAtMs < ANSWER_VALID_MS) return { state: 'running' };
     const { result } = await probeAgent(file.admin_url, file.nonce);
     if (result !== 'timeout') this.#unresponsiveSince.delete(ref);
-    if (result === 'agent' && child !== undefined) this.#answeredAtMs.set(child, performance.now());
+    if (result === 'agent' && this.#children.has(ref)) this.#answeredAtMs.set(ref, performance.now());
     if (result === 'agent') return { state: 'running' };
     if (result === 'gone') {
       // Node reports the end of a process a moment after its port has closed, and then with the reason.
-      if (child !== undefined) await isTrueWithin(() => Promise.resolve(hasExited(child)), EXIT_REPORTED_MS);
+      const isOver = () => child === undefined || hasExited(child) || !this.#children.has(ref);
+      await isTrueWithin(() => Promise.resolve(isOver()), EXIT_REPORTED_MS);
       return ended(child !== undefined && hasExited(child) ? reasonOfExit(child) : 'its port is closed');
     }
     const since = this.#unresponsiveSince.get(ref) ?? performance.now();
@@ -225,8 +238,16 @@ export class ProcessRuntime implements AgentRuntime {
       : { state: 'running' };
   }
 
-  /** Asks the agent to stop and waits. Then kills it. */
-  async #stop(ref: string, { admin_url: adminUrl, nonce }: AgentFile): Promise<void> {
+  /** Asks the agent to stop and waits. Then kills it. Returns its host when that can become a further agent. */
+  async #stop(ref: string, { admin_url: adminUrl, nonce }: AgentFile): Promise<HostProcess | undefined> {
+    const host = adminUrl === null ? undefined : this.#reusable.get(ref);
+    if (host !== undefined) {
+      // If this removal fails later, the next one ends the process.
+      this.#reusable.delete(ref);
+      const state = await host.release(STOP_WITHIN_MS);
+      if (state === 'late') await this.#kill(ref, nonce);
+      return state === 'waiting' ? host : undefined;
+    }
     const child = this.#children.get(ref);
     // Only the agent has the nonce in its environment. Its pid alone could belong to another process now.
     const isGone = async () =>
@@ -234,7 +255,11 @@ export class ProcessRuntime implements AgentRuntime {
     // Not awaited: an agent that hangs does not answer, and its time runs already.
     if (adminUrl !== null) void requestStop(adminUrl, nonce);
     else child?.kill('SIGTERM');
-    if (await isTrueWithin(isGone, STOP_WITHIN_MS)) return;
+    if (!(await isTrueWithin(isGone, STOP_WITHIN_MS))) await this.#kill(ref, nonce);
+    return undefined;
+  }
+
+  async #kill(ref: string, nonce: string): Promise<void> {
     this.#options.log.warn({ ref }, 'agent did not stop in time, killing it');
     for (const pid of await processesWith(NONCE, nonce)) killGroup(pid);
     await killProcessesWith(NONCE, nonce);
