@@ -53,11 +53,11 @@ export async function openRound(
   assert(endpoint, 'checked when the environment was read');
   const { task, readTask, cache, transcript, signal, log } = known;
   const reports = roundReport(task.claims, report);
-  const [workingTime] = await Promise.all([
-    workingTimeOf(session, signal, log),
-    // A host that was killed can have left processes, which would change the same checkout.
-    killProcessesWith('WHOOSH_RUN', run),
-  ]);
+  const workingTime = workingTimeOf(session, signal, log);
+  // Its error is thrown below, when the folders are open.
+  workingTime.catch(() => undefined);
+  // A host that was killed can have left processes, which would change the same checkout.
+  await killProcessesWith('WHOOSH_RUN', run);
   const isTrusted = task.request?.pull?.is_trusted !== false;
   const isolation = resources.use(await openIsolation({ limit, env, folder: path, isTrusted, log }));
   const folder = await RoundFolder.open(path, isolation, profile);
@@ -78,14 +78,17 @@ export async function openRound(
     branches: { own: task.branch, base: task.base_branch },
     signal: delayed(signal, SAVE_WITHIN_MS),
   });
+  resources.use(git);
+  // A sandbox starts with its first use. So it starts during the fetch, and the next use reports a failure.
+  isolation.files.exists(folder.agent).catch(() => undefined);
   return {
     ...known,
     number: env.WHOOSH_ROUND,
     profile,
     isolation,
     folder,
-    workingTime,
-    git: resources.use(git),
+    workingTime: await workingTime,
+    git,
     installs: trustedInstalls({ session, signal, log }),
     env,
     run,

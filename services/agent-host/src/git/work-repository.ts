@@ -31,6 +31,11 @@ export class WorkRepository extends Repository {
     return heads;
   }
 
+  /** Whether a fetch of these branches would change nothing. */
+  isCurrent(branches: readonly string[]): Promise<boolean> {
+    return this.#mirror.isCurrent(branches);
+  }
+
   /** Fetches the default branch and returns its newest commit. Undefined when the repository is empty. */
   async fetchDefault(): Promise<string | undefined> {
     const commit = await this.#mirror.readDefault();

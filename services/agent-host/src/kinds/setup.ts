@@ -109,7 +109,7 @@ class SetupWriter {
       // After a file that works, "no_change" means that this file stays.
       if (outcome === 'question' || (outcome !== 'done' && !hasWorked)) return undefined;
       const task = await this.#round.readTask();
-      await this.#merges.hasOtherBase(task);
+      await this.#merges.hasOtherBase(Promise.resolve(task));
       const merge = await this.#merges.takeInAll(task, this.#hasOwnChange);
       if (merge !== undefined) {
         await this.#take(followUp(conflictPrompt(merge)));

@@ -269,8 +269,8 @@ class Executor {
 
   /** Reads the task again, and returns whether the work must move to another base. */
   async #hasOtherBase(): Promise<boolean> {
-    this.#task = await this.#round.readTask();
-    if (!(await this.#merges.hasOtherBase(this.#task))) return false;
+    const reading = this.#round.readTask().then((task) => (this.#task = task));
+    if (!(await this.#merges.hasOtherBase(reading))) return false;
     if (this.#turns.take('moved')) return true;
     throw new RoundFailure('The base of the pull request changes all the time, so the agent cannot push.');
   }

@@ -49,12 +49,22 @@ export class Merges {
     return await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
   }
 
-  /** Whether a person has changed the base since the work was checked, or dropped commits from it that the work has. */
-  async hasOtherBase(task: work.TaskWork): Promise<boolean> {
+  /**
+   * Whether a person has changed the base since the work was checked, or dropped commits from it that the work has.
+   *
+   * @param reading the task as it is now. Gitea is asked for the base meanwhile
+   */
+  async hasOtherBase(reading: Promise<work.TaskWork>): Promise<boolean> {
     const { branch, baseBranch } = this.#prepared;
+    const { repository } = this.#round.git;
+    const isOwnBranch = this.#round.task.request?.pull === undefined;
+    const [task, isCurrent] = await Promise.all([
+      reading,
+      isOwnBranch && repository.isCurrent([baseBranch.name]),
+    ]);
     if (task.request?.pull !== undefined) return false;
     const isChanged = baseBranch.follow(task);
-    await this.#round.git.repository.fetch([baseBranch.name]);
+    if (isChanged || !isCurrent) await repository.fetch([baseBranch.name]);
     const mayMove = branch.base !== this.#unmerged?.commit;
     return isChanged || (mayMove && (await baseBranch.findForeign(branch.head)) !== undefined);
   }
