@@ -1,8 +1,12 @@
 /** The rules of the build caches, with a shell line in place of a compiler. `conformance/builds.agent.test.ts` has the real ones. */
 import { appendFileSync, globSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { createChecks } from '../src/checks/checks.ts';
+import { RunSlots } from '../src/checks/run-slots.ts';
+import { type ResultStore } from '../src/checks/stored-results.ts';
 import { type RunRequest } from '../src/checks/types.ts';
-import { type VerifierOptions } from '../src/verify.ts';
+import { createEnvironment } from '../src/environment/environment.ts';
+import { NO_BACKGROUND, type VerifierOptions } from '../src/verify.ts';
 import { checksOf, declared, outputOf, TestRepository } from './test-repository.ts';
 
 /** The check prints the names of the commits that have written its cache. */
@@ -55,4 +59,39 @@ test('a damaged cache is dropped and filled again', async () => {
     'main',
     'main main',
   ]);
+});
+
+test('a stored result of the base saves its run, unless the cache lacks the dependencies of that commit', async () => {
+  const install = { ...declared('true'), key: ['lock'] };
+  await using origin = await TestRepository.create({ checks, install }, { 'go.mod': '', name: 'main ' });
+  const stored = new Map<string, string>();
+  const store: ResultStore = {
+    read: ({ commit, digest }) => Promise.resolve(stored.get(commit + digest) ?? null),
+    write: ({ commit, digest }, result) => Promise.resolve(stored.set(commit + digest, result)),
+  };
+  /** Returns the output of the base that a round would use. */
+  const round = async () => {
+    const options = origin.options({ store, slots: new RunSlots(origin.cache(), 1, true) });
+    await using environment = createEnvironment(options);
+    const folders = { checkout: `${options.folder}/checkout`, home: `${options.folder}/home` };
+    await options.source.checkOut(folders.checkout, origin.main);
+    await environment.open(folders);
+    await using own = createChecks({ ...options, environment });
+    origin.transcript.length = 0;
+    own.prepareBase(origin.main, checks);
+    const { outcomes } = await own.onBase(origin.main, checks, NO_BACKGROUND);
+    return { hasRun: origin.transcript.length > 0, output: outcomes.get(checks[0]!)?.output.trim() };
+  };
+  const merge = async (files: Record<string, string>) => {
+    const commit = origin.commit(files);
+    await writers(origin, { commit, isBase: true }, { store });
+    origin.main = commit;
+  };
+  await writers(origin, { isBase: true }, { store });
+  expect(await round()).toEqual({ hasRun: false, output: 'main' });
+  await merge({ name: 'fix ' });
+  expect(await round()).toEqual({ hasRun: false, output: 'main fix' });
+  await merge({ name: 'update ', lock: '2' });
+  expect(await round()).toEqual({ hasRun: true, output: 'main update' });
+  expect(await round()).toEqual({ hasRun: false, output: 'main update' });
 });

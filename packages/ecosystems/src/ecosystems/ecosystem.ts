@@ -26,7 +26,7 @@ export interface PartialEcosystem {
   readonly workflow?: WorkflowFacts;
   readonly machine?: MachineFacts;
   readonly home?: HomeFacts;
-  readonly buildCache?: BuildCacheFacts;
+  readonly buildCaches?: readonly BuildCacheFacts[];
   readonly output?: OutputFacts;
   readonly network?: NetworkFacts;
 }
@@ -223,13 +223,18 @@ export interface HttpMocks {
 
 /** What a compiler keeps between its runs. The files must be valid for any version of the repository's sources, whatever their sizes and times. */
 export interface BuildCacheFacts {
-  /** A repository with a file of this name has the cache. */
-  readonly marker: string;
-  /** The cache is in the home folder, or beside each marker. */
+  /** A repository with a file of such a name has the cache. */
+  readonly markers: readonly string[];
+  /** The paths lie in the home folder, or beside each marker. */
   readonly side: 'home' | 'checkout';
-  readonly folder: string;
+  readonly paths: readonly string[];
   /** Matches the paths of the files whose changes the tool can miss. Other contents get another cache. */
-  readonly inputs: RegExp;
-  /** This shell line runs in the folder before it is stored, and removes or invalidates what must not be reused. */
+  readonly inputs?: RegExp;
+  /**
+   * This shell line removes or invalidates what must not be reused. It runs in each folder that has one of the paths, and `$CHECKOUT` names
+   * the checkout. When it fails, nothing is stored.
+   */
   readonly prune: string;
+  /** The first build takes longer than most tests, so other runs of checks wait for it. */
+  readonly isSlow?: boolean;
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cache } from './cache.ts';
+import { Cache, type CacheKind } from './cache.ts';
 
 const { signal } = new AbortController();
 
@@ -22,8 +22,8 @@ async function openCache(mibMax: number) {
 }
 
 /** Fills an entry with 1 MiB. */
-async function fill(cache: Cache, key: string, hoursAgo: number) {
-  using entry = await cache.use('install', key);
+async function fill(cache: Cache, key: string, hoursAgo: number, kind: CacheKind = 'install') {
+  using entry = await cache.use(kind, key);
   await mkdir(entry.folder);
   await writeFile(join(entry.folder, 'file'), randomBytes(2 ** 20));
   const used = new Date(Date.now() - hoursAgo * 3_600_000);
@@ -48,6 +48,17 @@ test.each([
     expect(folders.map((folder) => existsSync(folder))).toEqual(kept);
   },
 );
+
+test('below the limit, only an unpacked archive that was not used for a day is deleted', async () => {
+  const cache = await openCache(100);
+  const folders = [
+    await fill(cache, 'a', 25),
+    await fill(cache, 'b', 25, 'unpacked'),
+    await fill(cache, 'c', 23, 'unpacked'),
+  ];
+  await cache.trim(signal);
+  expect(folders.map((folder) => existsSync(folder))).toEqual([true, false, true]);
+});
 
 test('a lock keeps others waiting, unless its process has ended', async () => {
   using entry = await (await openCache(1)).use('tools', 'a');

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { sha256Hex } from '@whoosh/stdx';
@@ -15,7 +15,7 @@ export interface CacheOptions {
   readonly log: Log;
 }
 
-export type CacheKind = 'repository' | 'tools' | 'install' | 'build';
+export type CacheKind = 'repository' | 'tools' | 'install' | 'build' | 'unpacked';
 
 /** Dispose allows other processes to delete it. */
 export interface CacheEntry extends Disposable {
@@ -32,6 +32,8 @@ const LOCK_EXPIRES_MS = 30_000;
 const LOCK_POLL_MS = 50;
 /** A restarted process continues with the same entries. */
 const IN_USE_MS = 10 * 60_000;
+/** An unpacked archive is quickly made again, and each new archive leaves one behind. */
+const UNPACKED_UNUSED_MS = 24 * 3_600_000;
 const KEY_CHARACTERS = 24;
 const ENTRY = /^[a-z]+-[0-9a-f]+$/;
 
@@ -84,7 +86,9 @@ export class Cache {
       }
       let total = entries.reduce((sum, { mib }) => sum + mib, 0);
       for (const { path, mib } of entries.toSorted((one, other) => other.ageMs - one.ageMs)) {
-        if (total <= mibMax || (await ageOf(`${path}.used`)) < IN_USE_MS) break;
+        const isUnpacked = basename(path).startsWith('unpacked-');
+        if (total <= mibMax && !isUnpacked) continue;
+        if ((await ageOf(`${path}.used`)) < (total > mibMax ? IN_USE_MS : UNPACKED_UNUSED_MS)) continue;
         // No process sees half of an entry.
         const deleted = `${path}.${randomUUID()}.deleted`;
         await rename(path, deleted);

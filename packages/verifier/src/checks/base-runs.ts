@@ -28,7 +28,7 @@ export class BaseRuns {
     this.#early = early;
   }
 
-  /** Starts an early run, unless the outcomes are known. */
+  /** Starts an early run, unless it would add nothing. */
   start(commit: string, checks: readonly Check[], among: readonly Check[] = this.needed): void {
     if (!this.#early.isAllowed || this.#attempt?.commit === commit || checks.length === 0) return;
     const stop = new AbortController();
@@ -96,7 +96,9 @@ export class BaseRuns {
     among: readonly Check[],
     stop: AbortSignal,
   ): Promise<void> {
-    if ((await this.#find(commit, wanted)) !== undefined) return;
+    // After the merge of a checked change, the outcomes are known, but only a run on the default branch fills the build caches.
+    if (!this.#options.environment.lacksBuilds?.(commit) && (await this.#find(commit, wanted)) !== undefined)
+      return;
     const checks = this.#withBuilds(wanted, among);
     const run = await this.#early.run({ commit, checks, label: LABEL }, stop, `base ${commit}`);
     // A slot can be free later.
@@ -128,6 +130,6 @@ export class BaseRuns {
 
   async #keep(commit: string, checks: readonly Check[], run: CommitRun): Promise<void> {
     this.#last = { commit, checks, run };
-    if (run.missing.length === 0) await this.#stored.store(commit, run.outcomes, false);
+    await this.#stored.storeBase(commit, run);
   }
 }

@@ -215,7 +215,9 @@ class RepositoryChecks implements Checks {
     await this.#endOtherRuns();
     // The failure that is put aside can also have been chance. More repeats make up for the second try.
     const again = early && request.times !== undefined && { times: 2 * request.times };
-    return await runChecks(this.#options, { ...request, ...again, ...limit }, background);
+    const run = await runChecks(this.#options, { ...request, ...again, ...limit }, background);
+    if (request.isBase) await this.#stored.storeBase(request.commit, run);
+    return run;
   }
 
   onBase(commit: string, failing: readonly Check[], background: BackgroundProcesses): Promise<BaseRun> {

@@ -42,8 +42,7 @@ export async function runCheck(
     ...line,
     ...result,
     wholeOutput: separateTasks(result.wholeOutput),
-    checkout,
-    home,
+    ...printedFolders(workspace, home),
     temporary: temporary.find(home),
     reports,
   };
@@ -59,7 +58,8 @@ export async function prepareCheck(
   if (prepare === undefined) return undefined;
   const result = withCause(await workspace.run(`install for ${name}`, prepare));
   if (result.exitCode === 0) return undefined;
-  const output = result.output.replaceAll(workspace.checkout, '.').replaceAll(home, '~');
+  const printed = printedFolders(workspace, home);
+  const output = result.output.replaceAll(printed.checkout, '.').replaceAll(printed.home, '~');
   return {
     exitCode: result.exitCode,
     output,
@@ -70,4 +70,13 @@ export async function prepareCheck(
     gap: 'program',
     isUnprepared: true,
   };
+}
+
+/** Returns the paths by which the programs of a workspace know its folders. */
+export function printedFolders(
+  { checkout, isolation }: Workspace,
+  home: string,
+): Record<'checkout' | 'home', string> {
+  const sandbox = isolation.sandboxOf(checkout);
+  return { checkout: sandbox.translate(checkout), home: sandbox.translate(home) };
 }

@@ -51,7 +51,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(root));
   await mkdir(root);
-  resources.use(await options.isolation.openSandbox({ writable: [root] }));
+  resources.use(await options.isolation.openSandbox({ writable: [root], usesFixedPath: true }));
   const absent = await source.checkOut(folders.checkout, commit);
   const builds = { checkedCommit: checks.length > 0 && !only && !order ? commit : undefined };
   const workspace = resources.use(

@@ -29,6 +29,11 @@ interface Options extends Pick<EnvironmentOptions, 'plan' | 'variables' | 'isola
   readonly store?: ResultStore | undefined;
 }
 
+interface BaseOutcomes {
+  readonly missing: readonly string[];
+  readonly outcomes: ReadonlyMap<Check, Outcome>;
+}
+
 /** Finds and stores outcomes by files and environment. When the store fails, the check only runs again. */
 export class StoredResults {
   readonly #options: Options;
@@ -81,6 +86,11 @@ export class StoredResults {
     } catch (error) {
       log.warn({ err: error, commit }, 'result not stored');
     }
+  }
+
+  /** In an incomplete checkout, the outcomes say nothing about the commit. */
+  async storeBase(commit: string, { missing, outcomes }: BaseOutcomes): Promise<void> {
+    if (missing.length === 0) await this.store(commit, outcomes, false);
   }
 
   async #key(commit: string, check: Check): Promise<ResultKey> {

@@ -116,6 +116,8 @@ export interface RunRequest {
   readonly repeatsFailure?: boolean;
   /** Runs the install also when the cache has its result. It gets no secrets then. */
   readonly skipsInstallCache?: boolean;
+  /** Stores the outcomes, so that a change on this commit need not repeat them. */
+  readonly isBase?: boolean;
   /** The label is added to the titles in the transcript. */
   readonly label?: string;
 }

@@ -91,7 +91,6 @@ async function tryPlan(options: RunOptions, commit: string, label: string, timeo
   const run = await runChecksAlone({ ...options, folder, environment }, { commit, checks, label, timeoutMs });
   options.signal.throwIfAborted();
   const hasEnded = run.outcomes.values().every(({ exitCode }) => exitCode !== null);
-  if (run.missing.length === 0 && hasEnded)
-    await new StoredResults(options).store(commit, run.outcomes, false);
+  if (hasEnded) await new StoredResults(options).storeBase(commit, run);
   return { run, score: scoreRun(checks, run, listUncovered(plan, await repository.paths(commit), run)) };
 }

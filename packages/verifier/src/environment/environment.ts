@@ -1,6 +1,7 @@
-import { openBuildCaches } from './builds/build-cache.ts';
+import { findUnbuiltCommit, openBuildCaches } from './builds/build-cache.ts';
 import { DefaultInstall } from './install/default-install.ts';
 import { Installer } from './install/installer.ts';
+import { Layers } from './layers.ts';
 import { equipCheckout } from './tooled-checkout.ts';
 import { Services } from './services/services.ts';
 import { Tools } from './tools/tools.ts';
@@ -12,6 +13,8 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
   const resources = new AsyncDisposableStack();
   const tools = resources.use(new Tools(common));
   const defaultInstall = resources.use(new DefaultInstall(common, tools));
+  const allLayers = resources.use(new Layers(common));
+  let unbuiltCommit: string | undefined;
   const open: Environment['open'] = async ({
     checkout,
     home,
@@ -29,9 +32,13 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
       await equipCheckout({ ...options, plan: services.plan }, tools, request),
       tools,
     );
-    const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, tooled);
+    // An agent's folders outlive their sandbox, and would be incomplete without its layers.
+    const layers = use && allLayers;
+    const installer = new Installer(options, skipsInstallCache ? undefined : defaultInstall, tooled, layers);
     const held = unfinished.use(new AsyncDisposableStack());
-    const builds = isResumed || skipsInstallCache ? [] : await openBuildCaches(options, tooled, use, held);
+    const builds =
+      isResumed || skipsInstallCache ? [] : await openBuildCaches(options, { tooled, use, layers }, held);
+    if (use === undefined) unbuiltCommit = await findUnbuiltCommit(options, tooled, builds);
     const workspace = unfinished.use(
       new PreparedWorkspace(options, { tooled, installer, services, builds, held }),
     );
@@ -39,5 +46,9 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     resources.use(unfinished.move());
     return workspace;
   };
-  return { open, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+  return {
+    open,
+    lacksBuilds: (commit) => commit === unbuiltCommit,
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
+  };
 }

@@ -5,7 +5,8 @@ import { type HomeLayer } from '@whoosh/ecosystems';
 import { deleteFolder } from '@whoosh/lifecycle';
 import * as z from 'zod';
 import { type Cache } from '../cache/cache.ts';
-import { staysInside, type Files } from '../isolation/files.ts';
+import { staysInside } from '../isolation/files.ts';
+import { type Isolation } from '../isolation/isolation.ts';
 import { createHome } from './home.ts';
 import { findProgram } from './programs.ts';
 import { type CommandContext, runCommand } from './run-command.ts';
@@ -52,7 +53,10 @@ export async function createHomeLayer(
   ].join('\n');
   const file = cache.smallFile('layer', key);
   const copy = mayCopy ? ((await readCopy(file)) ?? (await createCopy(layer, file, context))) : undefined;
-  if (!(copy !== undefined && (await restore(layer, files, copy, folder))) && !(await create(layer, context)))
+  if (
+    !(copy !== undefined && (await restore(layer, context.isolation, copy, folder))) &&
+    !(await create(layer, context))
+  )
     return '';
   await Promise.all(
     Object.entries(layer.scripts).map(([path, text]) =>
@@ -106,10 +110,12 @@ async function createCopy(
   return { folder, entries };
 }
 
-async function restore(layer: HomeLayer, files: Files, copy: Copy, folder: string): Promise<boolean> {
+async function restore(layer: HomeLayer, isolation: Isolation, copy: Copy, folder: string): Promise<boolean> {
+  const { files } = isolation;
+  const seen = isolation.sandboxOf(folder).translate(folder);
   const add = async ({ path, text, link }: Copy['entries'][number]): Promise<void> => {
     const target = join(folder, path);
-    if (text !== undefined) return await files.write(target, text.replaceAll(copy.folder, folder));
+    if (text !== undefined) return await files.write(target, text.replaceAll(copy.folder, seen));
     await files.makeFolder(link === undefined ? target : join(target, '..'));
     if (link !== undefined) await files.link(target, link);
   };

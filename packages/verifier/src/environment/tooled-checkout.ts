@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { HOME_LAYERS, MACHINE } from '@whoosh/ecosystems';
 import { fill } from '@whoosh/stdx';
-import { FIXED_HOME } from '../isolation/backend.ts';
 import { type Isolation } from '../isolation/isolation.ts';
 import { type Variables, workspaceVariables } from './domain/variables.ts';
 import { createHome, writeGitConfig } from './home.ts';
@@ -67,14 +66,10 @@ export async function equipCheckout(
     ...HOME_LAYERS.map((layer) => createHomeLayer(layer, home, withoutLayers, options.cache)),
     ...MACHINE.bindingPrograms.map((name) => identify(findProgram(name, path))),
   ]);
-  const linked = await isolation
-    .sandboxOf(home)
-    .files.readLink(FIXED_HOME)
-    .catch(() => undefined);
   const sources = {
     checkout,
     home,
-    fixedHome: linked === home ? FIXED_HOME : home,
+    fixedHome: isolation.sandboxOf(home).fixedPath(home),
     base: { ...base, ...homes },
     tools: prefix,
     plan,

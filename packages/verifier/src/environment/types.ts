@@ -125,7 +125,7 @@ export interface EnvironmentOptions {
   readonly log: Log;
 }
 
-/** A run of checks waits for a build cache that another run is filling for the first time. */
+/** Marks the checkout of one run of checks. It can get layers, and waits for a slow build that another run is storing for the first time. */
 export interface BuildUse {
   /** The checkout has this commit, and runs whole checks and nothing else. On the default branch, it fills the cache. */
   readonly checkedCommit: string | undefined;
@@ -147,4 +147,6 @@ export interface Environment extends AsyncDisposable {
     /** Ends the commands of this workspace alone. */
     readonly signal?: AbortSignal;
   }): Promise<Workspace>;
+  /** Whether an agent's workspace on this commit of the default branch has found a build cache missing or outdated. */
+  lacksBuilds?(commit: string): boolean;
 }

@@ -4,15 +4,16 @@ import { type EgressProxy } from '@whoosh/lifecycle/egress';
 
 export const FIRST_PROCESS = fileURLToPath(new URL('./inside/first-process.ts', import.meta.url));
 
-/** With bubblewrap, this link leads to `home` in the first writable folder. Compilers reuse their results only for the same paths. */
-export const FIXED_HOME = '/run/whoosh-home';
-
 /** What keeps the processes of a sandbox from everything else: bubblewrap on a machine, Landlock in a container. */
 export interface SandboxBackend {
   /** With it, each sandbox has a network of its own, and this is the way out. */
   readonly proxy?: EgressProxy;
   /** No sandbox can write here. The path of a socket has at most 107 bytes, so it is short. */
   readonly socketFolder: string;
+  /** With it, the first writable folder of each sandbox is at this path too. Compilers reuse their results only for the same paths. */
+  readonly fixedPath?: string;
+  /** Whether sandboxes can have layers on the file system of this folder. */
+  canMountLayers?(folder: string): Promise<boolean>;
   start(files: SandboxFiles): ProcessTree;
 }
 
@@ -20,12 +21,16 @@ export interface OwnFiles {
   readonly writable: readonly string[];
   /** The sandbox only installs the default branch, so the proxy also lets it reach general storage. */
   readonly isInstall?: boolean;
+  /** Its programs know the first writable folder by the backend's `fixedPath`. That folder must be given by its real path. */
+  readonly usesFixedPath?: boolean;
   /** Files of the operator's home folder. With them, the sandbox has an otherwise empty folder at its path. */
   readonly login?: readonly { readonly path: string; readonly access: 'read' | 'write' }[] | undefined;
 }
 
 export interface SandboxFiles extends OwnFiles {
   readonly readable: readonly string[];
+  /** The files of these folders appear in the first writable one, which gets all changes. Its own files hide them, as do later layers. */
+  readonly layers: readonly string[];
   /** Further names of its loopback, when it has a network of its own. */
   readonly hosts?: readonly string[];
   /** Where the verifier listens for streams. */

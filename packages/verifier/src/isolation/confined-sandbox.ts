@@ -45,6 +45,7 @@ export class ConfinedSandbox implements Sandbox {
   readonly #ports = new Set<number>();
   /** The writable folders, as they are given and as they really are. */
   readonly #folders: readonly string[];
+  #layers: readonly string[] = [];
   #start: Start | undefined;
   /** The ports on which the present start listens. */
   readonly #listening = new Set<number>();
@@ -73,7 +74,45 @@ export class ConfinedSandbox implements Sandbox {
   }
 
   spawn(options: ProcessOptions): SandboxedProcess {
-    return new SandboxedProcess(this.#running(), options);
+    const env = Object.entries(options.env).map(([name, value]) => [name, value && this.translate(value)]);
+    return new SandboxedProcess(this.#running(), {
+      ...options,
+      program: this.translate(options.program),
+      args: options.args.map((word) => this.translate(word)),
+      cwd: this.translate(options.cwd),
+      env: Object.fromEntries(env) as ProcessOptions['env'],
+    });
+  }
+
+  translate(text: string): string {
+    return this.#own.usesFixedPath ? this.fixedPath(text) : text;
+  }
+
+  fixedPath(path: string): string {
+    const [root] = this.#folders;
+    const { fixedPath } = this.#shared.backend;
+    return root === undefined || fixedPath === undefined
+      ? path
+      : path.replaceAll(`${root}/`, `${fixedPath}/`);
+  }
+
+  async canMountLayers(): Promise<boolean> {
+    const { backend, temporaryFolder } = this.#shared;
+    return (await backend.canMountLayers?.(temporaryFolder)) ?? false;
+  }
+
+  async mountLayer(folder: string): Promise<boolean> {
+    const before = this.#layers;
+    await this.stop();
+    this.#layers = [...before, folder];
+    try {
+      await this.#call('status', '/');
+      return true;
+    } catch {
+      this.#layers = before;
+      await this.stop();
+      return false;
+    }
   }
 
   accepts(port: number): Promise<boolean> {
@@ -153,6 +192,7 @@ export class ConfinedSandbox implements Sandbox {
       ...this.#own,
       writable: this.#folders,
       readable: [...readable],
+      layers: this.#layers,
       hosts: [...hosts],
       folder,
       socket,

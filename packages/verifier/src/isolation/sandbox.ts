@@ -21,6 +21,13 @@ export interface Sandbox {
   readonly files: FileOperations;
   /** @param options with `isLeader`, the process leads a new process group. A confined process always does */
   spawn(launch: ProcessOptions, options?: { readonly isLeader?: boolean }): StartedProcess;
+  /** Replaces the paths in a text by those that its programs see. `spawn` does this with all that it passes on. */
+  translate(text: string): string;
+  /** Returns a path of this file that is the same in each sandbox, where the isolation can give one. */
+  fixedPath(path: string): string;
+  canMountLayers(): Promise<boolean>;
+  /** Adds one of `SandboxFiles.layers`, which ends its processes. Returns false when the system refuses it. */
+  mountLayer(folder: string): Promise<boolean>;
   /** Whether a server listens on this port of the sandbox's loopback. */
   accepts(port: number): Promise<boolean>;
   /** Opens a port of the machine's loopback under the same number, until dispose. */
@@ -38,6 +45,10 @@ export const UNCONFINED: Sandbox = {
     const stdio = [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'] as ['pipe', 'pipe', 'pipe'];
     return spawn(program, args, { cwd, env, stdio, detached: isLeader });
   },
+  translate: (text) => text,
+  fixedPath: (path) => path,
+  canMountLayers: () => Promise.resolve(false),
+  mountLayer: () => Promise.resolve(false),
   accepts: acceptsConnections,
   forward: () => Promise.resolve(undefined),
   includeShared: () => Promise.resolve(),

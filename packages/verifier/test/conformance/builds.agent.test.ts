@@ -5,31 +5,32 @@ import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/reposito
 import { findTestBubblewrap } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { TestRepository } from '../test-repository.ts';
+import { BUILD_CASES } from './build-cases.ts';
 import { openIsolation } from './open-isolation.ts';
-import { ALL_SAMPLES } from './samples.ts';
 
 const bubblewrap = await findTestBubblewrap();
-const CASES = [
-  { name: 'cargo', check: 'cargo test', dependency: /Compiling itoa/, more: {} },
-  {
-    name: 'go',
-    // With this flag, Go could reuse the packages and the test results of another checkout.
-    check: 'go build -mod=mod -v github.com/google/uuid && go test -trimpath ./...',
-    dependency: /^github.com\/google\/uuid$/m,
-    more: { 'go.mod': 'module cart\n\ngo 1.21\n\nrequire github.com/google/uuid v1.6.0\n' },
-  },
-].slice(0, process.env['TEST_SUITE'] === 'quick' ? 1 : undefined);
+/** Each file gets the same time in each checkout. */
+const SET_TIMES = 'git ls-files | xargs touch -t 202001010000';
+const CASES = BUILD_CASES.slice(0, process.env['TEST_SUITE'] === 'quick' ? 1 : undefined).flatMap((each) =>
+  each.goesByTimes
+    ? [
+        { ...each, title: 'builds a fix again that is taken back', setup: undefined, isKept: true },
+        { ...each, title: 'has no cache when a command sets the times', setup: SET_TIMES, isKept: false },
+      ]
+    : [
+        {
+          ...each,
+          title: 'builds a fix again that is taken back with its time',
+          setup: SET_TIMES,
+          isKept: true,
+        },
+      ],
+);
 
 test.runIf(bubblewrap).each(CASES)(
-  '$name compiles a dependency once, and again a fix that is taken back with the same size and time',
-  async ({ name, check, dependency, more }) => {
-    const { base, test: tests, fix } = ALL_SAMPLES.find(({ folder }) => folder === `ecosystems/${name}`)!;
-    const [source = ''] = Object.keys(fix);
-    const files = { ...base, ...tests, ...fix, ...more };
-    const rules = readRulesFile(
-      JSON.stringify({ checks: [check], setup: 'git ls-files | xargs touch -t 202001010000' }),
-    );
-    const plan = planEnvironment(rules as RulesFile, {
+  '$name $title',
+  async ({ files, broken, check, setup, coldOutput, replayedOutput, failure, isKept }) => {
+    const plan = planEnvironment(readRulesFile(JSON.stringify({ checks: [check], setup })) as RulesFile, {
       paths: Object.keys(files),
       texts: new Map(Object.entries(files)),
     });
@@ -38,18 +39,23 @@ test.runIf(bubblewrap).each(CASES)(
     await using origin = await TestRepository.create(plan, files, isolation);
     const runOn = async (commit: string) => {
       await using verifier = origin.openVerifier({ timeoutMs: 5 * 60_000 });
-      const { outcomes, texts } = await verifier.checks.runOn(
+      const { outcomes, texts, missing } = await verifier.checks.runOn(
         { commit, checks: plan.checks },
         verifier.background,
       );
-      const [text = ''] = texts.values();
-      const [outcome] = outcomes.values();
-      expect(text).not.toContain('(cached)');
-      return { failures: outcome?.inOutput?.failures.length, isCold: dependency.test(text) };
+      const [[text = ''], [outcome]] = [texts.values(), outcomes.values()];
+      expect(missing).toEqual([]);
+      if (replayedOutput) expect(text).not.toMatch(replayedOutput);
+      return { hasPassed: outcome?.exitCode === 0, isCold: coldOutput.test(text), text };
     };
-    expect(await runOn(origin.main)).toEqual({ failures: 0, isCold: true });
-    expect(await runOn(origin.main)).toEqual({ failures: 0, isCold: false });
-    expect(base[source]).toHaveLength(fix[source]!.length);
-    expect(await runOn(origin.commit({ [source]: base[source]! }))).toEqual({ failures: 1, isCold: false });
+    const expectRun = async (commit: string, expected: object) => {
+      const { text, ...found } = await runOn(commit);
+      expect(found, text).toEqual(expected);
+      return text;
+    };
+    await expectRun(origin.main, { hasPassed: true, isCold: true });
+    await expectRun(origin.main, { hasPassed: true, isCold: !isKept });
+    for (const [path, text] of Object.entries(broken)) expect(text).toHaveLength(files[path]!.length);
+    expect(await expectRun(origin.commit(broken), { hasPassed: false, isCold: !isKept })).toMatch(failure);
   },
 );

@@ -53,6 +53,7 @@ export function recordInto(
         const workspace = await real.open(folders);
         const [root, run] = [dirname(folders.checkout), workspace.run.bind(workspace)];
         workspace.run = async (name, line, runOptions) => {
+          const printed = dirname(options.isolation.sandboxOf(folders.checkout).translate(folders.checkout));
           const question = await readQuestion(sample, options, workspace, line, runOptions);
           const startMs = Date.now();
 
@@ -60,11 +61,11 @@ export function recordInto(
 
           const reports = globSync(patterns, { cwd: root, exclude: REPORT_FILES.excluded })
             .filter((path) => statSync(join(root, path)).mtimeMs >= startMs)
-            .map((path) => [path, sanitize(readFileSync(join(root, path), 'utf8'), root)] as const);
+            .map((path) => [path, sanitize(readFileSync(join(root, path), 'utf8'), printed)] as const);
           runs.set(JSON.stringify(question), {
             question,
             exitCode: result.exitCode,
-            output: sanitize(result.wholeOutput, root),
+            output: sanitize(result.wholeOutput, printed),
             reports: Object.fromEntries(reports),
           });
           return result;

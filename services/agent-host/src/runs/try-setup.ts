@@ -8,7 +8,7 @@ import { setupResult } from './domain/setup-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 import { chooseForRun, verifierOptions } from './choose-for-run.ts';
 
-/** Prepares a checkout as a task would, and runs all checks once. */
+/** Prepares a checkout as a task would, and runs all checks once. This fills the caches, and is the first task's result of the base. */
 export async function trySetup(opened: OpenRun, repository: WorkRepository): Promise<RunResult> {
   const run = await chooseForRun(opened, repository);
   const {
@@ -18,7 +18,8 @@ export async function trySetup(opened: OpenRun, repository: WorkRepository): Pro
   } = run;
   await using verifier = openVerifier(await verifierOptions(run, repository, plan));
   const tried =
-    run.tried ?? (await verifier.checks.runOn({ commit, checks: plan.checks }, verifier.background));
+    run.tried ??
+    (await verifier.checks.runOn({ commit, checks: plan.checks, isBase: true }, verifier.background));
   await cache.trim(signal);
   const offered = (isOnlyProposed(rules.choice) && rules.candidates.translation) || plan;
   const uncovered = listUncovered(offered, await repository.paths(commit), tried);

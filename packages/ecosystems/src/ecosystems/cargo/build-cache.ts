@@ -3,17 +3,27 @@ import { type BuildCacheFacts } from '../ecosystem.ts';
 /** In the lock file, the crates of the repository are those without a source. */
 const OWN_CRATES = String.raw`tr -d '\r' < Cargo.lock | awk -v RS= -F '"' '/\[\[package\]\]/ && !/\nsource = / { print "-p", $2 }'`;
 
-/** Cargo knows local sources only by their times, and keeps what their build scripts once wrote. So only dependencies are stored. */
+/** A larger folder could exceed the limit of the cache, and would cost it the dependencies too. */
+const INCREMENTAL_KIB_MAX = 1.5 * 1024 ** 2;
+
+/**
+ * Cargo knows local sources only by their times, and keeps what their build scripts once wrote. So it builds the repository's
+ * own crates again. Their incremental state stays, which rustc verifies against the contents of the sources.
+ */
 export const buildCache: BuildCacheFacts = {
-  marker: 'Cargo.toml',
+  markers: ['Cargo.toml'],
   side: 'checkout',
-  folder: 'target/debug',
+  paths: ['target/debug'],
   inputs: /(?:^|\/)(?:\.cargo\/|\.cargo-checksum\.json$|vendor\/)/,
   prune: [
+    'cd target/debug',
+    `if [ -d incremental ] && [ "$(du -sk . | cut -f1)" -lt ${INCREMENTAL_KIB_MAX} ]; then mv incremental ../whoosh-incremental; fi`,
     'find . -mindepth 1 -maxdepth 1 ! -name deps ! -name build ! -name .fingerprint -exec rm -rf {} +',
     // Another workspace of the repository can use the same folder. Without its fingerprint, such a crate is built again.
     String.raw`grep -LsF "$CARGO_HOME/" deps/*.d build/*/*.d | sed 's/.*-//; s/\.d$//' | while read -r hash; do rm -rf .fingerprint/*-"$hash"; done`,
     'cd ../..',
     `cargo clean --offline --target-dir target $(${OWN_CRATES})`,
+    'if [ -d target/whoosh-incremental ]; then mv target/whoosh-incremental target/debug/incremental; fi',
   ].join(' && '),
+  isSlow: true,
 };

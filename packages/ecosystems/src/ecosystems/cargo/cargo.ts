@@ -10,7 +10,7 @@ export const cargo: Ecosystem = {
   name: 'Cargo',
   workflow,
   recogniser: cargoRecogniser,
-  buildCache,
+  buildCaches: [buildCache],
   programs: [RUST],
   source: { ending: /\.rs$/, isCompiled: true },
   files: {

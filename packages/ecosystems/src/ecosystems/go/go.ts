@@ -2,12 +2,11 @@ import { testNamePattern } from '../common/patterns.ts';
 import { keepLines } from '../common/settings.ts';
 import { GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
+import { BUILD_CACHE, buildCache } from './build-cache.ts';
 import { GO, GOFMT_CHECK, goRecogniser } from './recognise.ts';
 import { workflow } from './workflow.ts';
 
 const keep = keepLines(/^GO(?:PROXY|SUMDB|NOSUMDB|NOPROXY|PRIVATE|TOOLCHAIN)=/);
-
-const BUILD_CACHE = '.cache/go-build';
 
 export const go: Ecosystem = {
   name: 'Go',
@@ -53,15 +52,7 @@ export const go: Ecosystem = {
     // The GOROOT of the machine belongs to another Go. For cgo, the Go of conda-forge expects a compiler that it does not bring.
     activate: (has) => (has('bin/go') ? { GOROOT: '', CC: 'cc', CXX: 'c++' } : {}),
   },
-  buildCache: {
-    marker: 'go.mod',
-    side: 'home',
-    folder: BUILD_CACHE,
-    // Go does not look at what cgo includes from other folders.
-    inputs: /\.(?:[ch](?:c|h|pp|xx)?|inc|a|so)$/,
-    // As after `go clean -testcache`, the results of tests before this time do not count. Nor do the inputs that a fuzzer has found.
-    prune: 'rm -rf fuzz && echo "$(($(date +%s) + 1))000000000" > testexpire.txt',
-  },
+  buildCaches: [buildCache],
   output: { wrongVersion: /requires go >= / },
   // The proxy redirects the downloads of large modules and of toolchains.
   network: { registries: ['proxy.golang.org', 'sum.golang.org'], storage: [GOOGLE_STORAGE] },

@@ -2,6 +2,7 @@ import { GITHUB_RELEASES } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
 import { jvm } from '../jvm/jvm.ts';
 import { javaOptions } from '../jvm/options.ts';
+import { buildCache, CACHE_SETTINGS } from './build-cache.ts';
 import { GRADLE, gradleRecogniser } from './recognise.ts';
 
 export const gradle: Ecosystem = {
@@ -21,9 +22,11 @@ export const gradle: Ecosystem = {
   machine: { toolchains: ['GRADLE_HOME'] },
   home: {
     folders: { GRADLE_USER_HOME: '.gradle' },
+    files: CACHE_SETTINGS,
     derive: javaOptions('GRADLE_OPTS'),
     extended: ['GRADLE_OPTS'],
   },
+  buildCaches: [buildCache],
   output: {
     noise: /\* Try:|> Run with --|> Get more help/,
     wrongVersion: /requires (?:at least )?(?:JVM|Java) |Minimum supported Gradle version/,

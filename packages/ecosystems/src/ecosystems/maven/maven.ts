@@ -31,6 +31,21 @@ export const maven: Ecosystem = {
     installationSigns: ['boot'],
   },
   home: { folders: { MAVEN_USER_HOME: '.m2' }, derive: javaOptions('MAVEN_OPTS'), extended: ['MAVEN_OPTS'] },
+  // Maven fetches parts of its plugins only when they run. It knows classes by their times and keeps those of deleted sources, so none is stored.
+  buildCaches: [
+    {
+      markers: ['pom.xml'],
+      side: 'home',
+      paths: ['.m2/repository'],
+      prune: [
+        'cd .m2/repository',
+        // After `mvn install`, a module's old jar could stand in for its sources.
+        `find . -mindepth 2 -name maven-metadata-local.xml | sort -r | while read -r file; do rm -rf "$(dirname "$file")"; done`,
+        // Maven remembers a failed download for a day.
+        String.raw`find . \( -name '*.lastUpdated' -o -name resolver-status.properties \) -delete`,
+      ].join(' && '),
+    },
+  ],
   output: {
     prefix: /\[(?:ERROR|INFO)\]/,
     noise: /To see the full stack trace|Re-run Maven|For more information about the errors|\[Help \d/,

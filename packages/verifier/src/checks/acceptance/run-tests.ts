@@ -6,6 +6,7 @@ import { pathList } from '@whoosh/stdx';
 import { type Workspace, type Progress } from '../../environment/types.ts';
 import { outcomeOf } from '../domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from '../domain/preparation.ts';
+import { printedFolders } from '../run-check.ts';
 import { listTrackedFiles, type TrackedFiles } from '../tracked-files.ts';
 import { criterionResults, outcomeOfTest, type TestOutcome } from './domain/results.ts';
 import { rememberUntrackedFiles } from './untracked-files.ts';
@@ -58,8 +59,7 @@ export async function prepareTests(
         line: test.run,
         isChain: false,
         reports: [],
-        checkout,
-        home,
+        ...printedFolders(workspace, home),
       });
       outcomes.push(outcomeOfTest(test, outcome, [...failedSteps, ...notes]));
       await tracked.restore();

@@ -12,8 +12,15 @@ const ARCHIVE_BYTES_MAX = 2 * 1024 ** 3;
 const CHUNK_BYTES = 1024 ** 2;
 const MANIFEST_FILE = 'manifest.json';
 
-/** Without a checksum, the run on this commit has left nothing that could be stored. */
-const Manifest = z.object({ commit: z.string(), checksum: z.int().optional(), folders: z.array(z.string()) });
+const Manifest = z.object({
+  commit: z.string(),
+  /** The digest of the files that decide the install. */
+  dependencies: z.string(),
+  storedAt: z.number(),
+  /** Without a checksum, the run on this commit has left nothing that could be stored. */
+  checksum: z.int().optional(),
+  paths: z.array(z.string()),
+});
 export type StoredBuild = z.infer<typeof Manifest>;
 
 /** Only a program in the sandbox reads and writes the files below `root`. */
@@ -41,11 +48,7 @@ export async function writeBuild(entry: string, build: StoredBuild): Promise<voi
 }
 
 /** Returns the checksum of the new archive. */
-export async function packBuild(
-  entry: string,
-  folders: readonly string[],
-  place: BuildPlace,
-): Promise<number> {
+export async function packBuild(entry: string, paths: readonly string[], place: BuildPlace): Promise<number> {
   await mkdir(entry, { recursive: true, mode: 0o700 });
   await using file = await open(join(entry, 'new.tar'), 'w');
   let [checksum, bytes] = [0, 0];
@@ -58,27 +61,29 @@ export async function packBuild(
     },
   });
   // Only this format keeps the fractions of a second, by which build tools order their files.
-  const args = ['--format=posix', '-cf', '-', '-C', place.root, ...folders.map((folder) => `./${folder}`)];
+  const args = ['--format=posix', '-cf', '-', '-C', place.root, ...paths.map((path) => `./${path}`)];
   await runProgram('tar', args, { ...place, output });
   await rename(join(entry, 'new.tar'), join(entry, `${checksum}.tar`));
   return checksum;
 }
 
-/** Compilers trust their own files, so the archive is verified first. A damaged entry is dropped. */
-export async function unpackBuild(
-  entry: string,
-  { checksum }: StoredBuild,
-  place: BuildPlace,
-): Promise<void> {
-  const read = () => createReadStream(join(entry, `${checksum}.tar`), { highWaterMark: CHUNK_BYTES });
-  const found = await read()
+export function archiveOf(entry: string, { checksum }: StoredBuild): string {
+  return join(entry, `${checksum}.tar`);
+}
+
+/** Compilers trust their own files, so call this before an archive is unpacked. It drops a damaged entry, and rejects then. */
+export async function verifyBuild(entry: string, build: StoredBuild): Promise<void> {
+  const found = await createReadStream(archiveOf(entry, build), { highWaterMark: CHUNK_BYTES })
     .reduce((sum: number, chunk: Buffer) => crc32(chunk, sum), 0)
     .catch(() => undefined);
-  if (found !== checksum) {
-    // Another process may just have replaced it.
-    if ((await readBuild(entry))?.checksum === checksum)
-      await rm(join(entry, MANIFEST_FILE), { force: true });
-    throw new Error('The build cache is damaged.');
-  }
-  await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', place.root], { ...place, input: read() });
+  if (found === build.checksum) return;
+  // Another process may just have replaced it.
+  if ((await readBuild(entry))?.checksum === build.checksum)
+    await rm(join(entry, MANIFEST_FILE), { force: true });
+  throw new Error('The build cache is damaged.');
+}
+
+export async function unpackBuild(entry: string, build: StoredBuild, place: BuildPlace): Promise<void> {
+  const input = createReadStream(archiveOf(entry, build), { highWaterMark: CHUNK_BYTES });
+  await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', place.root], { ...place, input });
 }

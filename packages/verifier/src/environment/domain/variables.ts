@@ -13,7 +13,7 @@ export interface Activation {
 export interface VariableSources {
   readonly checkout: string;
   readonly home: string;
-  /** See `FIXED_HOME`. */
+  /** See `Sandbox.fixedPath`. */
   readonly fixedHome?: string;
   /** The variables of the machine and of the caller. */
   readonly base: Variables;

@@ -40,7 +40,9 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
   const folder = await realpath(await mkdtemp(join(options.folder, 'install-')));
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(folder));
-  resources.use(await options.isolation.openSandbox({ writable: [folder], isInstall: true }));
+  resources.use(
+    await options.isolation.openSandbox({ writable: [folder], isInstall: true, usesFixedPath: true }),
+  );
   const checkout = join(folder, 'checkout');
   const missing = await options.source.checkOut(checkout, commit);
   const request = { checkout, home: join(folder, 'home'), label: 'on the default branch', services: {} };

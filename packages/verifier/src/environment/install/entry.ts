@@ -55,9 +55,13 @@ export async function readEntry(folder: string): Promise<Entry | undefined> {
   }
 }
 
-export async function isDamaged({ folder }: Entry): Promise<boolean> {
+export function archiveOf({ folder }: Entry, side: Side): string {
+  return join(folder, `${side}.tar`);
+}
+
+export async function isDamaged(entry: Entry): Promise<boolean> {
   const lists = SIDES.map((side) =>
-    runProgram('tar', ['-tf', join(folder, `${side}.tar`)], { sandbox: UNCONFINED }),
+    runProgram('tar', ['-tf', archiveOf(entry, side)], { sandbox: UNCONFINED }),
   );
   return (await Promise.allSettled(lists)).some(({ status }) => status === 'rejected');
 }

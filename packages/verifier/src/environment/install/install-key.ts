@@ -110,7 +110,7 @@ export function toolSpecs({ tools }: EnvironmentPlan): string {
     .join('\n');
 }
 
-function keyMatcher({ install }: EnvironmentPlan): (path: string) => boolean {
+export function keyMatcher({ install }: EnvironmentPlan): (path: string) => boolean {
   const patterns = (install?.key ?? []).map((pattern) => pattern.replaceAll(/^\.?\/|\/$/g, '') || '**');
   const matches = picomatch(
     patterns.flatMap((pattern) => [pattern, `${pattern}/**`]),

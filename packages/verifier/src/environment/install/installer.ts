@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Install } from '@whoosh/repository-rules';
+import { type Layers } from '../layers.ts';
 import { runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';
@@ -19,6 +20,8 @@ export class Installer {
   /** Without it, nothing comes from the cache. */
   readonly #defaultInstall: DefaultInstall | undefined;
   readonly #tooled: TooledCheckout;
+  /** Without them, the files of the cache are copied. */
+  readonly #layers: Layers | undefined;
   /** Holds the key of the installed files, for a restarted process. */
   readonly #keyFile: string;
   /** An install can change its own key files, so the key before it and the key after it both count. */
@@ -28,7 +31,9 @@ export class Installer {
     options: EnvironmentOptions,
     defaultInstall: DefaultInstall | undefined,
     tooled: TooledCheckout,
+    layers: Layers | undefined,
   ) {
+    this.#layers = layers;
     this.#options = options;
     this.#defaultInstall = defaultInstall;
     this.#tooled = tooled;
@@ -90,7 +95,7 @@ export class Installer {
   /** False when it fails. The next verifier builds a damaged entry again. A checkout that causes the failure does not cost others the entry. */
   async #restore(entry: Entry, restore: typeof restoreEntry): Promise<boolean> {
     try {
-      await restore(entry, this.#tooled);
+      await restore(entry, this.#tooled, this.#layers);
       return true;
     } catch (cause) {
       this.#options.signal.throwIfAborted();

@@ -4,13 +4,14 @@ import { createReadStream } from 'node:fs';
 import { INSTALLED_IN_HOME, READ_ONLY_IN_HOME } from '@whoosh/ecosystems';
 import { type Files } from '../../isolation/files.ts';
 import { type Move, relocate } from '../domain/relocation.ts';
+import { type Layers } from '../layers.ts';
 import { runProgram } from '../programs.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';
-import { type Entry, type Side } from './entry.ts';
+import { archiveOf, type Entry, type Side, SIDES } from './entry.ts';
 import { git, gitList } from './install-key.ts';
 
-/** Copies all files of an entry into a checkout and its home folder. Tracked files stay as they are. */
-export async function restoreEntry(entry: Entry, tooled: TooledCheckout): Promise<void> {
+/** Gives a checkout and its home folder all files of an entry, as a layer or else as a copy. Tracked files stay as they are. */
+export async function restoreEntry(entry: Entry, tooled: TooledCheckout, layers?: Layers): Promise<void> {
   const { manifest } = entry;
   const { files } = tooled.isolation;
   const tracked = await gitList(tooled, ['ls-files', '--recurse-submodules', '-z']);
@@ -24,8 +25,12 @@ export async function restoreEntry(entry: Entry, tooled: TooledCheckout): Promis
   for (const root of roots) {
     if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await files.remove(join(tooled.checkout, root));
   }
-  await restoreSide(entry, tooled, 'checkout', kept);
-  await restoreSide(entry, tooled, 'home', []);
+  if (layers === undefined || !(await mountEntry(entry, tooled, layers))) {
+    await copySide(entry, tooled, 'checkout', kept);
+    await copySide(entry, tooled, 'home', []);
+  }
+  await relocateSide(entry, tooled, 'checkout', kept);
+  await relocateSide(entry, tooled, 'home', []);
   if (manifest.hooksPath !== undefined) {
     await git(tooled, [
       'config',
@@ -50,17 +55,31 @@ export async function restoreEntry(entry: Entry, tooled: TooledCheckout): Promis
 
 /** Copies only the downloads of an entry. Its installed packages could hide that the branch has removed one. */
 export async function restoreDownloads(entry: Entry, tooled: TooledCheckout): Promise<void> {
-  await restoreSide(entry, tooled, 'home', INSTALLED_IN_HOME);
+  await copySide(entry, tooled, 'home', INSTALLED_IN_HOME);
+  await relocateSide(entry, tooled, 'home', INSTALLED_IN_HOME);
+}
+
+async function mountEntry(entry: Entry, tooled: TooledCheckout, layers: Layers): Promise<boolean> {
+  const { files } = tooled.isolation;
+  const layer = await layers.unpack(
+    tooled,
+    SIDES.map((side) => ({ side, file: archiveOf(entry, side) })),
+  );
+  if (layer === undefined) return false;
+  // The install can have changed a file that each new home folder gets, and that one would hide it.
+  for (const path of entry.manifest.home.roots.map((root) => join(tooled.home, root)))
+    if (((await files.status(path))?.kind ?? 'folder') !== 'folder') await files.remove(path);
+  return await tooled.isolation.sandboxOf(tooled.home).mountLayer(layer);
 }
 
 /** @param excluded files and folders that are not copied */
-async function restoreSide(
+async function copySide(
   entry: Entry,
   tooled: TooledCheckout,
   side: Side,
   excluded: readonly string[],
 ): Promise<void> {
-  const { roots, texts, links } = entry.manifest[side];
+  const { roots } = entry.manifest[side];
   const root = tooled[side];
   const { files } = tooled.isolation;
   const sandbox = tooled.isolation.sandboxOf(root);
@@ -77,14 +96,27 @@ async function restoreSide(
       .map((path) => `./${path.replaceAll(/[*?[\\]/g, String.raw`\$&`).replaceAll('\n', '?')}\n`)
       .join(''),
   );
-  const input = createReadStream(join(entry.folder, `${side}.tar`));
+  const input = createReadStream(archiveOf(entry, side));
   await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', root, '-X', list], {
     sandbox,
     input,
     signal,
   });
   await files.remove(list);
+}
+
+/** Replaces the paths of the install in its files and links. */
+async function relocateSide(
+  entry: Entry,
+  tooled: TooledCheckout,
+  side: Side,
+  excluded: readonly string[],
+): Promise<void> {
+  const { texts, links } = entry.manifest[side];
+  const root = tooled[side];
+  const { files } = tooled.isolation;
   const moves = await movesOf(entry, tooled);
+  if (moves.every(([from, to]) => from === to)) return;
   const skipped = new Set(excluded);
   for (const path of texts.filter((one) => !isBelowAny(one, skipped)))
     await rewrite(files, join(root, path), moves);
@@ -96,11 +128,13 @@ async function restoreSide(
 
 async function movesOf(
   { manifest }: Entry,
-  { checkout, home, prefix, isolation: { files } }: TooledCheckout,
+  { checkout, home, prefix, isolation }: TooledCheckout,
 ): Promise<Move[]> {
+  const seen = async (folder: string): Promise<string> =>
+    isolation.sandboxOf(folder).translate((await isolation.files.realPath(folder)) ?? folder);
   return [
-    [manifest.checkout.folder, (await files.realPath(checkout)) ?? checkout],
-    [manifest.home.folder, (await files.realPath(home)) ?? home],
+    [manifest.checkout.folder, await seen(checkout)],
+    [manifest.home.folder, await seen(home)],
     ...(manifest.prefix === undefined || prefix === undefined ? [] : [[manifest.prefix, prefix] as const]),
   ];
 }

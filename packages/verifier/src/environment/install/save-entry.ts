@@ -79,9 +79,10 @@ async function saveSide(
 ): Promise<SideFiles> {
   const root = tooled[side];
   const known = before.files[side];
-  const folders = [tooled.checkout, tooled.home, ...(tooled.prefix === undefined ? [] : [tooled.prefix])];
+  const seen = (path: string): string => tooled.isolation.sandboxOf(root).translate(path);
+  const folders = [tooled.checkout, tooled.home, tooled.prefix ?? []].flat().map(seen);
   const names = folders.flatMap(spellings);
-  const saved: SideFiles = { folder: root, roots: [], texts: [], links: [] };
+  const saved: SideFiles = { folder: seen(root), roots: [], texts: [], links: [] };
   const kept = new Set<string>();
   const inspect = async (path: string) => {
     const file = join(root, path);
@@ -105,8 +106,8 @@ async function saveSide(
     if (status.isDirectory() && (status.mode & 0o700) !== 0o700) await chmod(file, status.mode | 0o700);
     if (content?.includes(0) === false && names.some((name) => content.includes(name)))
       saved.texts.push(path);
-    const absolute = resolve(dirname(file), target);
-    const staysValid = !target.startsWith('/') && isWithin(absolute, root);
+    const absolute = resolve(dirname(seen(file)), target);
+    const staysValid = !target.startsWith('/') && isWithin(absolute, saved.folder);
     if (
       target !== '' &&
       !staysValid &&

@@ -6,18 +6,14 @@ import { join } from 'node:path';
 import { type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type EgressProxy } from '@whoosh/lifecycle/egress';
-import {
-  type ProcessTree,
-  FIRST_PROCESS,
-  FIXED_HOME,
-  type SandboxBackend,
-  type SandboxFiles,
-} from '../backend.ts';
+import { type ProcessTree, FIRST_PROCESS, type SandboxBackend, type SandboxFiles } from '../backend.ts';
 import { type Mount, sandboxArguments, USER } from './domain/mounts.ts';
+import { canMountLayers, withLayers } from './layers.ts';
 import { exceededLimit, type Limits } from './limits.ts';
 import { type MachineFiles } from './machine-files.ts';
 
 const PRLIMIT = '/usr/bin/prlimit';
+const FIXED_PATH = '/run/whoosh-work';
 const OUTSIDE_SOCKET = '/run/whoosh.sock';
 /** MongoDB's memory allocator aborts without this list of processor numbers. */
 const PROCESSORS = '/sys/devices/system/cpu/possible';
@@ -32,19 +28,34 @@ export interface BubblewrapOptions {
 }
 
 export function bubblewrap(options: BubblewrapOptions): SandboxBackend {
-  return { proxy: options.proxy, socketFolder: '/tmp', start: (files) => start(options, files) };
+  let hasLayers: Promise<boolean> | undefined;
+  return {
+    proxy: options.proxy,
+    socketFolder: '/tmp',
+    fixedPath: FIXED_PATH,
+    canMountLayers: (folder) => (hasLayers ??= canMountLayers(options.program, folder)),
+    start: (files) => start(options, files),
+  };
 }
 
 function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFiles): ProcessTree {
-  const links = new Map(machine.links).set(FIXED_HOME, `${files.writable[0]}/home`);
-  const args = sandboxArguments([...machine.mounts, ...createMounts(files)], links);
+  const [root = ''] = files.writable;
+  const fixed: Mount = { path: FIXED_PATH, access: 'write', source: root };
+  // Programs that use both paths get a link, because they could not move a file from one mount to another.
+  const args = files.usesFixedPath
+    ? sandboxArguments([...machine.mounts, ...createMounts(files), fixed], machine.links)
+    : sandboxArguments(
+        [...machine.mounts, ...createMounts(files)],
+        new Map(machine.links).set(FIXED_PATH, root),
+      );
   // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
   const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
   const command = [...limiter, process.execPath, FIRST_PROCESS, OUTSIDE_SOCKET];
+  const launch = withLayers({ program, args: ['--info-fd', '3', ...args, ...command], cwd: '/' }, files);
   // The environment of bubblewrap is readable from inside.
-  const child = spawn(program, ['--info-fd', '3', ...args, ...command], {
+  const child = spawn(launch.program, launch.args, {
     env: {},
-    cwd: '/',
+    cwd: launch.cwd,
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
   });

@@ -1,0 +1,85 @@
+/** Keeps large archives of the cache unpacked, so that a sandbox can mount their files in place of a copy. */
+import { createReadStream } from 'node:fs';
+import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { sha256Hex } from '@whoosh/stdx';
+import { UNCONFINED } from '../isolation/sandbox.ts';
+import { runProgram } from './programs.ts';
+import { type TooledCheckout } from './tooled-checkout.ts';
+import { type EnvironmentOptions } from './types.ts';
+
+/** A mount starts the sandbox again, which takes as long as a copy of about this size. */
+const LAYER_BYTES_MIN = 8 * 1024 ** 2;
+
+export interface Archive {
+  /** The name of its folder in the sandbox. */
+  readonly side: 'checkout' | 'home';
+  readonly file: string;
+  /** Rejects when the file is damaged. */
+  readonly verify?: () => Promise<void>;
+}
+
+type Options = Pick<EnvironmentOptions, 'cache' | 'isolation' | 'signal' | 'log'>;
+
+/** Each layer is verified once, and stays in the cache until dispose. */
+export class Layers implements Disposable {
+  readonly #options: Options;
+  readonly #used = new DisposableStack();
+  readonly #folders = new Map<string, Promise<string>>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Returns the folder for `Sandbox.mountLayer`, or undefined when this checkout should get a copy. Rejects for a damaged archive. */
+  async unpack({ home }: TooledCheckout, archives: readonly Archive[]): Promise<string | undefined> {
+    const versions = await Promise.all(archives.map(({ file }) => stat(file)));
+    const isLarge = versions.reduce((sum, { size }) => sum + size, 0) >= LAYER_BYTES_MIN;
+    if (!isLarge || !(await this.#options.isolation.sandboxOf(home).canMountLayers())) return undefined;
+    const key = JSON.stringify([archives, versions.map(({ size, mtimeMs }) => [size, mtimeMs])]);
+    return await this.#folders.getOrInsertComputed(key, () => this.#provide(key, archives));
+  }
+
+  [Symbol.dispose](): void {
+    this.#used.dispose();
+  }
+
+  async #provide(key: string, archives: readonly Archive[]): Promise<string> {
+    const { cache, signal, log } = this.#options;
+    const entry = this.#used.use(await cache.use('unpacked', key));
+    const [folder, digestFile] = [join(entry.folder, 'files'), join(entry.folder, 'digest')];
+    await using _lock = await entry.lock(signal);
+    const known = await readFile(digestFile, 'utf8').catch(() => undefined);
+    if (known !== undefined) {
+      if (known === (await this.#digest(folder).catch(() => undefined))) return folder;
+      signal.throwIfAborted();
+      log.warn({ folder }, 'damaged layer dropped');
+    }
+    await deleteFolder(entry.folder);
+    await this.#extract(folder, archives);
+    await writeFile(digestFile, await this.#digest(folder));
+    return folder;
+  }
+
+  /** The code of a repository has decided the names and links in an archive, so tar runs in a sandbox. */
+  async #extract(folder: string, archives: readonly Archive[]): Promise<void> {
+    const { isolation, signal } = this.#options;
+    for (const { side } of archives) await mkdir(join(folder, side), { recursive: true, mode: 0o700 });
+    await using _sandbox = await isolation.openSandbox({ writable: [folder] });
+    for (const { side, file, verify } of archives) {
+      await verify?.();
+      await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', join(folder, side)], {
+        sandbox: isolation.sandboxOf(folder),
+        input: createReadStream(file),
+        signal,
+      });
+    }
+  }
+
+  /** Reading all files would take as long as a copy. Each write changes the time of a file's status, which no program can set. */
+  async #digest(folder: string): Promise<string> {
+    const args = [folder, '-printf', String.raw`%P %s %C@\n`];
+    return sha256Hex(await runProgram('find', args, { sandbox: UNCONFINED, signal: this.#options.signal }));
+  }
+}
