@@ -16,8 +16,27 @@ test.each([
   ['ava/entrypoints/cli.mjs', '--match=a+b'],
   ['eslint/bin/eslint.js .', '.'],
 ])('the file, without any module of WHOOSH, gives %s the options %s', (command, options) => {
+  expect(optionsOf(command, [])).toBe(options);
+});
+
+test.each([
+  ['jest/bin/jest.js --config own.js', /^a\\\.test\\\.\|b\\\. --passWithNoTests --testNamePattern.* own.js$/],
+  ['vitest/vitest.mjs run --coverage', / run a\.test\. b\. --passWithNoTests --coverage$/],
+  ['vitest/vitest.mjs --passWithNoTests', /^a\.test\. b\. --testNamePattern\S+ --reporter/],
+])('%s loads only the files of the chosen tests', (command, options) => {
+  expect(optionsOf(command, ['web/a.test.ts', 'test/b.js'])).toMatch(options);
+});
+
+test.each(['jest/bin/jest.js unit', 'jest/bin/jest.js --testPathPattern=unit', 'vitest/vitest.mjs run unit'])(
+  '%s keeps its own choice of files',
+  (command) => {
+    expect(optionsOf(command, ['a.test.ts'])).toBe(optionsOf(command, []));
+  },
+);
+
+function optionsOf(command: string, files: string[]): string {
   const argv = `node /node_modules/${command}`.split(' ');
-  const env = runnerVariables({}, runnerRequest('/reports', { only: ['math › a+b'] }));
+  const env = runnerVariables({}, runnerRequest('/reports', { only: ['math › a+b'], files }));
   const modules: Record<string, unknown> = {
     fs: { existsSync: () => true, realpathSync: String },
     events: { prototype: {} },
@@ -27,8 +46,8 @@ test.each([
     require: (name: string) => modules[name],
     __dirname: '/reports',
   });
-  expect(argv.slice(2).join(' ')).toBe(options);
-});
+  return argv.slice(2).join(' ');
+}
 
 test('the file avoids the usual syntax and methods that an old Node lacks', () => {
   expect(SOURCE).not.toMatch(/\?\.|\?\?|(?:\|\||&&)=|catch \{|\.(?:at|replaceAll|flatMap)\(|'node:/);

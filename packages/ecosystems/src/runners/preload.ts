@@ -32,6 +32,8 @@ export interface PreloadContext extends NodeModules, Chosen {
   readonly program: string | undefined;
   /** The path for a report in the JSON format of Jest. */
   readonly report: string;
+  /** The names of the files with the chosen tests, up to their last dot. Empty when they are unknown, or the command chooses files itself. */
+  readonly fileNames: readonly string[];
   readonly hasOption: (pattern: RegExp) => boolean;
   readonly addOptions: (...words: string[]) => void;
   /** Returns the source of a pattern that finds any of these texts. */
@@ -51,11 +53,16 @@ export function preloadSource(hooks: readonly PreloadHook[]): string {
 export function preloadVariables(
   folder: string,
   chosen: Chosen,
+  files: readonly string[],
   present: Readonly<Record<string, string>>,
 ): Record<string, string> {
+  // A runner can start in any folder, and can get a compiled copy of a file.
+  const names = files.map((path) => path.replace(/^.*\//, '').replace(/\.\w+$/, '.'));
   return {
     NODE_OPTIONS: joinWords(present['NODE_OPTIONS'], `--require "${folder}/${PRELOAD_FILE}"`),
     WHOOSH_RUNNER: JSON.stringify(chosen),
+    ...(names.length > 0 &&
+      names.every((name) => /^\w/.test(name)) && { WHOOSH_RUNNER_FILES: names.join('/') }),
   };
 }
 
@@ -68,10 +75,18 @@ function runHooks(modules: NodeModules, folder: string, hooks: readonly PreloadH
   // Examples: `jest/bin/jest.js`, `vitest/vitest.mjs` and `ava/entrypoints/cli.mjs`.
   const entry =
     /\/node_modules\/([\w-]+)\/(?:bin\/\w+|\1|(?:entrypoints\/|lib\/cli\/)?cli)(?:\.[cm]?js)?$/.exec(script);
+  // A word after an option without `=` can be its value.
+  const hasFilter = argv
+    .slice(2)
+    .some(
+      (word, index) => word !== 'run' && !word.startsWith('-') && !/^-[^=]*$/.test(argv[index + 1] || ''),
+    );
+  const files = hasFilter ? '' : env['WHOOSH_RUNNER_FILES'];
   const context: PreloadContext = Object.assign(JSON.parse(env['WHOOSH_RUNNER']) as Chosen, modules, {
     script,
     program: entry ? entry[1] : undefined,
     report: `${folder}/${pid}.json`,
+    fileNames: files ? files.split('/') : [],
     hasOption: (pattern: RegExp) => argv.slice(2).some((word) => pattern.test(word)),
     addOptions: (...words: string[]) => argv.splice(2, 0, ...words),
     anyOf: (texts: readonly string[]) =>

@@ -11,11 +11,14 @@ import { preloadTurbo, workspaceToolVariables } from './workspace-tools.ts';
 export interface WantedTests {
   /** The names of the tests to run. A runner that cannot choose them runs all. */
   readonly only?: readonly string[] | undefined;
+  /** See `RunnerRequest.files`. */
+  readonly files?: readonly string[];
   readonly isRepeat?: boolean;
 }
 
-export function runnerRequest(folder: string, { only = [], isRepeat = false }: WantedTests): RunnerRequest {
-  return { folder, only, titles: only.map(ownName), isRepeat };
+export function runnerRequest(folder: string, wanted: WantedTests): RunnerRequest {
+  const { only = [], files = [], isRepeat = false } = wanted;
+  return { folder, only, titles: only.map(ownName), files, isRepeat };
 }
 
 /** Returns the files that the folder of a request needs, by their names. */
@@ -28,11 +31,16 @@ export function runnerFiles(): Record<string, string> {
 
 /** Returns the variables that change. */
 export function runnerVariables(present: Variables, request: RunnerRequest): Variables {
-  const { folder, only, titles } = request;
+  const { folder, only, titles, files } = request;
   return RUNNERS.reduce(
     (changed, { variables }) => Object.assign(changed, variables?.(request, { ...present, ...changed })),
     {
-      ...preloadVariables(folder, { titles, parts: only.flatMap((name) => name.split(' › ')) }, present),
+      ...preloadVariables(
+        folder,
+        { titles, parts: only.flatMap((name) => name.split(' › ')) },
+        files,
+        present,
+      ),
       ...workspaceToolVariables(request, present),
     },
   );

@@ -50,6 +50,8 @@ export interface RunnerRequest {
   readonly only: readonly string[];
   /** The same tests without their files and suites, such as `adds`. */
   readonly titles: readonly string[];
+  /** The test files that have these titles. An empty list means that any file can. */
+  readonly files: readonly string[];
   /** A repeat must not come from the runner's cache. */
   readonly isRepeat: boolean;
 }

@@ -14,6 +14,7 @@ import { type Workspace } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
 import { watchReports } from './report-files.ts';
+import { findTestFiles } from './tracked-files.ts';
 
 export async function runCheck(
   workspace: Workspace,
@@ -26,7 +27,8 @@ export async function runCheck(
   const folder = join(home, '.whoosh-reports');
   await files.remove(folder);
   for (const [name, text] of Object.entries(runnerFiles())) await files.write(join(folder, name), text);
-  const request = runnerRequest(folder, asked);
+  const { titles } = runnerRequest(folder, asked);
+  const request = runnerRequest(folder, { ...asked, files: await findTestFiles(workspace, titles) });
   const line = prepareLine(check.run, request);
   const [readOwn, readAsked] = [
     await watchReports(files, checkout, check.reports),

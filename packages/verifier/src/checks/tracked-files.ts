@@ -1,11 +1,13 @@
 import { join } from 'node:path';
-import { REWRITTEN_FILES } from '@whoosh/ecosystems';
+import { isCollectedAsTest, REWRITTEN_FILES } from '@whoosh/ecosystems';
 import { sha256Hex } from '@whoosh/stdx';
 import { runProgram } from '../environment/programs.ts';
 import { type CheckoutSource, type Workspace } from '../environment/types.ts';
 import { staysInside } from '../isolation/files.ts';
 
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
+/** More names could exceed the limit of a variable, and would save little. */
+const TEST_FILES_MAX = 200;
 const LOCK_FILES = REWRITTEN_FILES.map((name) => `:(glob)**/${name}`);
 
 export interface TrackedFiles {
@@ -70,6 +72,25 @@ export async function rememberTrackedFiles(
 
 export function listTrackedFiles(workspace: Workspace): Promise<string[]> {
   return listPaths(workspace, ['ls-files', '-z']);
+}
+
+/** Returns the test files that have one of these titles. Returns none when a title is in no such file, because a helper can define a test. */
+export async function findTestFiles(workspace: Workspace, titles: readonly string[]): Promise<string[]> {
+  if (titles.length === 0) return [];
+  const args = [
+    'grep',
+    '-zoFI',
+    '--no-line-number',
+    '--no-column',
+    '--no-color',
+    ...titles.flatMap((title) => ['-e', title]),
+  ];
+  // git fails when it finds nothing.
+  const lines = (await readGit(workspace, args).catch(() => '')).split('\n').map((line) => line.split('\0'));
+  const inTests = lines.filter(([path = '']) => isCollectedAsTest(path));
+  const found = new Set(inTests.map(([, title]) => title));
+  const paths = [...new Set(inTests.map(([path = '']) => path))];
+  return titles.every((title) => found.has(title)) && paths.length <= TEST_FILES_MAX ? paths : [];
 }
 
 async function listPaths(workspace: Workspace, args: readonly string[]): Promise<string[]> {

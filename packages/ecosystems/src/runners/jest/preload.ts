@@ -1,11 +1,13 @@
 import { type PreloadContext } from '../preload.ts';
 
 export function preloadJest(context: PreloadContext): void {
-  const { program, process, report, titles, hasOption, addOptions, anyOf } = context;
+  const { program, process, report, titles, fileNames, hasOption, addOptions, anyOf } = context;
   if (program !== 'jest' && program !== 'jest-cli') return;
   if (!hasOption(/^--(json|outputFile)/)) addOptions('--json', `--outputFile=${report}`);
   if (titles.length > 0 && !hasOption(/^(-t$|--testNamePattern)/))
     addOptions(`--testNamePattern=${anyOf(titles)}`);
+  if (fileNames.length > 0 && !hasOption(/^--(testPathPattern|runTestsByPath|findRelatedTests)/))
+    addOptions(anyOf(fileNames), ...(hasOption(/^--passWithNoTests/) ? [] : ['--passWithNoTests']));
   // By default, the cache lies in TMPDIR, which is new for each run.
   if (process.env['HOME'] && !hasOption(/^--cacheDirectory/))
     addOptions(`--cacheDirectory=${process.env['HOME']}/.cache/jest`);
