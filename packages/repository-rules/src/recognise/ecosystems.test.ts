@@ -20,7 +20,10 @@ describe('Node.js', () => {
       'pnpm@8 && pnpm install --frozen-lockfile',
     ],
     [manifest({ packageManager: 'pnpm@9.1.0+sha512.ab' }), 'pnpm@9.1.0 && pnpm install --no-lockfile'],
-    [{ ...manifest({}), 'yarn.lock': '' }, 'yarn install --frozen-lockfile --ignore-engines --ignore-scripts'],
+    [
+      { ...manifest({}), 'yarn.lock': '' },
+      'yarn install --frozen-lockfile --ignore-engines --ignore-scripts',
+    ],
     [manifest({ packageManager: 'yarn@4.5.3' }), '@yarnpkg/cli-dist@4.5.3 && yarn install --mode=skip-build'],
     [
       { ...manifest({}), 'yarn.lock': '', '.yarnrc.yml': 'yarnPath: .yarn/releases/yarn-3.6.0.cjs' },
