@@ -91,7 +91,7 @@ async function readEntries(
     : undefined;
   const isWhole = whole !== undefined && parse(Entries, whole).length <= SHORT_ENTRIES_MAX;
   // A timeline with an entry needs at least two pages.
-  const first = await Promise.all(whole === undefined ? [read(1), read(2)] : [whole]);
+  const first = whole === undefined ? await Promise.all([read(1), read(2)]) : [whole];
   const times = first.flatMap((response) => responseTime(response) ?? []);
   const serverTime = times.length === 0 ? undefined : Math.min(...times);
   for (let page = 1; page <= TIMELINE_PAGES_MAX; page++) {

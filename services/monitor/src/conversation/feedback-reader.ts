@@ -101,6 +101,6 @@ export class FeedbackReader {
 }
 
 function mayHaveComments({ commentCount, openedAt }: PullRequest, forgeTime: Instant | undefined): boolean {
-  if (commentCount !== 0 || openedAt === null || forgeTime === undefined) return true;
+  if (commentCount !== 0 || openedAt == null || forgeTime === undefined) return true;
   return Math.abs(forgeTime - openedAt) > COUNTER_TRUSTED_MS;
 }
