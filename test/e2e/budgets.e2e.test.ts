@@ -8,10 +8,10 @@ type Budgets = Record<(typeof KINDS)[number], number>;
 /** About a third above the usual counts, because a poll or a repeated check can fall into a task. */
 const PER_TASK: Budgets = {
   statements: 750,
-  commits: 178,
+  commits: 165,
   events: 38,
   calls: 55,
-  giteaRequests: 120,
+  giteaRequests: 90,
   gitProcesses: 50,
 };
 /** With one repository and no open work. A job that runs once in the short measurement weighs four times. */
