@@ -37,7 +37,7 @@ export function isUnchangedWork(
   content: Content,
 ): boolean {
   const isSame = task?.contentRevision === content.contentRevision && task.repository === content.repository;
-  return isSame && content.kind !== 'other' && isRunning(task, content);
+  return isSame && needsTriggerCheck(task, content) && isRunning(task, content);
 }
 
 /** Whether the timeline has no newer trigger than the one that running work follows. Then nobody's rights matter. */
