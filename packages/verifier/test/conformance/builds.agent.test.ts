@@ -48,14 +48,13 @@ test.runIf(bubblewrap).each(CASES)(
       if (replayedOutput) expect(text).not.toMatch(replayedOutput);
       return { hasPassed: outcome?.exitCode === 0, isCold: coldOutput.test(text), text };
     };
-    const expectRun = async (commit: string, expected: object) => {
-      const { text, ...found } = await runOn(commit);
-      expect(found, text).toEqual(expected);
-      return text;
-    };
-    await expectRun(origin.main, { hasPassed: true, isCold: true });
-    await expectRun(origin.main, { hasPassed: true, isCold: !isKept });
+    expect(await runOn(origin.main)).toMatchObject({ hasPassed: true, isCold: true });
+    expect(await runOn(origin.main)).toMatchObject({ hasPassed: true, isCold: !isKept });
     for (const [path, text] of Object.entries(broken)) expect(text).toHaveLength(files[path]!.length);
-    expect(await expectRun(origin.commit(broken), { hasPassed: false, isCold: !isKept })).toMatch(failure);
+    expect(await runOn(origin.commit(broken))).toMatchObject({
+      hasPassed: false,
+      isCold: !isKept,
+      text: expect.stringMatching(failure),
+    });
   },
 );
