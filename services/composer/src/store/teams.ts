@@ -34,7 +34,10 @@ export async function loadAll(
     .execute();
   const seats = await db
     .selectFrom('team_roles as seat')
-    .leftJoin('team_assignments as assignment', 'assignment.team_role_id', 'seat.id')
+    // Without the condition on the team, PostgreSQL can read all assignments.
+    .leftJoin('team_assignments as assignment', (join) =>
+      join.onRef('assignment.team_role_id', '=', 'seat.id').on('assignment.team_id', 'in', ids),
+    )
     .selectAll('seat')
     .select(['agent_id', 'score', 'reasons', 'status', 'deployment_id', 'deployment_status', 'assigned_at'])
     .where('seat.team_id', 'in', ids)
