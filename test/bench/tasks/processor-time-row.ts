@@ -35,8 +35,8 @@ export async function costPerTask(whoosh: StartedCommand, name: string, proxy?: 
         await repository.order(`echo 1 > file-${ordered}.txt`);
       await until(async () => (await pulls()).filter(({ draft }) => !draft).length >= ordered, WAIT);
     });
-    // A host can outlive its round, so the teams tell when the work has ended.
-    const working = `select from teams where status not in ('completed', 'failed', 'cancelled')`;
+    // A host can outlive its round, but its deployment does not.
+    const working = `select from deployments where status <> 'removed'`;
     await until(async () => (await whoosh.database.query(working)).rowCount === 0, WAIT);
     await delay(SETTLE_SECONDS * 1_000);
     return seconds;
