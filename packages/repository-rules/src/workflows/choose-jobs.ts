@@ -1,5 +1,5 @@
 /** Chooses the jobs whose tests can share one checkout, and sorts their lines into install, setup and checks. */
-import { listsDependencies } from '@whoosh/ecosystems';
+import { listsDependencies, runnerCommand } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type LeftOut } from '../plan.ts';
 import { type LeftOutReason } from '../left-out.ts';
@@ -12,6 +12,7 @@ const JOBS_USED_MAX = 8;
 const CHECKS_OF_JOB_MAX = 6;
 /** With these reasons, a job that seems to run no tests may run some. */
 const HIDES_TESTS: readonly LeftOutReason[] = ['docker', 'browser'];
+const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:docs?|documentation)(?![a-z])/i;
 
 export interface JobCheck {
   readonly line: JobLine;
@@ -66,7 +67,9 @@ function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): 
             },
           ]
         : [];
-    if (translated.lines.some(({ role }) => role === 'tests'))
+    const tests = translated.lines.filter(({ role }) => role === 'tests');
+    // In a job for the documentation, a script such as `test-links` is no test of the code.
+    if (DOCUMENTATION_JOB.test(first.name) ? tests.some(startsRunner) : tests.length > 0)
       return { ...translated, leftOut: [...translated.leftOut, ...others] };
     if (variant === first)
       hidden.push(
@@ -78,6 +81,10 @@ function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): 
   }
   const reason = HIDES_TESTS.find((it) => hidden.some((each) => each.reason === it));
   return reason === undefined ? [...hidden, wholeJob(first, 'no_tests')] : [wholeJob(first, reason)];
+}
+
+function startsRunner({ reached }: JobLine): boolean {
+  return reached.some(({ bare }) => runnerCommand(bare) !== undefined);
 }
 
 function wholeJob({ name, file }: Job, reason: LeftOutReason): LeftOut {
@@ -94,8 +101,10 @@ function whyUnused(
   const login = ({ entry }: Server): string =>
     canonicalJson({ ...entry, server: entry.server.replace(/:.*/, ''), port: 0 });
   if (folders(chosen).length === 0) return 'repeated';
-  // A job that may lack something is worth a try only when no other job tests its folder.
-  if (gap && earlier.flatMap(folders).some((it) => folders(chosen).includes(it))) return gap;
+  // A job that may lack something is worth a try only when no other job tests its folder. The name of a script does not outweigh a runner.
+  const hasRunner = ({ checks }: ChosenJob): boolean => checks.some(({ line }) => startsRunner(line));
+  const rivals = gap === 'docker' && hasRunner(chosen) ? earlier.filter(hasRunner) : earlier;
+  if (gap && rivals.flatMap(folders).some((it) => folders(chosen).includes(it))) return gap;
   const taken = earlier.flatMap(({ servers }) => servers);
   if (
     chosen.servers.some((one) =>

@@ -62,7 +62,63 @@ test('a package gets the headers that the machines of CI have', () => {
   ]);
 });
 
+test.each(['npm install --global pnpm', 'npm i pnpm -g'])(
+  '`%s` keeps the version that an action has named',
+  (step) => {
+    const steps = [
+      { uses: 'pnpm/action-setup@v4', with: { version: 10 } },
+      step,
+      'pnpm install',
+      'pnpm test',
+    ];
+    const { plan } = ofSteps(steps, {
+      'package.json': '{"scripts":{"test":"jest"},"devDependencies":{"jest":"29"}}',
+      'pnpm-lock.yaml': '',
+    });
+    expect(plan?.install?.run).toBe('npm install --global pnpm@10 && pnpm install --ignore-scripts');
+  },
+);
+
+describe('a demand for a clean working tree', () => {
+  test.each([
+    [['gofmt -s -w . && git diff --exit-code']],
+    [['black .', 'isort .', 'git diff --quiet']],
+    [['make fmt', 'test -z "$(git status --porcelain)"']],
+  ])('is one linter with the formatters before it: %j', (steps) => {
+    const { plan } = ofSteps(['mkdir data', ...steps, './run-tests.sh']);
+    expect(plan?.setup?.run).toBe('mkdir data');
+    expect(plan?.checks.at(-1)).toMatchObject({ run: steps.join(' && '), isLinter: true });
+  });
+
+  test.each(['./generate.sh', 'make fmt assets'])(
+    'leaves `%s` in the setup, because the tests can need it',
+    (step) => {
+      const translation = ofSteps([step, 'git diff --exit-code', './run-tests.sh']);
+      expect(translation.plan?.setup?.run).toBe(step);
+      expect(reasons(translation)).toEqual({ 'git diff --exit-code': 'not_needed' });
+    },
+  );
+});
+
 describe('jobs', () => {
+  test.each([
+    ['docs', ['make tests']],
+    ['package', ['make test-description', 'make tests']],
+  ])(
+    'a runner that lacks one container is tried beside the job %s, which has only the name of a test',
+    (name, expected) => {
+      const translation = translate({
+        Makefile: 'tests:\n\t.venv/bin/py.test\ntest-description:\n\ttwine check dist/*\n',
+        ...workflow({
+          [name]: job(['make test-description']),
+          unit: job(['make tests'], { services: { db: POSTGRES, cache: { image: 'memcached' } } }),
+        }),
+      });
+      expect(runs(translation)).toEqual(expected);
+      expect(reasons(translation)['service cache']).toBe('container');
+    },
+  );
+
   test('the newest stable Linux entry of a matrix counts, with what is included', () => {
     const matrix = {
       os: ['windows-latest', 'ubuntu-latest'],

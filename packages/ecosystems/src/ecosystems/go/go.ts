@@ -27,7 +27,7 @@ export const go: Ecosystem = {
     linter: /golangci-lint|go vet|staticcheck/,
     formatCheck: /\b(gofmt|goimports|gofumpt)( -s)? -[ld]\b/,
     plain: GOFMT_CHECK,
-    changing: /^gofmt\b.* -w\b/,
+    changing: /^(gofmt|goimports|gofumpt)\b.* -w\b|^go fmt\b/,
     lintNames: ['vet'],
     lintActions: ['staticcheck'],
   },

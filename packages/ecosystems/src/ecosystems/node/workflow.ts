@@ -87,6 +87,9 @@ function translate(
 ): CommandTranslation | undefined {
   // Corepack writes into the shared installation of Node.js. The install of the project fetches its manager.
   if (/^corepack (?:enable|prepare|install|use)|^yarn set version/.test(command)) return {};
+  const hasPnpm = installed.some((line) => / pnpm@\d/.test(line));
+  // The newest version would replace the one that the workflow has named.
+  if (hasPnpm && /^npm (?:(?:i|install|-g|--global) )+pnpm(?: -g| --global)?$/.test(command)) return {};
   if (GLOBAL_INSTALL.test(command)) return / corepack\b/.test(command) ? {} : { install: [command] };
   const [manager = ''] = command.split(' ');
   const project = INSTALL.test(command) ? findProject() : undefined;
@@ -94,7 +97,7 @@ function translate(
   const guessed = steps.at(-1) ?? '';
   if (!guessed.startsWith(`${manager} `)) return undefined;
   const option = /--(?:ignore-scripts|skip-builds|mode=skip-build)/.exec(guessed)?.[0] ?? '';
-  const hasManager = manager === 'pnpm' && installed.some((line) => / pnpm@\d/.test(line));
+  const hasManager = manager === 'pnpm' && hasPnpm;
   const skipsScripts = command.includes(option);
   return {
     install: [...(hasManager ? [] : steps.slice(0, -1)), skipsScripts ? command : `${command} ${option}`],

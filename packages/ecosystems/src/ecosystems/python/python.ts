@@ -77,7 +77,7 @@ export const python: PartialEcosystem = {
       has('compiler_compat/ld') || has('share/python_compiler_compat/ld') ? { CC: 'cc', CXX: 'c++' } : {},
   },
   network: {
-    registries: ['pypi.org', 'files.pythonhosted.org', 'download.pytorch.org'],
+    registries: ['pypi.org', 'pypi.python.org', 'files.pythonhosted.org', 'download.pytorch.org'],
     storage: GITHUB_SOURCES,
   },
 };

@@ -30,6 +30,9 @@ const LINTER = new RegExp(String.raw`^(\w*lint(-\w+)?|${all('linter')})(@\S+)?( 
 const FORMAT_CHECK = new RegExp(
   String.raw`^${all('formatter')}\b.* (-c|-l|-{0,2}check(-only)?|--list-different|--dry-run)( |$)|${all('formatCheck')}`,
 );
+const FORMATTER = new RegExp(`^${all('formatter')}( |$)`);
+/** Matches `format` and `lint:fix`. */
+const REWRITING_NAME = /^(fmt|format|prettier)$|(^|[-_:])(fix|write)$/;
 /** Matches `astral-sh/ruff-action`. */
 const LINT_ACTION = new RegExp(String.raw`^[\w.-]+/[\w./-]*(lint|${all('lintActions')})|^pre-commit/`, 'i');
 /** Matches words and quoted words, as in `eslint "src/*.{js,ts}"`. */
@@ -46,6 +49,15 @@ export const LINT_RULES: LintRules = {
   isLintName: (name) => LINT_NAME.test(name),
   isNoCheck: (name) => NO_CHECK.test(name),
 };
+
+/** Whether a command formats or repairs the sources, as `black .` and `make fmt` do. */
+export function rewritesSources(command: string): boolean {
+  const bare = withoutLauncher(command);
+  const [program = '', ...words] = bare.split(/ +/).filter((word) => !word.startsWith('-') && word !== 'run');
+  const isTask =
+    TASK_RUNNER.test(program) && words.length > 0 && words.every((name) => REWRITING_NAME.test(name));
+  return isTask || changesFiles(bare) || (FORMATTER.test(bare) && !FORMAT_CHECK.test(bare));
+}
 
 export function isLintAction(action: string): boolean {
   return LINT_ACTION.test(action);

@@ -4,11 +4,11 @@ import { readPytest } from './output.ts';
 
 /** A command without a redirection or an option that hides the summary, such as `uv run pytest -q`. */
 const ALWAYS_REPORTS =
-  /^(?!.*(?:[>|]| -qq| --(?:co\b|collect-only|version|help)))(?:.*(?: -m| run|&&) |\S*\/)?pytest(?: |$)/;
+  /^(?!.*(?:[>|]| -qq| --(?:co\b|collect-only|version|help)))(?:.*(?: -m| run|&&) |\S*\/)?py\.?test(?: |$)/;
 
 export const pytest: Runner = {
   name: 'pytest',
-  command: /pytest/,
+  command: /py\.?test/,
   variables({ folder, titles }, present) {
     const functions = functionNames(titles);
     return {

@@ -22,6 +22,7 @@ import { type Job } from '../read/jobs.ts';
 import { pathInRepository } from '../read/paths.ts';
 import { reachCommands, type ReachedCommand, splitStatements, type Statement } from '../read/statements.ts';
 import { type Step } from '../read/steps.ts';
+import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { type Line } from './lines.ts';
 import { CONTAINER_COMMAND, deploys, findObstacle, type Role, roleOf } from './roles.ts';
 import { composeCommand, type Server, serverOf, serverOfAction, serverOfService } from './servers.ts';
@@ -252,6 +253,7 @@ class JobTranslation implements TranslatedJob {
     if (obstacle === 'docker' && role !== 'tests') this.#addContainerCommand(line, reached);
     else if (obstacle !== undefined || waitsInVain) this.#leave(line.text, step, obstacle ?? 'not_needed');
     else if (step.mayFail && (role === 'tests' || role === 'lint')) this.#leave(line.text, step, 'optional');
+    else if (role === 'setup' && !step.mayFail && demandsCleanTree(line)) this.#addFormatCheck(line);
     else {
       this.#provide(reached, line);
       this.lines.push({
@@ -261,6 +263,14 @@ class JobTranslation implements TranslatedJob {
         text: step.mayFail ? `{ ${line.text} || true; }` : line.text,
       });
     }
+  }
+
+  /** Without a formatter, the demand is needless: the verifier itself notices the tracked files that a setup rewrites. */
+  #addFormatCheck(demand: Line): void {
+    const formatters = this.lines.splice(this.lines.length - countFormatters(this.lines, demand));
+    if (formatters.length === 0) return this.#leave(demand.text, demand, 'not_needed');
+    const text = [...formatters, demand].map((line) => line.text).join(' && ');
+    this.lines.push({ ...demand, text, role: 'lint', reached: formatters.flatMap(({ reached }) => reached) });
   }
 
   /** Adds the programs that a line expects on the machine. */
