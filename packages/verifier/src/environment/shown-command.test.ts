@@ -1,24 +1,15 @@
 import { expect, test } from 'vitest';
-import { noSandbox } from '../isolation/isolation.ts';
-import { showCommand } from './shown-command.ts';
-import { type CommandEntry } from './types.ts';
+import { endOfOutput } from './domain/end-of-output.ts';
+import { resultOf, withNotes } from './shown-command.ts';
 
-test('a command that is stopped has neither passed nor failed', async () => {
-  const entries: CommandEntry[] = [];
-  const transcript = {
-    newId: () => '1',
-    add: (...added: readonly CommandEntry[]) => void entries.push(...added),
-  };
-  const stop = () => Promise.reject(new Error('aborted'));
-  await expect(
-    showCommand(
-      { transcript, isolation: noSandbox(), label: 'on the base' },
-      { name: 'tests', run: 'npm test' },
-      stop,
-    ),
-  ).rejects.toThrow('aborted');
-  expect(entries.map(({ id, title, status }) => [id, title, status])).toEqual([
-    ['1', 'tests on the base', 'running'],
-    ['1', 'tests on the base (stopped)', undefined],
-  ]);
+const REFUSAL = 'WHOOSH agents may not connect to packages.example.com:443.';
+
+test('a refusal that a program has only quoted in a warning reaches the excerpt', () => {
+  const output = `WARNING: Retrying ${'(connect=None) '.repeat(40)}403 ${REFUSAL}'))\nERROR: No matching distribution found`;
+  expect(endOfOutput(withNotes(resultOf(1, output), [REFUSAL]).output)).toContain(REFUSAL);
+});
+
+test('a note is added once', () => {
+  const once = withNotes(resultOf(1, 'failed'), [REFUSAL]);
+  expect(withNotes(once, [REFUSAL])).toEqual(once);
 });

@@ -44,8 +44,9 @@ export function withCause(result: CommandResult): CommandResult {
   return result.exitCode === 0 ? result : { ...result, output: outputWithCause(result.wholeOutput) };
 }
 
+/** A note gets its own lines also when a program has quoted it, because an excerpt leaves out warnings and long lines. */
 export function withNotes(result: CommandResult, notes: readonly string[]): CommandResult {
-  const added = notes.filter((note) => !result.output.includes(note));
+  const added = notes.filter((note) => !`\n${result.output}\n`.includes(`\n${note}\n`));
   return added.length === 0
     ? result
     : { ...result, output: [result.output, ...added].join('\n\n').trimStart() };

@@ -97,7 +97,7 @@ function judgePass({ rewritten = {} }: Outcome, base: Outcome | undefined): Verd
   const paths = Object.keys(rewritten);
   if (paths.length === 0) return { status: 'passed' };
   const own = paths.filter((path) => base?.rewritten?.[path] !== rewritten[path]);
-  const note = `It passes only after \`install\`, \`setup\` or the check itself has changed ${pathList(own.length > 0 ? own : paths)}.`;
+  const note = `It has passed, but not with the committed files: \`install\`, \`setup\` or the check itself has changed ${pathList(own.length > 0 ? own : paths)}.`;
   return own.length > 0
     ? {
         status: 'failed',
@@ -107,7 +107,7 @@ function judgePass({ rewritten = {} }: Outcome, base: Outcome | undefined): Verd
     : {
         status: 'failed_before',
         has_rewritten: true,
-        note: `${note} The base commit needs them too.`,
+        note: `${note} The base commit gets the same changes.`,
       };
 }
 
