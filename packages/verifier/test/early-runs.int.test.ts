@@ -56,6 +56,29 @@ test('the suite runs once on the head, beside the base, and its result serves th
   expect(lines(log)).toHaveLength(3);
 });
 
+test('where runs are separate, the repeats on the base do not wait for its first run', async () => {
+  await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+  const log = `${folder.path}/runs`;
+  const header = `import test from 'node:test';\nimport fs from 'node:fs';\nimport assert from 'node:assert';\nimport { fee } from './fee.mjs';\n`;
+  await using origin = await TestRepository.create(
+    { checks: checksOf([`${NODE} --test`]) },
+    { 'fee.mjs': 'export const fee = 0;\n', 'rest.test.mjs': `${header}test('the rest', () => {});\n` },
+  );
+  const meet = `if (fee === 0) fs.appendFileSync('${log}', '0\\n');\n  while (fee === 0 && fs.statSync('${log}').size < 4) await new Promise((done) => setTimeout(done, 20));`;
+  const head = origin.commit({
+    'fee.mjs': 'export const fee = 5;\n',
+    'fee.test.mjs': `${header}test('is 5', async () => {\n  ${meet}\n  assert.equal(fee, 5);\n});\n`,
+  });
+  await using verifier = origin.openVerifier({ slots: new RunSlots(origin.cache(), 2, true) });
+  const { proof } = await verifyChange(verifier, {
+    base: origin.main,
+    head,
+    proof: { title: 'Change the fee' },
+  });
+  expect(proof).toMatchObject({ verdict: 'proven', tests: ['is 5'] });
+  expect(lines(log)).toHaveLength(3);
+});
+
 test('runs that meet at a fixed port count only when they are repeated alone', async () => {
   await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
   const met = `${folder.path}/met`;

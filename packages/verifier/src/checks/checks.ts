@@ -235,6 +235,10 @@ class RepositoryChecks implements Checks {
       );
   }
 
+  expect(request: RunRequest): void {
+    if (this.#early.isSeparate) void this.#early.start(request);
+  }
+
   async stopEarlyRuns(): Promise<void> {
     await Promise.all([this.#early.stop(), this.#early.isSeparate || this.#base.stop()]);
   }

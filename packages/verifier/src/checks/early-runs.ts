@@ -32,9 +32,13 @@ export class EarlyRuns {
     );
   }
 
-  /** As `run`, and keeps the result for `take`. */
+  /** As `run`, and keeps the result for `take`. A request that got no slot can be made again. */
   start(request: RunRequest): Promise<CommitRun | undefined> {
-    return this.#kept.getOrInsertComputed(keyOf(request), () => this.run(request, this.#stop.signal));
+    return this.#kept.getOrInsertComputed(keyOf(request), async (key) => {
+      const run = await this.run(request, this.#stop.signal);
+      if (run === undefined) this.#kept.delete(key);
+      return run;
+    });
   }
 
   /** Each run is given once, so a request that is repeated on purpose gets a new one. All runs end when it takes longer than `waitMs`. */

@@ -2,11 +2,12 @@
 import { type Check } from '@whoosh/repository-rules';
 import { SOURCES, hasFailure, namedFailures } from '../checks/domain/report-queries.ts';
 import { neededFor } from '../checks/domain/static-checks.ts';
-import { type CommitRun } from '../checks/types.ts';
+import { type CommitRun, type RunRequest } from '../checks/types.ts';
 import { chooseNewTests } from './domain/change/choose-tests.ts';
 import { passAlone, testsOfChange } from './domain/runs/chosen-runs.ts';
 import { isNameOf } from './domain/runs/reported-tests.ts';
-import { type Proving, repeatRequest } from './runs.ts';
+import { commitEdits } from './read-change.ts';
+import { ON_BASE, type Proving, repeatRequest } from './runs.ts';
 
 /**
  * A proof needs several runs, and a whole suite can take long. If exactly one check has reported the tests of the change, they run alone on the head.
@@ -14,7 +15,7 @@ import { type Proving, repeatRequest } from './runs.ts';
  * all tests, because a test can depend on those before it.
  */
 export async function narrow(proving: Proving, base: CommitRun['outcomes'] | undefined): Promise<Proving> {
-  const { commits, change, checks, all, testChecks, head, background } = proving;
+  const { repository, commits, change, checks, all, testChecks, head, background } = proving;
   const choice = chooseNewTests(change);
   if (choice === undefined) return proving;
   const found = testChecks.map((check) => {
@@ -30,6 +31,12 @@ export async function narrow(proving: Proving, base: CommitRun['outcomes'] | und
   );
   if (!isComplete && testChecks.length > 1) return proving;
   const request = { commit: commits.head, checks: neededFor(all, [check]), only: choice.names };
+  const onBase = { ...request, commit: await commitEdits(repository, commits, change.edits), label: ON_BASE };
+  // Each run has its own setup and build, so the next one begins while this one is under way.
+  const expect = (...requests: readonly RunRequest[]): void => {
+    for (const each of onBase.commit === commits.head ? [] : requests) checks.expect(each);
+  };
+  expect(repeatRequest('head', request), onBase);
   const alone = await checks.runOn(repeatRequest('head', request), background);
   const { repeats } = alone;
   if (!passAlone(names, whole, repeats)) {
@@ -40,6 +47,7 @@ export async function narrow(proving: Proving, base: CommitRun['outcomes'] | und
     );
     return { ...proving, needsAll: hasFailed };
   }
+  expect(onBase, repeatRequest('base', onBase));
   return {
     ...proving,
     testChecks: [check],
