@@ -4,6 +4,7 @@ import { saysCut } from '@whoosh/contracts/sentences';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
+import { Memo } from '../../base/memo.ts';
 import { findStepBase } from '../../projects/branch/step-base.ts';
 import { readProjectWork } from '../../projects/steps/project-work.ts';
 import { withConversation } from '../../conversation/read-conversation.ts';
@@ -26,9 +27,14 @@ import {
   visibleStep,
 } from '../../tasks/domain/hidden-text.ts';
 
+/** Tasks that begin together share one reading of the author and the addresses, which takes three requests. */
+const GIT_FACTS_MS = 60_000;
+const GIT_FACTS_KEPT = 100;
+
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Shared) {
   const { bus, db, forge, access, comments: statusComments, filesMax } = deps;
+  const readRecentGit = recentGitFacts(deps);
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
     const seat = principal?.kind === 'agent' ? await seatIn(bus, principal, id) : undefined;
     const task = await taskStore.get(db, id);
@@ -60,7 +66,10 @@ export function getWork(deps: Shared) {
       const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
       const issue = { giteaId: home.giteaId, number, files: current.files, border };
       const reading = readIssueContext({ remote, access }, issue);
-      const [{ context: read, leftOut, hasHidden }, git] = await Promise.all([reading, readGit()]);
+      const [{ context: read, leftOut, hasHidden }, git] = await Promise.all([
+        reading,
+        readRecentGit(home.id, readGit),
+      ]);
       const pull = current.request?.pull && issue;
       const sources = { db, forge: forge.within(signal), access };
       const { comments, hasHiddenReviews } = await withConversation(sources, key, pull, read.comments);
@@ -117,6 +126,15 @@ export function getWork(deps: Shared) {
       feedback,
       rounds: shortenEarlier(results.map(roundRecord)),
     };
+  };
+}
+
+function recentGitFacts({ forge, clock }: Shared) {
+  const known = new Memo<contract.GitFacts>(GIT_FACTS_KEPT);
+  return async (repositoryId: string, read: () => Promise<contract.GitFacts>): Promise<contract.GitFacts> => {
+    const own = await forge.getOwnUser();
+    if (own === undefined) return read();
+    return known.get([repositoryId, own.id, own.login, Math.floor(clock.now() / GIT_FACTS_MS)], read);
   };
 }
 

@@ -124,6 +124,25 @@ export async function findOwnPull(
   return row.kind === 'work' && row.attempt === row.current && !isFinal(row.status) ? 'followed' : 'left';
 }
 
+/** Whether one of these issues has running work whose pull request is not stored yet. */
+export async function awaitsPull(
+  db: Connection,
+  repositoryId: string,
+  issues: readonly number[],
+): Promise<boolean> {
+  if (issues.length === 0) return false;
+  const rows = await db
+    .selectFrom('tasks as task')
+    .innerJoin('task_attempts as work', 'work.task_id', 'task.id')
+    .select('task.status')
+    .where('task.repository_id', '=', repositoryId)
+    .where('task.number', 'in', issues)
+    .whereRef('work.attempt', '=', 'task.attempt')
+    .where('work.pull_request', 'is', null)
+    .execute();
+  return rows.some(({ status }) => !isFinal(status));
+}
+
 /** Whether this is the issue of a brief whose project goes on, or a pull request with its plan or an amendment. */
 export async function findPartOfBrief(
   db: Connection,

@@ -20,7 +20,10 @@ const ADDED_WAIT_MS = 3_000;
 /** Gitea sends a delivery for a new issue, and one more for its labels and for each assignee. After this time, one check covers them all. */
 export const BURST_MS = 250;
 
-export interface TriggerEventHintsDeps extends Pick<Shared, 'db' | 'forge' | 'reviewer' | 'clock' | 'log'> {
+export interface TriggerEventHintsDeps extends Pick<
+  Shared,
+  'db' | 'forge' | 'reviewer' | 'access' | 'clock' | 'log'
+> {
   readonly checkNow: () => void;
 }
 
@@ -140,9 +143,15 @@ export class TriggerEventHints {
 
   /** The check of such a pull request of WHOOSH would end after reading what the poll has read already. */
   async #isLeftToReconciliation(repositoryId: string, issue: Issue): Promise<boolean> {
-    const { db, reviewer } = this.#deps;
+    const { db, reviewer, access } = this.#deps;
     if (reviewer !== undefined || !isQuietPull(issue)) return false;
-    return (await triggerEventStore.findOwnPull(db, { repositoryId, number: issue.number })) === 'followed';
+    const stored = await triggerEventStore.findOwnPull(db, { repositoryId, number: issue.number });
+    if (stored !== undefined) return stored === 'followed';
+    // The number of a new pull request is stored at the end of its first reconciliation.
+    const closes = issue.commentCount === 0 ? (issue.pullRequest?.closes ?? []) : [];
+    if (!(await triggerEventStore.awaitsPull(db, repositoryId, closes))) return false;
+    const bot = await access.account.findBot();
+    return bot !== undefined && bot.id === issue.author?.id;
   }
 
   /** One repository must not stop the poll of the others. */
