@@ -11,6 +11,9 @@ const READ_LATER = /^(?:(?:WHOOSH|CHORUS|BACKBEAT|NATS)_|TRACEPARENT$)/;
 
 export type Variables = Readonly<Record<string, string>>;
 
+/** A host mostly waits for other programs. V8's top compiler and its helper threads for garbage collection would cost more than they save. */
+const NODE_ARGS = ['--no-turbofan', '--single-threaded-gc'];
+
 export interface HostOptions {
   readonly program: string;
   /** Holds the log of a host while it waits. */
@@ -50,7 +53,7 @@ export class HostProcess {
     const output = openSync(this.ownLog, 'a', 0o600);
     using _output = { [Symbol.dispose]: () => closeSync(output) };
     const early = Object.entries(environment).filter(([name]) => !isReadLater(name));
-    this.child = spawn(process.execPath, [program], {
+    this.child = spawn(process.execPath, [...NODE_ARGS, program], {
       cwd: workDirectory,
       detached: true,
       env: { ...Object.fromEntries(early), [NONCE]: this.nonce },
