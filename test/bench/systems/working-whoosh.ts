@@ -4,6 +4,8 @@ import { type CommandOptions, type StartedCommand, startUp } from './start-comma
 import { startTeamGitea, type TeamGitea } from './team-gitea.ts';
 
 export const IN_SANDBOX = { WHOOSH_SANDBOX: 'on' } as const;
+/** The manual gives WHOOSH an account of its own. The token of the benchmarks is an administrator's, which would count as a person's. */
+export const AS_BOT = { WHOOSH_GITEA_ACCOUNT: 'bot' } as const;
 
 export interface WorkingWhoosh extends StartedCommand {
   readonly giteaServer: TeamGitea;

@@ -5,7 +5,7 @@ import { baselineOf, HAS_RELEASE, startReleaseOn } from '../release.ts';
 import { faultsOf, type Figures, IS_SHORT, type Line, type Row, scaled, secondsOf } from '../row.ts';
 import { type CommandOptions, type StartedCommand, startUp } from '../systems/start-command.ts';
 import { startTeamGitea } from '../systems/team-gitea.ts';
-import { IN_SANDBOX } from '../systems/working-whoosh.ts';
+import { AS_BOT, IN_SANDBOX } from '../systems/working-whoosh.ts';
 import { countTimeByKind, type Kind } from './time-by-kind.ts';
 
 const RELEASE = '070a2473';
@@ -61,7 +61,10 @@ export async function costPerTask(whoosh: StartedCommand, name: string, proxy?: 
 async function costOf(start: (options: CommandOptions) => Promise<StartedCommand>): Promise<Cost> {
   await using gitea = await startTeamGitea();
   await using proxy = await startGiteaProxy(gitea.url);
-  await using whoosh = await start({ gitea, env: { ...IN_SANDBOX, WHOOSH_GITEA_BASE_URL: proxy.url } });
+  await using whoosh = await start({
+    gitea,
+    env: { ...IN_SANDBOX, ...AS_BOT, WHOOSH_GITEA_BASE_URL: proxy.url },
+  });
   return await costPerTask(whoosh, 'many', proxy);
 }
 
@@ -73,7 +76,7 @@ export const processorTime: Row = {
   name: 'M14',
   subject: 'tasks',
   method:
-    `After a first task, ${TASKS} such tasks are opened at once, in the sandbox on both sides. The count ends ${SETTLE_SECONDS} s after the last pull request is ready, and includes the background work of that time. ` +
+    `After a first task, ${TASKS} such tasks are opened at once, with the sandbox and a bot's account on both sides. The count ends ${SETTLE_SECONDS} s after the last pull request is ready, and includes the background work of that time. ` +
     "A cgroup counts the services, PostgreSQL, NATS, hosts, git and all that runs in sandboxes, but not Gitea or the benchmark. Where none can be made, the machine's time counts, minus that of all other processes. A proxy counts the requests to Gitea, also those of git.",
   async measure() {
     const now = await costOf(startUp);
