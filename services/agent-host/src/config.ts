@@ -48,7 +48,7 @@ export const StartEnv = z.object({
   WHOOSH_ROUND: integer(1, { min: 1, max: ROUNDS_MAX }),
   /** An agent whose files need more space is ended, with the reason in a comment. The orchestrator passes it on. */
   WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }),
-  /** Agents that run as processes share a cache of repositories, tools and installs. The least recently used entries are deleted. */
+  /** Agents that run as processes share a cache of repositories, tools and installs. The least recently used entries are deleted, also when their disk has less than 2 GiB free. */
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }),
   /**
    * Runs of checks that agents on one machine may start before they need the result, beside other work. By default, one for each core. Set 0

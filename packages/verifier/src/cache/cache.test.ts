@@ -10,13 +10,14 @@ import { Cache, type CacheKind } from './cache.ts';
 
 const { signal } = new AbortController();
 
-async function openCache(mibMax: number) {
+async function openCache(mibMax: number, freeMibMin = 0) {
   const folder = await mkdtemp(join(tmpdir(), 'whoosh-cache-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   return new Cache({
     folder,
     isShared: true,
     mibMax,
+    freeMibMin,
     log: quietLog(),
   });
 }
@@ -48,6 +49,13 @@ test.each([
     expect(folders.map((folder) => existsSync(folder))).toEqual(kept);
   },
 );
+
+test('on a disk without room, unused entries are deleted also below the limit', async () => {
+  const cache = await openCache(100, Number.MAX_SAFE_INTEGER);
+  const folders = [await fill(cache, 'old', 1), await fill(cache, 'in use', 0)];
+  await cache.trim(signal);
+  expect(folders.map((folder) => existsSync(folder))).toEqual([false, true]);
+});
 
 test('below the limit, only an unpacked archive that was not used for a day is deleted', async () => {
   const cache = await openCache(100);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
@@ -12,6 +12,8 @@ export interface CacheOptions {
   /** Whether other verifiers use the same folder. */
   readonly isShared: boolean;
   readonly mibMax: number;
+  /** The cache shrinks until its disk has this much room. The default is 2 GiB. */
+  readonly freeMibMin?: number;
   readonly log: Log;
 }
 
@@ -34,6 +36,8 @@ const LOCK_POLL_MS = 50;
 const IN_USE_MS = 10 * 60_000;
 /** An unpacked archive is quickly made again, and each new archive leaves one behind. */
 const UNPACKED_UNUSED_MS = 24 * 3_600_000;
+/** The database and NATS often share the disk, and the next checkout needs room too. */
+const FREE_MIB_MIN = 2_048;
 const KEY_CHARACTERS = 24;
 const ENTRY = /^[a-z]+-[0-9a-f]+$/;
 
@@ -73,9 +77,9 @@ export class Cache {
     return join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}.json`);
   }
 
-  /** Deletes the least recently used entries until the others fit into the limit. Entries in use stay. Never rejects. */
+  /** Deletes the least recently used entries until the others fit into the limit, and the disk has room. Entries in use stay. Never rejects. */
   async trim(signal: AbortSignal): Promise<void> {
-    const { folder, mibMax, log } = this.#options;
+    const { folder, freeMibMin = FREE_MIB_MIN, log } = this.#options;
     try {
       const entries = [];
       for (const name of await readdir(folder)) {
@@ -85,6 +89,8 @@ export class Cache {
         entries.push({ path, mib: await sizeOf(path, signal), ageMs: await ageOf(`${path}.used`) });
       }
       let total = entries.reduce((sum, { mib }) => sum + mib, 0);
+      const room = Math.max(0, total + (await freeMib(folder)) - freeMibMin);
+      const mibMax = Math.min(this.#options.mibMax, room);
       for (const { path, mib } of entries.toSorted((one, other) => other.ageMs - one.ageMs)) {
         const isUnpacked = basename(path).startsWith('unpacked-');
         if (total <= mibMax && !isUnpacked) continue;
@@ -101,6 +107,12 @@ export class Cache {
       log.info({ err: cause }, 'cache not trimmed');
     }
   }
+}
+
+/** Some file systems report no size. */
+async function freeMib(folder: string): Promise<number> {
+  const { blocks, bavail, bsize } = await statfs(folder);
+  return blocks === 0 ? Number.POSITIVE_INFINITY : (bavail * bsize) / 2 ** 20;
 }
 
 async function lock(path: string, signal: AbortSignal): Promise<AsyncDisposable> {
