@@ -6,7 +6,7 @@ import { RunSlots } from '../src/checks/run-slots.ts';
 import { type ResultStore } from '../src/checks/stored-results.ts';
 import { type RunRequest } from '../src/checks/types.ts';
 import { createEnvironment } from '../src/environment/environment.ts';
-import { NO_BACKGROUND, type VerifierOptions } from '../src/verify.ts';
+import { NO_BACKGROUND, type VerifierOptions, verifyChange } from '../src/verify.ts';
 import { checksOf, declared, outputOf, TestRepository } from './test-repository.ts';
 
 /** The check prints the names of the commits that have written its cache. */
@@ -95,3 +95,14 @@ test('a stored result of the base saves its run, unless the cache lacks the depe
   expect(await round()).toEqual({ hasRun: true, output: 'main update' });
   expect(await round()).toEqual({ hasRun: false, output: 'main update' });
 });
+
+test.each([0, 2])(
+  'with an empty cache and %i free slots, the change is built after its base',
+  async (slots) => {
+    await using origin = await TestRepository.create({ checks }, { 'go.mod': '', name: 'main ' });
+    const head = origin.commit({ name: 'fix ' });
+    await using verifier = origin.openVerifier({ slots: new RunSlots(origin.cache(), slots, true) });
+    const found = await verifyChange(verifier, { base: origin.main, head, proof: { title: 'Rename' } });
+    expect(found.checks[0]?.output.trim()).toBe('main fix');
+  },
+);

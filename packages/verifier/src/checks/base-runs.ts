@@ -1,6 +1,6 @@
 import { type Check } from '@whoosh/repository-rules';
-import { neededFor } from './domain/static-checks.ts';
-import { type EarlyRuns, hasPassed } from './early-runs.ts';
+import { isStaticCheck, neededFor } from './domain/static-checks.ts';
+import { type EarlyRuns, type GetSlot, hasPassed } from './early-runs.ts';
 import { runChecks } from './run-checks.ts';
 import { type StoredResults } from './stored-results.ts';
 import { type BaseRun, type BackgroundProcesses, type ChecksOptions, type CommitRun } from './types.ts';
@@ -29,11 +29,30 @@ export class BaseRuns {
   }
 
   /** Starts an early run, unless it would add nothing. */
-  start(commit: string, checks: readonly Check[], among: readonly Check[] = this.needed): void {
+  start(
+    commit: string,
+    checks: readonly Check[],
+    among: readonly Check[] = this.needed,
+    getSlot: GetSlot = (slots) => slots.take(`base ${commit}`),
+  ): void {
     if (!this.#early.isAllowed || this.#attempt?.commit === commit || checks.length === 0) return;
     const stop = new AbortController();
-    const ended = this.stop().then(() => this.#runEarly(commit, checks, among, stop.signal));
+    const ended = this.stop().then(() =>
+      this.#runEarly(commit, checks, among, { stop: stop.signal, getSlot }),
+    );
     this.#attempt = { commit, stop, ended };
+  }
+
+  /** Runs the tests while the run on the head waits. Only the base fills the build caches, so in the other order both would compile everything. */
+  async runFirst(commit: string): Promise<void> {
+    if (this.#attempt?.commit === commit) await this.settled();
+    this.start(
+      commit,
+      this.needed.filter((check) => !isStaticCheck(check)),
+      this.needed,
+      (slots) => slots.borrow(),
+    );
+    await this.settled();
   }
 
   /**
@@ -94,13 +113,13 @@ export class BaseRuns {
     commit: string,
     wanted: readonly Check[],
     among: readonly Check[],
-    stop: AbortSignal,
+    { stop, getSlot }: { readonly stop: AbortSignal; readonly getSlot: GetSlot },
   ): Promise<void> {
     // After the merge of a checked change, the outcomes are known, but only a run on the default branch fills the build caches.
     if (!this.#options.environment.lacksBuilds?.(commit) && (await this.#find(commit, wanted)) !== undefined)
       return;
     const checks = this.#withBuilds(wanted, among);
-    const run = await this.#early.run({ commit, checks, label: LABEL }, stop, `base ${commit}`);
+    const run = await this.#early.run({ commit, checks, label: LABEL }, stop, getSlot);
     // A slot can be free later.
     if (run === undefined && this.#attempt?.stop.signal === stop) this.#attempt = undefined;
     if (run && hasPassed(run) && !this.#early.hasPortConflict(run)) await this.#keep(commit, checks, run);

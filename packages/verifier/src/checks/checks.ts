@@ -133,12 +133,15 @@ class RepositoryChecks implements Checks {
   /** With `hasOverlapped`, another run was under way, and could use the same ports and files. */
   async #runOnHead(
     checks: readonly Check[],
-    { head: commit, order, meanwhile }: Change,
+    { base, head: commit, order, meanwhile }: Change,
     background: BackgroundProcesses,
   ) {
     const { log } = this.#options;
     if (this.#hasFixedPort) await background.stopBackground();
-    const request = { commit, checks, order };
+    const fillBuilds = async (filling: string): Promise<void> => {
+      if (meanwhile && this.#early.isSeparate && filling === base) await this.#base.runFirst(base);
+    };
+    const request = { commit, checks, order, fillBuilds };
     const endedBefore = this.#early.counts.ended;
     const startMs = performance.now();
     const ended = new AbortController();

@@ -3,10 +3,13 @@ import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { hasNoTests, isPass } from './domain/judge-run.ts';
 import { runChecksAlone } from './run-checks.ts';
+import { type RunSlot, type RunSlots } from './run-slots.ts';
 import { type ChecksOptions, type CommitRun, type RunRequest } from './types.ts';
 
 /** Example: `listen EADDRINUSE: address already in use :::3000`. */
 const PORT_CONFLICT = /EADDRINUSE|address already in use/i;
+
+export type GetSlot = (slots: RunSlots) => Promise<RunSlot | undefined> | RunSlot | undefined;
 
 export class EarlyRuns {
   /** How many runs have got a slot, and how many of them have ended. */
@@ -56,16 +59,16 @@ export class EarlyRuns {
     await Promise.all(this.#kept.values());
   }
 
-  /**
-   * Returns undefined when no slot is free, and when the run is stopped. Never rejects.
-   *
-   * @param purpose see `RunSlots.take`
-   */
-  async run(request: RunRequest, stop: AbortSignal, purpose?: string): Promise<CommitRun | undefined> {
+  /** Returns undefined when no slot is free, and when the run is stopped. Never rejects. */
+  async run(
+    request: RunRequest,
+    stop: AbortSignal,
+    getSlot: GetSlot = (slots) => slots.take(),
+  ): Promise<CommitRun | undefined> {
     const { slots, log } = this.#options;
     try {
       await using resources = new AsyncDisposableStack();
-      const slot = resources.use(this.isAllowed ? await slots?.take(purpose) : undefined);
+      const slot = resources.use(slots && this.isAllowed ? await getSlot(slots) : undefined);
       if (slot === undefined || stop.aborted) return undefined;
       const folder = join(this.#options.folder, `early-${(this.counts.begun += 1)}`);
       resources.defer(() => void (this.counts.ended += 1));

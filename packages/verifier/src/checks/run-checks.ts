@@ -41,7 +41,7 @@ type RunOptions = Pick<
  * conflict shows as a failed `setup`, or as fewer background processes than the author's workspace has.
  */
 async function runOnce(options: RunOptions, request: RunRequest, backgroundCount: number) {
-  const { commit, checks, order, only, label, skipsInstallCache } = request;
+  const { commit, checks, order, only, label, skipsInstallCache, fillBuilds } = request;
   const { environment, source, folder, report, signal } = options;
   await mkdir(folder, { recursive: true });
   // Programs print real paths.
@@ -53,7 +53,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
   await mkdir(root);
   resources.use(await options.isolation.openSandbox({ writable: [root], usesFixedPath: true }));
   const absent = await source.checkOut(folders.checkout, commit);
-  const builds = { checkedCommit: checks.length > 0 && !only && !order ? commit : undefined };
+  const builds = { checkedCommit: checks.length > 0 && !only && !order ? commit : undefined, fillBuilds };
   const workspace = resources.use(
     await environment.open({ ...folders, signal, skipsInstallCache, builds, ...(label && { label }) }),
   );

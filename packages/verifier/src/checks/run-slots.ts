@@ -32,21 +32,29 @@ export class RunSlots {
     if (purpose !== undefined && !locks.use(await this.#cache.tryLock(purpose))) return undefined;
     const slots = Math.min(this.#slots, Math.floor(process.availableMemory() / FREE_BYTES_PER_RUN));
     for (let index = 0; index < slots; index += 1) {
-      if (!locks.use(await this.#cache.tryLock(`extra run ${index}`))) continue;
-      if (this.#closed.signal.aborted) break;
-      const { promise, resolve } = Promise.withResolvers<void>();
-      this.#taken.add(promise);
-      const held = locks.move();
-      return {
-        signal: this.#closed.signal,
-        [Symbol.asyncDispose]: async () => {
-          this.#taken.delete(promise);
-          resolve();
-          await held.disposeAsync();
-        },
-      };
+      if (locks.use(await this.#cache.tryLock(`extra run ${index}`))) return this.#open(locks);
     }
     return undefined;
+  }
+
+  /** A run needs no free slot while the one that is needed now waits for it. */
+  borrow(): RunSlot | undefined {
+    return this.#open(new AsyncDisposableStack());
+  }
+
+  #open(locks: AsyncDisposableStack): RunSlot | undefined {
+    if (this.#closed.signal.aborted) return undefined;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#taken.add(promise);
+    const held = locks.move();
+    return {
+      signal: this.#closed.signal,
+      [Symbol.asyncDispose]: async () => {
+        this.#taken.delete(promise);
+        resolve();
+        await held.disposeAsync();
+      },
+    };
   }
 
   /** Ends the runs that have a slot, and gives no further one. Returns whether there were any. */

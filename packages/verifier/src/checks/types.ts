@@ -104,6 +104,8 @@ export interface Checks extends AsyncDisposable {
 }
 
 export interface RunRequest {
+  /** See `BuildUse`. */
+  readonly fillBuilds?: ((commit: string) => Promise<void>) | undefined;
   readonly commit: string;
   readonly checks: readonly Check[];
   /** The acceptance tests run after the checks. */

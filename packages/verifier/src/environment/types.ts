@@ -127,6 +127,8 @@ export interface EnvironmentOptions {
 
 /** Marks the checkout of one run of checks. It can get layers, and waits for a slow build that another run is storing for the first time. */
 export interface BuildUse {
+  /** Is called with the commit of the default branch when a slow compiler has no cache, and nobody fills it. The checkout waits for it. */
+  readonly fillBuilds?: ((commit: string) => Promise<void>) | undefined;
   /** The checkout has this commit, and runs whole checks and nothing else. On the default branch, it fills the cache. */
   readonly checkedCommit: string | undefined;
 }

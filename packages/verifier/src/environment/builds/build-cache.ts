@@ -111,14 +111,16 @@ export class BuildCache {
   }
 
   async restore(): Promise<void> {
-    const { facts, entry, waits } = this.#parts;
-    const { signal, log, isolation, timeoutMs } = this.#options;
+    const { facts, entry, waits, use } = this.#parts;
+    const { signal, log, isolation, timeoutMs, defaultBranch } = this.#options;
     // Runs that compile the same at the same time only slow each other.
     if (waits && (await readBuild(entry.folder)) === undefined) {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
       await using _ended = await entry.lock(limit).catch(() => undefined);
       signal.throwIfAborted();
     }
+    if (waits && defaultBranch && (await readBuild(entry.folder)) === undefined)
+      await use?.fillBuilds?.(defaultBranch.commit);
     const build = await readBuild(entry.folder);
     if (build?.checksum === undefined) return;
     // In a checkout, what the repository tracks or its install has built stays as it is.
