@@ -125,6 +125,20 @@ test('brings back the secrets of repositories, and warns when the key is another
   expect(lines.join()).toContain('the secrets of repositories are encrypted with another key');
 });
 
+test.each([
+  [`'x'`, true],
+  ['null', false],
+])("with another key, a provider's key of %s leads to a warning: %s", async (sealed, warns) => {
+  await sql.query(
+    `insert into monitor_key_changes values (gen_random_uuid(), 'openai', ${sealed}, false, 'admin', now())`,
+  );
+  await save();
+  installation = { ...installation, secretKey: 'another key' };
+  const lines: string[] = [];
+  await restore({ print: (line) => void lines.push(line) });
+  expect(lines.join().includes('encrypted with another key')).toBe(warns);
+});
+
 test('brings back the dead letters of a cluster on a single NATS server', async () => {
   await jetstream(installation.nats).publish('whoosh.v1.dead.a', 'x');
   await save();

@@ -180,11 +180,18 @@ async function describeDatabase(postgres: Installation['postgres']): Promise<[nu
     throw new Error(
       `This database has the schema ${version}, which is too old for a backup. Copy the data folder instead, or migrate first with ${commandLine('up')}.`,
     );
-  const [id = '', connections] = (
-    await postgres.query('select id, (select count(*) from gitea_connection) from installation')
-  ).split('|');
-  const hasSecrets =
-    (await postgres.query(`select to_regclass('repository_secrets') is null`)) === 'f' &&
-    (await postgres.query('select exists (select from repository_secrets)')) === 't';
-  return [Number(version), id, connections !== '0' || hasSecrets];
+  return [
+    Number(version),
+    await postgres.query('select id from installation'),
+    await hasEncryptedData(postgres),
+  ];
+}
+
+/** The name of each encrypted column begins with `sealed`, in every version of the schema. */
+async function hasEncryptedData(postgres: Installation['postgres']): Promise<boolean> {
+  const condition = await postgres.query(
+    `select string_agg(format('exists (select from %I where %I is not null)', table_name, column_name), ' or ')
+     from information_schema.columns where table_schema = current_schema() and column_name like 'sealed%'`,
+  );
+  return (await postgres.query(`select ${condition}`)) === 't';
 }

@@ -26,7 +26,7 @@ export interface Manifest {
   readonly installation: string;
   /** The Gitea server that the data belongs to. Only in a backup of `make run-dev`. */
   readonly gitea_server?: string | undefined;
-  /** Identifies the key that encrypts the connection to Gitea and the secrets of repositories, without revealing it. Null when there are none. */
+  /** Identifies the key that encrypts the stored tokens, keys and secrets, without revealing it. Null when there are none. */
   readonly secret_key: string | null;
   readonly files: Readonly<Record<string, BackupFile>>;
   /** By the name of the file. */
