@@ -3,7 +3,7 @@ import { type PullRequest } from '@whoosh/forge';
 import { type DraftMark, mustMark, isPersonsMark, observeMark } from './domain/draft.ts';
 import { eitherOf, isOwn, isOwnByEarlierRelease } from './domain/own-text.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
-import { requireWanted, requireUnchanged } from './require-wanted.ts';
+import { AttemptEnded, requireWanted, requireUnchanged } from './require-wanted.ts';
 import {
   needsUpdate,
   type OwnParts,
@@ -40,6 +40,8 @@ export async function writeText(
   if (needsUpdate(shown.value, pull, contentOf(pull))) {
     // Gitea has no conditional edit. Reading again leaves the least time for a push or an edit that would be missed.
     const present = await requireUnchanged(remote, judged);
+    if (present.isDraft && !contentOf(present).isDraft && present.commentCount !== judged.commentCount)
+      throw new AttemptEnded('the pull request has a new comment, which can keep it a draft');
     await requireWanted(deps, task);
     // Until the end, it is unknown who has set the mark.
     const save = (changed: OwnParts) => shown.save({ ...changed, draft: isMarking ? undefined : mark });
