@@ -30,6 +30,8 @@ import {
 /** Tasks that begin together share one reading of the author and the addresses, which takes three requests. */
 const GIT_FACTS_MS = 60_000;
 const GIT_FACTS_KEPT = 100;
+/** These tell an agent host which newer fields of a result this monitor accepts. */
+const TAKES = { takes_cause: true, takes_reproduction: true, takes_base: true, takes_times: true } as const;
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Shared) {
@@ -66,10 +68,8 @@ export function getWork(deps: Shared) {
       const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
       const issue = { giteaId: home.giteaId, number, files: current.files, border };
       const reading = readIssueContext({ remote, access }, issue);
-      const [{ context: read, leftOut, hasHidden }, git] = await Promise.all([
-        reading,
-        readRecentGit(home.id, readGit),
-      ]);
+      const facts = readRecentGit(home.id, readGit);
+      const [{ context: read, leftOut, hasHidden }, git] = await Promise.all([reading, facts]);
       const pull = current.request?.pull && issue;
       const sources = { db, forge: forge.within(signal), access };
       const { comments, hasHiddenReviews } = await withConversation(sources, key, pull, read.comments);
@@ -103,10 +103,7 @@ export function getWork(deps: Shared) {
       ...(task.step ? visibleStep(instructions) : visibleOrder(instructions)),
       ...(current.request?.upkeep?.order && { body: current.request.upkeep.order }),
       labels: [...task.labels],
-      takes_cause: true,
-      takes_reproduction: true,
-      takes_base: true,
-      takes_times: true,
+      ...TAKES,
       ...(task.team && { takes_candidate: task.team.hasReviewer }),
       ...(candidate && { candidate }),
       ...followed,
