@@ -3,6 +3,7 @@ import * as assignments from './assignments.ts';
 import * as backbeat from './backbeat.ts';
 import * as briefs from './briefs.ts';
 import * as claimedWork from './claimed-work.ts';
+import * as taskSummary from './task-summary.ts';
 import * as councils from './councils.ts';
 import * as deployments from './deployments.ts';
 import * as environments from './environments.ts';
@@ -42,6 +43,7 @@ const AREAS = [
   taskDetails,
   work,
   claimedWork,
+  taskSummary,
   proof,
   environments,
   planChoices,

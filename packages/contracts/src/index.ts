@@ -33,6 +33,7 @@ export * as tasks from './tasks.ts';
 export * as taskDetails from './task-details.ts';
 export * as work from './work.ts';
 export * as claimedWork from './claimed-work.ts';
+export * as taskSummary from './task-summary.ts';
 export * as planChoices from './plan-choices.ts';
 export * as proof from './proof.ts';
 export * as reproduction from './reproduction.ts';

@@ -107,7 +107,7 @@ test('events are filtered live and in a replay, and wait for a service that fail
   expect(refusedLookups).toBe(2);
 });
 
-test('a BarReport names no agents, in the stream and in the list', async () => {
+test('a BarReport names no agents and counts no tasks, in the stream and in the list', async () => {
   const issue = { severity: 'warning', category: 'late', count: 1 } as const;
   const report: backbeat.BarReport = {
     type: 'backbeat.barreport.v1',
@@ -119,7 +119,10 @@ test('a BarReport names no agents, in the stream and in the list', async () => {
     help_promises_fulfilled: 0,
     secret_rotations_ok: true,
     tempo_drift_ms: 0,
-    issues: [{ ...issue, description: 'late: foreign-agent' }],
+    issues: [
+      { ...issue, description: 'late: foreign-agent' },
+      { ...issue, category: 'tasks_failed', description: 'failed: foreign/shop#1' },
+    ],
   };
   run.other.serveAt(
     backbeat.listReports.subject.at({ cluster: CLUSTER }),

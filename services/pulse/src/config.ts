@@ -49,7 +49,7 @@ export const PulseEnv = envSchema({
   BACKBEAT_RAFT_TLS_CA: z.string().optional(),
   /** The Raft log. Each pulse needs a folder of its own. */
   BACKBEAT_DATA_DIR: z.string().optional(),
-  /** The beats of a bar, the same on all pulses. */
+  /** The beats of a bar, the same on all pulses. Reverb follows the pulses, and uses its own value only for frames that name none. */
   BACKBEAT_BAR_LENGTH: integer(4, { min: 1, max: 10_000 }),
   /**
    * The first tempo of a new cluster, under either name. `whoosh up` begins with 30, and the sample with 120. Later, only `whoosh

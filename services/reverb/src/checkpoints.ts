@@ -48,18 +48,18 @@ export class Checkpoints {
    * Returns the state to start with. Calls `onUnreadable` for an invalid checkpoint and ignores it; then the
    * stream is read from its beginning.
    */
-  async load(onUnreadable: (cause: unknown) => void): Promise<WindowAggregator> {
+  async load(onUnreadable: (cause: unknown) => void, ownAgent?: string): Promise<WindowAggregator> {
     const message = await this.#newest();
-    if (message === null) return new WindowAggregator();
+    if (message === null) return new WindowAggregator(ownAgent);
     this.#begun = message.seq;
     const marker = markerOf(message.header.get(MARKER_HEADER), message.seq) ?? 0;
     this.#log.recordCheckpoint({ sequence: message.seq, marker, storedAtMs: message.time.getTime() });
     try {
       const unpacked = await unpack(message.data, { maxOutputLength: UNPACKED_BYTES_MAX });
-      return WindowAggregator.restore(JSON.parse(unpacked.toString()) as BookCheckpoint);
+      return WindowAggregator.restore(JSON.parse(unpacked.toString()) as BookCheckpoint, ownAgent);
     } catch (cause) {
       onUnreadable(cause);
-      return new WindowAggregator();
+      return new WindowAggregator(ownAgent);
     }
   }
 

@@ -1,6 +1,6 @@
 import { parseJson } from '@whoosh/stdx';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import { backbeat, claimedWork } from '@whoosh/contracts';
+import { backbeat, claimedWork, taskSummary } from '@whoosh/contracts';
 import * as z from 'zod';
 import { ClaimScanner } from './claim-scanner.ts';
 import { type StreamPosition, readMarker, readRotation } from './control-decoder.ts';
@@ -81,6 +81,8 @@ function factsOf(body: ClaimOnWire): ClaimFacts {
     isComplete: body.progress === 1,
     hlc: Number.parseInt(hlc.slice(0, 4) + hlc.slice(5, 9) + hlc.slice(10), 16),
   };
+  const tasks = taskSummary.readTaskSummary(body.metadata);
+  if (tasks !== undefined) return { ...facts, work: { ...workFactsOf(work ?? {}), tasks } };
   return work === undefined ? facts : { ...facts, work: workFactsOf(work) };
 }
 

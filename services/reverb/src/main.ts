@@ -59,6 +59,7 @@ await runService({
         listener,
         clusterId,
         node: env.BACKBEAT_NODE,
+        ownAgent: env.WHOOSH_BACKBEAT_AGENT_ID,
         barLength,
         log,
         registry,

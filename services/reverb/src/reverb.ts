@@ -27,6 +27,8 @@ export interface ReverbOptions {
   readonly listener: BeatListener;
   readonly clusterId: string;
   readonly node: string;
+  /** The id with which WHOOSH reports its own work. */
+  readonly ownAgent?: string | undefined;
   readonly barLength: number;
   readonly log: Log;
   readonly registry: Registry;
@@ -138,6 +140,7 @@ export class Reverb implements AsyncDisposable {
       statistics: this.statistics,
       invalidMessages: this.#invalidMessages,
       signatures: this.#signatures,
+      ownAgent: this.options.ownAgent,
       checkpointEveryMs: this.options.checkpointEveryMs,
       metrics: this.#metrics,
       onClosed: (window) => this.#closed(window),

@@ -30,6 +30,7 @@ export interface SessionOptions {
   readonly invalidMessages: InvalidMessageLog;
   /** The trusted keys; undefined without configured keys. */
   readonly signatures?: Signatures | undefined;
+  readonly ownAgent?: string | undefined;
   readonly checkpointEveryMs?: number | undefined;
   readonly onClosed: (window: ClosedWindow) => void;
   readonly onStored: (stored: Reported, delayMs: number) => void;
@@ -69,7 +70,7 @@ export class Session implements AsyncDisposable {
     const aggregator = await checkpoints.load((cause) => {
       options.statistics.countInvalid(UNREADABLE, 1);
       log.error({ err: cause }, 'invalid checkpoint, reading the claims stream from its beginning');
-    });
+    }, options.ownAgent);
     const session = new Session(options, checkpoints, aggregator);
     session.#reader = await ClaimsReader.open({
       bus,

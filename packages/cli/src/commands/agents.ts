@@ -1,4 +1,4 @@
-import type { agents, deployments } from '@whoosh/contracts';
+import type { agents, deployments, tasks } from '@whoosh/contracts';
 import { type Command } from 'commander';
 import { type Context } from '../context.ts';
 import { brokenPromise, lateStart, openPromise, workText } from '../domain/promises.ts';
@@ -9,6 +9,7 @@ type Agent = agents.AgentView;
 
 const AGENTS_MAX = 1_000;
 const STARTING_MAX = 200;
+const TASKS_MAX = 1_000;
 
 interface Row {
   readonly agent: string;
@@ -17,6 +18,7 @@ interface Row {
   /** What it says when the agent is not late. */
   readonly open: string;
   readonly isQuiet: boolean;
+  readonly issue?: string | undefined;
   readonly view: Agent | deployments.DeploymentView;
 }
 
@@ -35,12 +37,18 @@ async function listAgents(
 ): Promise<void> {
   const deployed = (status: string) =>
     rest.list<deployments.DeploymentView>('/api/v1/deployments', { status, limit: STARTING_MAX });
-  const [views, ...starting] = await Promise.all([
+  const [views, running, ...starting] = await Promise.all([
     rest.list<Agent>('/api/v1/agents', { limit: AGENTS_MAX }),
+    rest.list<tasks.TaskView>('/api/v1/tasks', { status: 'in_progress', limit: TASKS_MAX }),
     deployed('creating'),
     deployed('running'),
   ]);
   const atMs = nowMs();
+  const issues = new Map(
+    running.flatMap(({ id, repository, number }) =>
+      repository === null || number === null ? [] : [[id, `${repository}#${number}`] as const],
+    ),
+  );
   const rows: Row[] = [
     ...starting.flat().map((view) => ({
       agent: view.agent_id,
@@ -57,18 +65,23 @@ async function listAgents(
         state: workText(view),
         promise: brokenPromise(view, atMs),
         open: openPromise(view),
+        issue: issues.get(view.last_claim?.task_id ?? ''),
         isQuiet: view.status === 'online' && view.last_claim?.is_quiet === true,
         view,
       })),
   ].filter(({ promise, isQuiet }) => !late || isQuiet || promise !== undefined);
-  const lines = rows.map(({ agent, state, promise, open }) => [
+  const lines = rows.map(({ agent, state, issue, promise, open }) => [
     agent,
-    state,
+    issue === undefined ? state : `${issue}: ${state}`,
     promise === undefined ? open : `LATE: ${promise}`,
   ]);
   const empty = late ? 'No agent is late.' : 'No agent runs. A task or brief starts some.';
   print(
-    rows.map(({ view, promise }) => ({ ...view, broken_promise: promise ?? null })),
+    rows.map(({ view, promise, issue }) => ({
+      ...view,
+      issue: issue ?? null,
+      broken_promise: promise ?? null,
+    })),
     rows.length === 0 ? empty : table(['AGENT', 'STATE', 'PROMISE'], lines, terminal),
   );
 }

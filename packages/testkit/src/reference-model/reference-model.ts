@@ -11,7 +11,7 @@ import { ReferenceRotations } from './reference-rotations.ts';
 import { NO_SIGNATURES, type SignatureRules, verdictOf } from './signature-verdict.ts';
 import { kindOf, parse, type StoredMessage } from './stored-message.ts';
 import { type Claim, ReferencePromises } from './reference-promises.ts';
-import { referenceWork } from './reference-work.ts';
+import { lastClaims, referenceTasks, referenceWork } from './reference-work.ts';
 
 /** The defined part of a report: numbers, and the categories and counts of its issues in their order. */
 export type ReportNumbers = Omit<backbeat.BarReport, 'issues' | 'type'> & {
@@ -126,12 +126,15 @@ export class ReferenceModel {
       help_promises_fulfilled: sums.helped,
       secret_rotations_ok: unmet === 0,
       tempo_drift_ms: marker.tempo_drift_ms,
-      issues: counts.filter(([, count]) => count > 0).map(([category, count]) => ({ category, count })),
+      issues: [...counts.filter(([, count]) => count > 0), ...referenceTasks(members)].map(
+        ([category, count]) => ({ category, count }),
+      ),
     };
     this.windows.push({ report, openPromises: this.#promises.open });
     this.#late = 0;
     this.#refused = {};
-    this.#agentsBefore = agents;
+    const staying = lastClaims(members).filter(({ body }) => !['completed', 'failed'].includes(body.state));
+    this.#agentsBefore = new Set(staying.map(({ body }) => body.agent_id));
     this.#closed = closed;
     this.#forgetBeyond(allowed);
   }

@@ -17,6 +17,8 @@ export interface WindowSums {
   readonly broken: number;
 }
 
+/** WHOOSH reports its own work with this id by default. */
+export const OWN_AGENT = 'whoosh';
 const PROMISE_BEATS_MAX = 64;
 
 /** A stated beat is a promise only during its last 64 beats. */
@@ -46,7 +48,7 @@ export class ReferencePromises {
     for (const { body, message } of members) {
       const work = `${body.agent_id} ${body.task_id ?? ''}`;
       const isReviewed = body.state === 'completed' || (body.state === 'reviewing' && body.progress === 1);
-      if (isReviewed && message.storedAtMs <= untilMs) onTime.add(work);
+      if (isReviewed && body.agent_id !== OWN_AGENT && message.storedAtMs <= untilMs) onTime.add(work);
       if (body.state === 'completed' || body.state === 'failed') {
         for (const { due, isHelp } of this.#settle(work)) {
           if (body.state === 'failed' || body.beat_index > due) broken += 1;

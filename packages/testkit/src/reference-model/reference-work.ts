@@ -1,5 +1,5 @@
-import { claimedWork } from '@whoosh/contracts';
-import { type Claim } from './reference-promises.ts';
+import { claimedWork, taskSummary } from '@whoosh/contracts';
+import { type Claim, OWN_AGENT } from './reference-promises.ts';
 
 interface Span {
   readonly task: string | undefined;
@@ -12,11 +12,37 @@ interface Span {
 const isWorking = ({ body }: Claim) => !['idle', 'completed', 'failed'].includes(body.state);
 const workOf = ({ body }: Claim) => claimedWork.readWorkMetadata(body.metadata) ?? {};
 const hasFiles = (claim: Claim) => isWorking(claim) && workOf(claim).files !== undefined;
+const isLate = (claim: Claim) => claim.body.beat_index > (workOf(claim).due_beat ?? Infinity);
+const isQuiet = (claim: Claim) => (workOf(claim).quiet_seconds ?? 0) >= claimedWork.QUIET_AFTER_SECONDS;
+
+export function lastClaims(members: readonly Claim[]): Claim[] {
+  return [...new Map(members.map((claim) => [claim.body.agent_id, claim])).values()];
+}
+
+/** Returns the issues about tasks, from the last summary of the window. */
+export function referenceTasks(members: readonly Claim[]): [category: string, count: number][] {
+  const summary = members
+    .filter(({ body }) => body.agent_id === OWN_AGENT)
+    .map(({ body }) => taskSummary.readTaskSummary(body.metadata))
+    .findLast(Boolean);
+  if (summary === undefined) return [];
+  const last = lastClaims(members).filter(isWorking);
+  const countWith = (has: (claim: Claim) => boolean): number =>
+    summary.working.filter(({ id }) => last.some((claim) => claim.body.task_id === id && has(claim))).length;
+  const counts: Record<string, number> = {
+    ...summary.counts,
+    late: countWith(isLate),
+    quiet: countWith(isQuiet),
+  };
+  return ['working', 'failed', 'needs_you', 'late', 'quiet', 'in_review', 'done']
+    .filter((name) => name === 'working' || Boolean(counts[name]))
+    .map((name) => [`tasks_${name}`, counts[name] ?? 0]);
+}
 
 /** Counts the agents that overlap, are late or are quiet. It compares all pairs, and has none of reverb's limits. */
 export function referenceWork(members: readonly Claim[]): [category: string, count: number][] {
   const byAgent = [...Map.groupBy(members, ({ body }) => body.agent_id).values()];
-  const last = byAgent.flatMap((claims) => claims.slice(-1)).filter(isWorking);
+  const last = lastClaims(members).filter(isWorking);
   const spans = byAgent.flatMap(spanOf);
   const overlapping = spans.filter((a) =>
     spans.some(
@@ -27,12 +53,10 @@ export function referenceWork(members: readonly Claim[]): [category: string, cou
         !a.files.isDisjointFrom(b.files),
     ),
   );
-  const late = last.filter((claim) => claim.body.beat_index > (workOf(claim).due_beat ?? Infinity));
-  const quiet = last.filter((claim) => (workOf(claim).quiet_seconds ?? 0) >= claimedWork.QUIET_AFTER_SECONDS);
   return [
     ['overlapping_work', overlapping.length],
-    ['late_agents', late.length],
-    ['quiet_agents', quiet.length],
+    ['late_agents', last.filter(isLate).length],
+    ['quiet_agents', last.filter(isQuiet).length],
   ];
 }
 

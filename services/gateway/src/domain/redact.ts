@@ -1,11 +1,13 @@
 /** Replies about the whole installation, without the parts that name the work or the agents of other repositories. */
-import { type backbeat, type gateway, type ReplyOf, type teams } from '@whoosh/contracts';
+import { type backbeat, type gateway, type ReplyOf, taskSummary, type teams } from '@whoosh/contracts';
 
 type Reports = ReplyOf<typeof backbeat.listReports>;
 
-/** The description of an issue names agents. */
+/** The description of an issue names agents, and the counts of tasks include other repositories. */
 export function redactReport(report: backbeat.BarReport): backbeat.BarReport {
-  const issues = report.issues.map(({ severity, category, count }) => ({ severity, category, count }));
+  const issues = report.issues
+    .filter(({ category }) => !taskSummary.isTaskCategory(category))
+    .map(({ severity, category, count }) => ({ severity, category, count }));
   return { ...report, issues };
 }
 

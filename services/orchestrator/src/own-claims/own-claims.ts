@@ -1,13 +1,14 @@
 import { DeliverPolicy } from '@nats-io/jetstream';
 import { type Agent } from '@whoosh/backbeat-sdk';
 import { type Bus, readConsumer } from '@whoosh/bus';
-import { backbeat, readEvent, STREAMS } from '@whoosh/contracts';
+import { backbeat, readEvent, STREAMS, taskSummary } from '@whoosh/contracts';
 import { type Clock, LogThrottle, truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Operation, toOperation, OwnOperations } from './domain/own-operations.ts';
+import { RecentSummary } from './recent-summary.ts';
 
 export interface OwnClaimsOptions {
-  readonly bus: Pick<Bus, 'connection' | 'js'>;
+  readonly bus: Pick<Bus, 'connection' | 'js' | 'call'>;
   /** WHOOSH as an agent. */
   readonly self: Agent;
   /** One replica at a time sends the claims. */
@@ -23,15 +24,20 @@ const BATCH_MAX = 200;
 const INACTIVE_MS = 30_000;
 const LOG_INTERVAL_MS = 60_000;
 
+type Claim = Parameters<Agent['emitStatusClaim']>[0];
+const IDLE: Claim = { state: 'idle' };
+
 /**
- * Sends the StatusClaims of WHOOSH itself: in each beat one per operation, or `idle` once per bar. All replicas follow the events, so another one can
- * continue at any time.
+ * Sends the StatusClaims of WHOOSH itself: in each beat one per operation, or `idle` once per bar. The first one of a bar has the
+ * summary of the tasks, and so has the first one after its change. All replicas follow the events, so another one can continue at any time.
  */
 export class OwnClaims {
   readonly #options: OwnClaimsOptions;
   readonly #operations = new OwnOperations();
-  readonly #throttle = new LogThrottle<'failed'>(LOG_INTERVAL_MS);
+  readonly #throttle = new LogThrottle<'failed' | 'summary'>(LOG_INTERVAL_MS);
   readonly #startedAt: number;
+  readonly #summary = new RecentSummary(() => this.#readSummary());
+  #sent: { readonly bar: number; readonly tasks: taskSummary.TaskSummary | undefined } | undefined;
   #sequence = 0;
   /** The first beat of the bar in which the last claim said `idle`. */
   #idleBar: number | undefined;
@@ -74,6 +80,7 @@ export class OwnClaims {
     for await (const message of readConsumer(consumer, { connection, batchMax: BATCH_MAX, signal })) {
       this.#sequence = message.seq;
       const read = readEvent(message.data);
+      if (read.kind === 'event' && read.event.type.split('.')[1] === 'task') this.#summary.invalidate();
       const operation = read.kind === 'event' ? toOperation(read.event) : undefined;
       if (operation) this.#operations.apply(operation, { isPast: message.time.getTime() < this.#startedAt });
     }
@@ -83,9 +90,14 @@ export class OwnClaims {
     const { self, hasLock, log } = this.#options;
     const operations = this.#operations.next();
     const isIdle = operations.length === 0;
-    if ((isIdle && this.#idleBar === bar) || !(await hasLock())) return;
+    const tasks = this.#summary.value;
+    void this.#summary.refresh(performance.now());
+    const hasNews = tasks !== undefined && (this.#sent?.bar !== bar || this.#sent.tasks !== tasks);
+    if ((isIdle && this.#idleBar === bar && !hasNews) || !(await hasLock())) return;
+    this.#sent = { bar, tasks };
     this.#idleBar = isIdle ? bar : undefined;
-    const claims = isIdle ? [{ state: 'idle' } as const] : operations.map(toClaim);
+    const [first = IDLE, ...others] = operations.map(toClaim);
+    const claims = [hasNews ? { ...first, metadata: { ...first.metadata, tasks } } : first, ...others];
     const results = await Promise.allSettled(claims.map((claim) => self.emitStatusClaim(claim)));
     const failed = results.find((result) => result.status === 'rejected');
     const suppressed = failed && this.#throttle.pass('failed', performance.now());
@@ -93,9 +105,21 @@ export class OwnClaims {
       log.warn({ err: failed.reason as unknown, suppressed }, 'own StatusClaims not stored');
     }
   }
+
+  async #readSummary(): Promise<taskSummary.TaskSummary | undefined> {
+    const { bus, log } = this.#options;
+    try {
+      return await bus.call(taskSummary.getTaskSummary, {});
+    } catch (error) {
+      const suppressed = this.#throttle.pass('summary', performance.now());
+      if (suppressed !== undefined)
+        log.info({ err: error, suppressed }, 'tasks not counted, BarReports leave them out');
+      return undefined;
+    }
+  }
 }
 
-function toClaim({ id, state, phase, notes }: Operation) {
+function toClaim({ id, state, phase, notes }: Operation): Claim {
   return { task_id: id, state, notes: shortened(notes), metadata: { phase } };
 }
 

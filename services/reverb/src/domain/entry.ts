@@ -1,4 +1,4 @@
-import { type backbeat } from '@whoosh/contracts';
+import { type backbeat, type taskSummary } from '@whoosh/contracts';
 
 /** Why a claim does not count. A fixed set, because it labels a metric. */
 export const INVALID_REASONS = [
@@ -36,6 +36,8 @@ export interface WorkFacts {
   readonly isQuiet?: boolean | undefined;
   /** A text of `writeFileList`. Null when reverb had no room for it. */
   readonly files?: string | null | undefined;
+  /** It counts only in the claims of WHOOSH itself. */
+  readonly tasks?: taskSummary.TaskSummary | undefined;
 }
 
 /** The parts of a StatusClaim that reports need. */

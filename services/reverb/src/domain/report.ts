@@ -1,9 +1,9 @@
-import { backbeat, claimedWork } from '@whoosh/contracts';
+import { backbeat, claimedWork, type taskSummary } from '@whoosh/contracts';
 import { INVALID_REASONS, type InvalidReason } from './entry.ts';
 import { type RollUp } from './roll-up.ts';
 import { type WorkSums } from './window-work.ts';
 
-/** The contract allows 500. The rest is for the number of agents that are not named. */
+/** The contract allows 500. The rest is for the number of those that are not named. */
 const NAMING_CHARACTERS_MAX = 480;
 
 export type InvalidCounts = Readonly<Partial<Record<InvalidReason, number>>>;
@@ -31,7 +31,7 @@ export function assembleReport(input: ReportInput): backbeat.BarReport {
     help_promises_fulfilled: rollUp.helpKept,
     secret_rotations_ok: input.rotationsUnmet === 0,
     tempo_drift_ms: marker.tempo_drift_ms,
-    issues: issuesOf(input).slice(0, backbeat.REPORT_ISSUES_MAX),
+    issues: [...issuesOf(input), ...taskIssues(rollUp)].slice(0, backbeat.REPORT_ISSUES_MAX),
   };
 }
 
@@ -81,18 +81,48 @@ function issuesOf({
   return candidates.filter(({ count }) => count > 0);
 }
 
-/** Every agent can read a report. So these issues name agents, but no task, file or repository. */
+/** `tasks_working` stays also at 0, so that a reader can tell an idle installation from a window without a summary. */
+function taskIssues({ tasks, work, agents }: RollUp): backbeat.ReportIssue[] {
+  if (tasks === undefined) return [];
+  const counted = (state: taskSummary.CountedState): backbeat.ReportIssue => ({
+    severity: 'info',
+    category: `tasks_${state}`,
+    count: tasks.counts[state] ?? 0,
+  });
+  const named = (state: 'failed' | 'needs_you', text: string): backbeat.ReportIssue =>
+    namingIssue(
+      `tasks_${state}`,
+      tasks[state].map(({ name }) => name),
+      text,
+      tasks.counts[state] ?? 0,
+    );
+  const tasksOf = (some: readonly string[]): string[] => {
+    const ids = new Set(some.map((agent) => agents.get(agent)?.task));
+    return tasks.working.filter(({ id }) => ids.has(id)).map(({ name }) => name);
+  };
+  const others = [
+    named('failed', 'tasks that have failed'),
+    named('needs_you', 'tasks that need a person'),
+    namingIssue('tasks_late', tasksOf(work.late), 'tasks whose agent is late'),
+    namingIssue('tasks_quiet', tasksOf(work.quiet), 'tasks whose agent is quiet'),
+    counted('in_review'),
+    counted('done'),
+  ];
+  return [counted('working'), ...others.filter(({ count }) => count > 0)];
+}
+
+/** Every agent can read a report, so these issues name no file. */
 function workIssues({ late, quiet, overlapping, sharedFiles, uncompared }: WorkSums): backbeat.ReportIssue[] {
   const files = sharedFiles === 1 ? '1 file' : `${sharedFiles} files`;
   const minutes = claimedWork.QUIET_AFTER_SECONDS / 60;
   return [
-    agentsIssue(
+    namingIssue(
       'overlapping_work',
       overlapping,
       `agents that change the same files as another one (${files})`,
     ),
-    agentsIssue('late_agents', late, 'agents that still work after their promised beat'),
-    agentsIssue('quiet_agents', quiet, `agents that are quiet for ${minutes} min or more`),
+    namingIssue('late_agents', late, 'agents that still work after their promised beat'),
+    namingIssue('quiet_agents', quiet, `agents that are quiet for ${minutes} min or more`),
     issue(
       'info',
       'files_not_compared',
@@ -102,17 +132,27 @@ function workIssues({ late, quiet, overlapping, sharedFiles, uncompared }: WorkS
   ];
 }
 
-function agentsIssue(category: string, agents: readonly string[], text: string): backbeat.ReportIssue {
+/** The description has the documented form `TEXT: a, b and 3 more`. */
+function namingIssue(
+  category: string,
+  names: readonly string[],
+  text: string,
+  count: number = names.length,
+): backbeat.ReportIssue {
   let description = `${text}:`;
-  for (const [index, agent] of agents.entries()) {
-    const longer = `${description}${index === 0 ? '' : ','} ${agent}`;
-    if (longer.length > NAMING_CHARACTERS_MAX) {
-      description += ` and ${agents.length - index} more`;
-      break;
-    }
+  let shown = 0;
+  for (const name of names) {
+    const longer = `${description}${shown === 0 ? '' : ','} ${name}`;
+    if (longer.length > NAMING_CHARACTERS_MAX) break;
     description = longer;
+    shown += 1;
   }
-  return issue('warning', category, agents.length, description);
+  return issue(
+    'warning',
+    category,
+    count,
+    shown < count ? `${description} and ${count - shown} more` : description,
+  );
 }
 
 const REASON_TEXTS: Readonly<Record<InvalidReason, string>> = {

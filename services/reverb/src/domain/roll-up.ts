@@ -1,4 +1,4 @@
-import { type backbeat } from '@whoosh/contracts';
+import { type backbeat, type taskSummary } from '@whoosh/contracts';
 import { type BeatBucket, type KeptClaim } from './beat-bucket.ts';
 import { isAheadWithin, type WindowGrid } from './horizon.ts';
 import { type PromiseTracker } from './promise-tracker.ts';
@@ -21,6 +21,8 @@ export interface RollUp {
   readonly broken: number;
   readonly ahead: number;
   readonly work: WorkSums;
+  /** The last summary of the window. */
+  readonly tasks: taskSummary.TaskSummary | undefined;
 }
 
 export interface RollUpInput {
@@ -31,10 +33,12 @@ export interface RollUpInput {
   readonly onTimeUntilMs: number;
   readonly toBeat: number;
   readonly promises: PromiseTracker;
+  /** The scans and deployments that this agent completes are no reviewed work. */
+  readonly ownAgent: string;
 }
 
 /** Computes the numbers of a window. It changes the promises and nothing else. */
-export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpInput): RollUp {
+export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises, ownAgent }: RollUpInput): RollUp {
   const agents = new Map<string, AgentDetail>();
   const reviewed = new WorkSet();
   const helped = new WorkSet();
@@ -42,6 +46,7 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpI
   let claims = 0;
   let broken = 0;
   let ahead = 0;
+  let tasks: RollUp['tasks'];
   for (const [beat, bucket] of beats) {
     for (const [agent, first] of bucket.byAgent) {
       for (let claim: KeptClaim | undefined = first; claim !== undefined; claim = claim.next) {
@@ -52,7 +57,8 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpI
         claims += 1;
         note(agents, agent, beat, claim);
         work.take(agent, beat, claim);
-        if (isReviewed(claim) && claim.storedAtMs <= onTimeUntilMs) reviewed.add(agent, claim.task);
+        if (agent === ownAgent) tasks = claim.work?.tasks ?? tasks;
+        else if (isReviewed(claim) && claim.storedAtMs <= onTimeUntilMs) reviewed.add(agent, claim.task);
         const outcome = promises.take(agent, beat, claim);
         broken += outcome.broken;
         if (outcome.helpKept) helped.add(agent, claim.task);
@@ -68,6 +74,7 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpI
     broken,
     ahead,
     work: work.sums(),
+    tasks,
   };
 }
 

@@ -65,6 +65,12 @@ export class WindowAggregator {
   #closed: { readonly epoch: number; readonly to: number; readonly from: number } | undefined;
   #grid: WindowGrid | undefined;
   #sequence = 0;
+  readonly ownAgent: string;
+
+  /** @param ownAgent the id with which WHOOSH reports its own work */
+  constructor(ownAgent: string = 'whoosh') {
+    this.ownAgent = ownAgent;
+  }
 
   /** Epoch, first and last beat of the last closed window. */
   get closed(): { readonly epoch: number; readonly from: number; readonly to: number } | undefined {
@@ -123,8 +129,8 @@ export class WindowAggregator {
    * Only correct for a state directly after a marker, because the counts of late and invalid claims restart
    * there.
    */
-  static restore(checkpoint: BookCheckpoint): WindowAggregator {
-    const aggregator = new WindowAggregator();
+  static restore(checkpoint: BookCheckpoint, ownAgent?: string): WindowAggregator {
+    const aggregator = new WindowAggregator(ownAgent);
     aggregator.#sequence = checkpoint.sequence;
     aggregator.#closed = checkpoint.closed;
     aggregator.#grid = checkpoint.grid;
@@ -139,7 +145,8 @@ export class WindowAggregator {
     return aggregator;
   }
 
-  #claim(facts: ClaimFacts, storedAtMs: number): Applied {
+  #claim(claim: ClaimFacts, storedAtMs: number): Applied {
+    const facts = claim.agent === this.ownAgent ? claim : withoutTasks(claim);
     if (this.#closed !== undefined && facts.beat <= this.#closed.to) {
       if (this.#late.length < LATE_KEPT_MAX) this.#late.push({ facts: withoutFiles(facts), storedAtMs });
       else this.#lateBeyond += 1;
@@ -209,6 +216,7 @@ export class WindowAggregator {
       onTimeUntilMs: storedAtMs - marker.grace_ms,
       toBeat: marker.to_beat,
       promises: this.#promises,
+      ownAgent: this.ownAgent,
     });
     const horizon = beatHorizon(grid, storedAtMs);
     const report = assembleReport({
@@ -223,7 +231,7 @@ export class WindowAggregator {
     this.#closed = { epoch: marker.epoch, from: marker.from_beat, to: marker.to_beat };
     this.#grid = grid;
     this.#sequence = sequence;
-    this.#agentsBefore = [...sums.agents.keys()];
+    this.#agentsBefore = [...sums.agents.keys()].filter((agent) => !hasEnded(sums.agents.get(agent)));
     this.#late = [];
     this.#lateBeyond = 0;
     this.#invalid = {};
@@ -290,6 +298,16 @@ export class WindowAggregator {
     for (const list of bucket.heldLists) this.#lists.release(list);
     return bucket;
   }
+}
+
+/** An agent that has reported the end of its work may leave, and is not silent then. */
+function hasEnded(detail: AgentDetail | undefined): boolean {
+  return detail?.lastState === 'completed' || detail?.lastState === 'failed';
+}
+
+/** The summaries of other agents would only take memory. */
+function withoutTasks(facts: ClaimFacts): ClaimFacts {
+  return facts.work?.tasks === undefined ? facts : { ...facts, work: { ...facts.work, tasks: undefined } };
 }
 
 /** The limit of late claims counts claims, not bytes. */

@@ -29,6 +29,7 @@ export function openWindow({ session, options }: Reverb): OpenWindow | undefined
   const sums = rollUp({
     beats,
     grid: undefined,
+    ownAgent: aggregator.ownAgent,
     onTimeUntilMs: 0,
     toBeat: window.to,
     promises: new PromiseTracker(),

@@ -4,6 +4,7 @@ import {
   git,
   repositories,
   taskDetails,
+  taskSummary,
   tasks as contract,
   work as workContract,
 } from '@whoosh/contracts';
@@ -23,6 +24,7 @@ import { ingestTask } from './ingest-task.ts';
 import { listTasks } from './list-tasks.ts';
 import { type ProgressDeps, onProgress } from './progress-consumer.ts';
 import { submitCandidate, submitResult, submitReview } from './submit-work.ts';
+import { readSummary } from './summary-store.ts';
 import { runCommand } from '../commands/run-command.ts';
 
 export interface TaskCallDeps extends ProgressDeps {
@@ -32,6 +34,7 @@ export interface TaskCallDeps extends ProgressDeps {
 export async function serveTasks(deps: TaskCallDeps): Promise<void> {
   const { bus, db, inbox } = deps;
   bus.serve(contract.listTasks, listTasks(db));
+  bus.serve(taskSummary.getTaskSummary, () => readSummary(db));
   bus.serve(contract.getTask, getTask(deps));
   bus.serve(contract.cancelTask, cancelTask(deps));
   bus.serve(taskDetails.getDetails, getDetails(deps));

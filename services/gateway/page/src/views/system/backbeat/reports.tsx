@@ -22,10 +22,13 @@ const AGENTS: readonly Series[] = [
     stepped: true,
   },
 ];
+/** The counts of tasks are totals of the installation, which would dwarf the issues of one bar. */
 const issuesOf =
   (severity: 'info' | 'warning' | 'error') =>
   ({ report }: StoredReport): number =>
-    report.issues.reduce((sum, issue) => sum + (issue.severity === severity ? issue.count : 0), 0);
+    report.issues
+      .filter(({ category }) => !category.startsWith('tasks_'))
+      .reduce((sum, issue) => sum + (issue.severity === severity ? issue.count : 0), 0);
 const ISSUES: readonly Series[] = [
   { label: 'errors', colour: '--bad', of: issuesOf('error'), stepped: true },
   { label: 'warnings', colour: '--wait', of: issuesOf('warning'), stepped: true },
