@@ -32,11 +32,11 @@ export async function narrow(proving: Proving, base: CommitRun['outcomes'] | und
   if (!isComplete && testChecks.length > 1) return proving;
   const request = { commit: commits.head, checks: neededFor(all, [check]), only: choice.names };
   const onBase = { ...request, commit: await commitEdits(repository, commits, change.edits), label: ON_BASE };
-  // Each run has its own setup and build, so the next one begins while this one is under way.
+  // Each run has its own setup and build, so the next one begins while this one is under way. The longer one on the base comes first.
   const expect = (...requests: readonly RunRequest[]): void => {
     for (const each of onBase.commit === commits.head ? [] : requests) checks.expect(each);
   };
-  expect(repeatRequest('head', request), onBase);
+  expect(repeatRequest('head', request), repeatRequest('base', onBase));
   const alone = await checks.runOn(repeatRequest('head', request), background);
   const { repeats } = alone;
   if (!passAlone(names, whole, repeats)) {
