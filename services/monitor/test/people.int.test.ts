@@ -123,6 +123,21 @@ test(
   },
 );
 
+test('a comment during the first judgement keeps the pull request a draft', ON_GITEA, async () => {
+  const titles: unknown[] = [];
+  let statuses = 0;
+  on.environment.proxy.intercept(async ({ method, path, body }, forward) => {
+    if (path.includes('/statuses/') && method === 'POST' && ++statuses === 1)
+      await on.dev.comment(REPO, 2, '@whoosh please retry twice');
+    if (method === 'PATCH' && path.endsWith('/pulls/2')) titles.push((body as { title?: string }).title);
+    return forward();
+  });
+  await on.newTask();
+  await on.submit({ ...GOOD, head: await on.commit('a') });
+  await untilSaid(on, 'is a draft while new feedback waits');
+  expect(titles.filter(Boolean)).toEqual([]);
+});
+
 test("a protection that requires statuses of WHOOSH gets a warning, and a person's pull request a hint and the status of its review", async () => {
   await on.environment.admin.protect(REPO, 'main', {
     enable_status_check: true,
