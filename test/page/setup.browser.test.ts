@@ -93,7 +93,7 @@ test('a setup shows the output of its failed check as text, and offers the file 
   await page.locator('details[open]').getByText('<b>total is 1, not 0</b>').waitFor();
   for (const step of ['mkdir data', 'acme/notify'])
     await page.locator('.plan-source', { hasText: step }).getByText('.github/workflows/ci.yml').waitFor();
-  await page.getByText('This file is untried').waitFor();
+  await page.getByText('This file has the steps of the workflow').waitFor();
 
   // The result is still there after the window was closed.
   await page.keyboard.press('Escape');

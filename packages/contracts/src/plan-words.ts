@@ -26,7 +26,7 @@ export function groupLeftOut(
 }
 
 export const UNTRIED_PROPOSAL =
-  'This file is untried: it has the steps of the workflow, and the results are those of the guessed steps.';
+  'This file has the steps of the workflow. The results are those of the guessed steps, and say nothing about it.';
 
 const STAGE_WIDTH = 10;
 

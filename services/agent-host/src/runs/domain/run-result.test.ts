@@ -45,6 +45,19 @@ test('a recognised step that fails makes the run fail, although the checks pass 
   });
 });
 
+test.each([
+  [0, true],
+  [1, false],
+])(
+  'beside a failing linter and tests that end with %i, the report says that tasks can begin: %s',
+  (exitCode, says) => {
+    const linter = { ...CHECK, name: 'lint', run: 'pylint shop', isLinter: true };
+    const tried = outcomes({ exitCode }).set(linter, outcomes({ exitCode: 8 }).get(CHECK)!);
+    const { outcome, report } = setupResult(REPORT, [CHECK, linter], { ...NOTHING, outcomes: tried });
+    expect([outcome, report?.notices.join().includes('Tasks can begin')]).toEqual(['failed', says]);
+  },
+);
+
 test('a run without checks says that nothing was tested', () => {
   expect(setupResult(REPORT, [], NOTHING).report?.notices).toEqual([expect.stringContaining('no checks')]);
 });

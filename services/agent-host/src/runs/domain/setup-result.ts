@@ -8,6 +8,8 @@ import { type RunResult } from './run-result.ts';
 const PATHS_SHOWN_MAX = 5;
 const NO_CHECKS =
   'WHOOSH has found no checks, so nothing has tested this commit. List them under `checks` in `.whoosh.yaml`.';
+const ONLY_LINTERS =
+  'Tasks can begin nevertheless: a linter holds up a pull request only when the change alters its findings.';
 
 export interface TriedSetup {
   readonly steps: readonly Step[];
@@ -40,6 +42,12 @@ export function setupResult(
           `The check \`${name}\` ${status === 'failed' ? 'has failed' : 'could not run'}.`,
       ),
   ];
+  const others = results.filter((_, index) => !checks[index]?.isLinter);
+  const failsOnlyInLinters =
+    problems.length > 0 &&
+    ofSteps.length === 0 &&
+    others.length > 0 &&
+    others.every(({ status }) => status === 'passed');
   const changed = prepared.slice(0, PATHS_SHOWN_MAX).map((path) => `\`${path}\``);
   return {
     outcome: problems.length === 0 ? 'passed' : 'failed',
@@ -58,6 +66,7 @@ export function setupResult(
       notices: [
         ...report.notices,
         ...missing.filter((sentence) => !ofSteps.includes(sentence)),
+        ...(failsOnlyInLinters ? [ONLY_LINTERS] : []),
         ...(checks.length === 0 ? [NO_CHECKS] : []),
         ...(changed.length === 0
           ? []
