@@ -36,7 +36,13 @@ const BABEL = {
 const BROKEN_SCRIPT = { 'twice.js': 'module.exports = (n) => n + 2;\n' };
 
 export const BUILD_CASES: readonly BuildCase[] = [
-  { name: 'Cargo', ...fromSample('ecosystems/cargo'), check: 'cargo test', coldOutput: /Compiling itoa/ },
+  {
+    name: 'Cargo',
+    // This test program has the name of a dependency.
+    ...fromSample('ecosystems/cargo', { 'tests/itoa.rs': '#[test]\nfn starts() {}\n' }),
+    check: 'cargo test',
+    coldOutput: /Compiling itoa/,
+  },
   {
     name: 'Go',
     ...fromSample('ecosystems/go', {

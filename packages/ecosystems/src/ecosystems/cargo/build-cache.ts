@@ -21,8 +21,13 @@ export const buildCache: BuildCacheFacts = {
     'find . -mindepth 1 -maxdepth 1 ! -name deps ! -name build ! -name .fingerprint -exec rm -rf {} +',
     // Another workspace of the repository can use the same folder. Without its fingerprint, such a crate is built again.
     String.raw`grep -LsF "$CARGO_HOME/" deps/*.d build/*/*.d | sed 's/.*-//; s/\.d$//' | while read -r hash; do rm -rf .fingerprint/*-"$hash"; done`,
+    // `cargo clean` goes by the names of targets, so a test `tests/http.rs` would take the dependency `http` with it.
+    'mkdir -p deps && mv deps ../whoosh-deps',
     'cd ../..',
     `cargo clean --offline --target-dir target $(${OWN_CRATES})`,
+    'mkdir -p target/debug/.fingerprint && mv target/whoosh-deps target/debug/deps',
+    `ls target/debug/.fingerprint | sed 's/.*-//' > target/whoosh-hashes`,
+    'ls target/debug/deps | grep -vFf target/whoosh-hashes | (cd target/debug/deps && xargs rm -rf --)',
     'if [ -d target/whoosh-incremental ]; then mv target/whoosh-incremental target/debug/incremental; fi',
   ].join(' && '),
   isSlow: true,
