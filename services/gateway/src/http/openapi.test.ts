@@ -78,6 +78,7 @@ describe('the table of routes', () => {
       'task.attach_screenshot',
       'task.claim_needs',
       'task.get_preferred_profile',
+      'task.get_summary',
       'task.resume_refused',
       'token.list_revoked',
       'token.record',
