@@ -97,10 +97,13 @@ export class RunningUpkeep implements AsyncDisposable {
     clock.advance(ms);
     const now = new Date(clock.now());
     await sql.query('update upkeep_repositories set due_at = $1, hints = hints + 1', [now]);
-    const isDone = `select from upkeep_repositories where coalesce(due_at, 'infinity') > $1 and failures = 0`;
-    await until(async () => (await sql.query(isDone, [now])).rowCount === 1, {
-      describe: 'a reconciliation',
-    });
+    // A webhook moves the time to its own arrival. Only a reconciliation moves it into the future.
+    const isDone = async () => {
+      const planned = 'select due_at from upkeep_repositories where failures = 0';
+      const { rows } = await sql.query<{ due_at: Date | null }>(planned);
+      return rows.some(({ due_at: dueAt }) => (dueAt?.getTime() ?? Infinity) > clock.now());
+    };
+    await until(isDone, { describe: 'a reconciliation' });
   }
 
   async tasks(): Promise<tasks.TaskView[]> {
