@@ -95,11 +95,14 @@ describe('from the tarball', () => {
     globSync(['.local/share/whoosh/dev.json', 'Library/*/whoosh/dev.json'], { cwd: user.home }).map((file) =>
       join(user.home, file),
     )[0] ?? '';
+  // The tarball has no dependencies, so it needs no registry.
+  beforeAll(async () => {
+    await user.run(project, 'npm', 'install', '--offline', '--ignore-scripts', '--omit=optional', tarball);
+    await user.run(project, 'chmod', '-R', 'a-w', 'node_modules');
+  });
   afterAll(() => whoosh('down').catch(() => undefined));
 
   test('three commands in an empty folder open a pull request, without scripts and with a read-only package', async () => {
-    await user.run(project, 'npm', 'install', '--ignore-scripts', '--omit=optional', tarball);
-    await user.run(project, 'chmod', '-R', 'a-w', 'node_modules');
     await openFirstPullRequest(whoosh, 'ada/from-tarball');
   });
 

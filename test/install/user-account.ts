@@ -46,6 +46,7 @@ export async function createUserAccount(): Promise<UserAccount> {
     npm_config_registry: await npmSetting('registry'),
     npm_config_prefix: home,
     npm_config_audit: 'false',
+    npm_config_update_notifier: 'false',
   };
   return {
     home,
@@ -56,7 +57,9 @@ export async function createUserAccount(): Promise<UserAccount> {
       try {
         return (await execute('sh', ['-c', script, folder, ...command], options)).stdout;
       } catch (cause) {
-        throw new Error(`${command.join(' ')} failed:\n${(cause as { stdout?: string }).stdout}`, { cause });
+        const { stdout, killed } = cause as { stdout?: string; killed?: boolean };
+        const ending = killed ? `did not end in ${COMMAND_TIMEOUT_MS / 1_000} s` : 'failed';
+        throw new Error(`${command.join(' ')} ${ending}:\n${stdout}`, { cause });
       }
     },
     async [Symbol.asyncDispose]() {
