@@ -46,6 +46,8 @@ export interface ParsedDelivery {
   readonly event: ForgeEvent | undefined;
   /** It reports a commit status of WHOOSH itself. */
   readonly isOwnStatus?: true;
+  /** The commit of that status. */
+  readonly ownStatusOn?: { readonly repositoryId: number; readonly commit: string };
 }
 
 export interface WebhookRequest {

@@ -63,6 +63,10 @@ export class ChangeHints {
     for (const listener of this.#deps.listeners) await listener.checked?.(id, sha);
   }
 
+  ownStatusDelivered(giteaId: number, sha: string): void {
+    for (const listener of this.#deps.listeners) listener.ownStatusDelivered?.(giteaId, sha);
+  }
+
   async pushed({ id }: Pick<Repository, 'id'>, ref: string, sha: string): Promise<void> {
     for (const listener of this.#deps.listeners) await listener.pushed?.(id, ref, sha);
   }

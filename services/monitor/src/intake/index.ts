@@ -84,7 +84,7 @@ export async function wireIntake(needs: Needs): Promise<Intake> {
   const receive = onDelivery({ ...reading, account: access.account });
   await needs.inbox.consume(CONSUMERS['monitor-inbox'], receive, {
     entityOf: issueOfDelivery(webhooks),
-    ignoresMessage: ignoresDelivery(needs),
+    ignoresMessage: ignoresDelivery(reading),
   });
 
   const labelWatch = new LabelWatch(forge, clock, settings.pollIntervalMs);

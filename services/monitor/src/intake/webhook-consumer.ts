@@ -33,12 +33,18 @@ export function issueOfDelivery(webhooks: WebhookFormat): EntityOf {
   };
 }
 
-/** Gitea reports each commit status that WHOOSH sets. These deliveries are only counted. */
-export function ignoresDelivery({ webhooks, metrics }: Pick<InboxDeps, 'webhooks' | 'metrics'>) {
+/** Gitea reports each commit status that WHOOSH sets. These deliveries are not stored. */
+export function ignoresDelivery({
+  webhooks,
+  metrics,
+  hints,
+}: Pick<InboxDeps, 'webhooks' | 'metrics' | 'hints'>) {
   return (delivery: StoredDelivery): boolean => {
-    const { name, isOwnStatus = false } = webhooks.parse(delivery);
-    if (isOwnStatus) metrics.deliveries.inc({ event: name });
-    return isOwnStatus;
+    const { name, ownStatusOn: own } = webhooks.parse(delivery);
+    if (own === undefined) return false;
+    metrics.deliveries.inc({ event: name });
+    hints.ownStatusDelivered(own.repositoryId, own.commit);
+    return true;
   };
 }
 

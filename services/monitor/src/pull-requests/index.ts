@@ -102,6 +102,7 @@ export function wirePullRequests(needs: Needs): PullRequests {
     },
     pushed: (repositoryId, ref, sha) =>
       bases.moved({ repositoryId, branch: ref.replace(/^refs\/heads\//, '') }, sha),
+    ownStatusDelivered: (giteaId, sha) => lateChecks.expectWebhooks(giteaId, sha),
     async checked(repositoryId, sha) {
       if ((await workStore.commitChecked(db, repositoryId, sha, clock.now())) > 0) wake.wake();
     },

@@ -8,6 +8,8 @@ export interface ChangeListener {
   scanned(repositoryId: string): Promise<void>;
   /** CI has reported about a commit. */
   checked?(repositoryId: string, sha: string): Promise<void>;
+  /** A webhook has reported a status that WHOOSH has set on this commit. */
+  ownStatusDelivered?(giteaId: number, sha: string): void;
   /** @param ref such as `refs/heads/main` */
   pushed?(repositoryId: string, ref: string, sha: string): Promise<void>;
 }

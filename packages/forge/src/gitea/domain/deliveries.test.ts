@@ -107,11 +107,11 @@ test.each([
     event: 'status',
     json: '{"repository":{"id":1},"sha":"ab","context":"whoosh/checks"}',
     label: 'status',
-    isOwnStatus: true,
+    own: { isOwnStatus: true, ownStatusOn: { repositoryId: 1, commit: 'ab' } },
   },
   { name: 'a body that is no JSON', event: 'push', json: '{', label: 'push' },
   { name: 'an unknown event', event: 'wiki', json: '{"repository":{"id":1}}', label: 'other' },
-])('$name has no event', ({ event, json, label, isOwnStatus }) => {
+])('$name has no event', ({ event, json, label, own }) => {
   const parsed = giteaWebhooks.parse({ headers: { 'X-Gitea-Event': event }, body: Buffer.from(json) });
-  expect(parsed).toEqual({ id: undefined, name: label, event: undefined, isOwnStatus });
+  expect(parsed).toEqual({ id: undefined, name: label, event: undefined, ...own });
 });

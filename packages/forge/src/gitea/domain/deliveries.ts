@@ -111,7 +111,12 @@ function parse({ headers, body }: StoredDelivery): ParsedDelivery {
     id: headers[DELIVERY],
     name: type === undefined ? 'other' : name,
     event: type && payload && toEvent(type, payload),
-    ...(type === 'checks' && isOwnCheck(payload?.context ?? '') && { isOwnStatus: true }),
+    ...(type === 'checks' &&
+      payload &&
+      isOwnCheck(payload.context) && {
+        isOwnStatus: true,
+        ownStatusOn: { repositoryId: payload.repository.id, commit: payload.sha },
+      }),
   };
 }
 

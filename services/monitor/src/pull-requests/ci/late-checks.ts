@@ -6,12 +6,15 @@ import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiLimits, lateCheckWaitMs } from './domain/judge-ci.ts';
 
 const WATCHED_MAX = 10_000;
+/** Where webhooks report the checks, a reading only makes up for a lost delivery. */
+const BESIDE_WEBHOOKS_MS = 60_000;
 
 interface Watched {
   readonly commit: string;
   readonly list: CheckList;
   /** When the monitor first saw the commit. */
   readonly seenAt: Instant;
+  readonly readAt: Instant;
   /** When the pull request is reconciled for another reason. */
   readonly otherAt: Instant;
   /** The stored time of the next look. A hint replaces it, and then everything is read. */
@@ -25,6 +28,7 @@ interface Watched {
 export class LateChecks {
   readonly #deps: Pick<Shared, 'forge' | 'clock'> & { readonly ciLimits: CiLimits };
   readonly #watched = new Map<string, Watched>();
+  readonly #withWebhooks = new Set<string>();
 
   constructor(deps: Pick<Shared, 'forge' | 'clock'> & { readonly ciLimits: CiLimits }) {
     this.#deps = deps;
@@ -39,7 +43,20 @@ export class LateChecks {
   ): void {
     const now = this.#deps.clock.now();
     if (this.#watched.size >= WATCHED_MAX) this.#watched.clear();
-    this.#watched.set(keyOf(due), { commit, list: ended.list, seenAt: now - ended.ageMs, otherAt, dueAt });
+    this.#watched.set(keyOf(due), {
+      commit,
+      list: ended.list,
+      seenAt: now - ended.ageMs,
+      readAt: now,
+      otherAt,
+      dueAt,
+    });
+  }
+
+  /** Not every server has webhooks for statuses. Call it when one has arrived for this commit. */
+  expectWebhooks(giteaId: number, commit: string): void {
+    if (this.#withWebhooks.size >= WATCHED_MAX) this.#withWebhooks.clear();
+    this.#withWebhooks.add(`${giteaId} ${commit}`);
   }
 
   /** Returns when to look again. Undefined when the pull request must be reconciled now. */
@@ -52,9 +69,16 @@ export class LateChecks {
     const waitMs = lateCheckWaitMs(now - watched.seenAt, ciLimits);
     // A time before the planned one means that the clock was set back.
     if (waitMs === undefined || now >= watched.otherAt || now < watched.dueAt) return undefined;
+    const readAt = watched.readAt + BESIDE_WEBHOOKS_MS;
+    if (now < readAt && this.#withWebhooks.has(`${due.giteaId} ${watched.commit}`))
+      return this.#plan(due, watched, Math.min(readAt, watched.seenAt + ciLimits.startMs));
     const list = await forge.repository(due.giteaId).ci.listChecks(watched.commit);
     if (canonicalJson(list) !== canonicalJson(watched.list)) return undefined;
-    const dueAt = Math.min(Math.ceil(now + waitMs), watched.otherAt);
+    return this.#plan(due, { ...watched, readAt: now }, now + waitMs);
+  }
+
+  #plan(due: DueAttempt, watched: Watched, at: Instant): Instant {
+    const dueAt = Math.min(Math.ceil(at), watched.otherAt);
     this.#watched.set(keyOf(due), { ...watched, dueAt });
     return dueAt;
   }
