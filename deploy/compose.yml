@@ -11,7 +11,7 @@ services:
   monitor: { restart: unless-stopped }
   composer: { restart: unless-stopped }
   council: { restart: unless-stopped }
-  gateway: { restart: unless-stopped }
+  gateway: { restart: unless-stopped, environment: { WHOOSH_METRICS_RELAY: '' } }
   docker-proxy: { profiles: [swarm] }
   # Agent processes do not need it: nothing limits their connections.
   egress: { profiles: [swarm] }
@@ -23,6 +23,7 @@ services:
     environment:
       WHOOSH_AGENT_RUNTIME: process
       WHOOSH_AGENT_ENDPOINT: http://gateway:8080
+      WHOOSH_METRICS_RELAY: ''
       WHOOSH_WORK_DIR: /work
       # The image has the port of an agent here.
       ADMIN_PORT: '8094'
@@ -36,6 +37,7 @@ networks:
   docker: { driver: bridge }
   chorus_net: { driver: bridge }
   internet: { driver: bridge }
+  subscribers: { driver: bridge }
 
 volumes:
   agents:

@@ -34,13 +34,6 @@ services:
     networks: [whoosh]
     deploy: *deploy
 
-  egress:
-    environment:
-      # Agents reach this container, so its metrics need the token.
-      WHOOSH_ADMIN_HOST: 0.0.0.0
-      WHOOSH_METRICS_TOKEN_FILE: /run/secrets/metrics_token
-    secrets: [metrics_token]
-
 volumes:
   prometheus:
 

@@ -44,7 +44,7 @@ services:
     image: ${NATS_IMAGE:-nats:2.15-alpine}
     hostname: nats-1
     command: [-c, /run/secrets/nats_server_conf, -sd, /data]
-    networks: { whoosh: {}, chorus_net: { aliases: [backbeat-nats] } }
+    networks: { whoosh: {}, subscribers: {}, chorus_net: { aliases: [backbeat-nats] } }
     secrets: [nats_server_conf]
     volumes: [nats:/data]
     healthcheck:
@@ -177,6 +177,7 @@ services:
       WHOOSH_AGENT_NATS_SEED_FILE: /run/secrets/nats_agent_seed
       WHOOSH_AGENT_RUNTIME: ${WHOOSH_AGENT_RUNTIME:-swarm}
       DOCKER_HOST: tcp://docker-proxy:2375
+      WHOOSH_METRICS_RELAY: docker-proxy:8097
       WHOOSH_DOCKER_NETWORK: ${STACK:-whoosh}_chorus_net
       WHOOSH_REGISTRY_TOKEN_FILE: ${WHOOSH_REGISTRY_TOKEN_FILE:-}
       # A council has five agents, and all of them must fit on this machine at once. They mostly wait for a model.
@@ -200,10 +201,11 @@ services:
     <<: *service
     image: ${REGISTRY:-}whoosh-egress:${VERSION}
     networks: [chorus_net, internet]
+    secrets: [metrics_token]
     environment:
       WHOOSH_EGRESS_HOST: 0.0.0.0
       # Agents reach this container.
-      WHOOSH_ADMIN_HOST: 127.0.0.1
+      WHOOSH_METRICS_TOKEN_FILE: /run/secrets/metrics_token
       WHOOSH_SERVER_SHUTDOWN_TIMEOUT: 15s
       WHOOSH_OPENTELEMETRY_ENABLED: 'false'
 
@@ -217,6 +219,7 @@ services:
       NATS_USER: gateway
       # Agents reach this container.
       WHOOSH_METRICS_TOKEN_FILE: /run/secrets/metrics_token
+      WHOOSH_METRICS_RELAY: egress:8096
       WHOOSH_AUTH_JWT_SECRET_FILE: /run/secrets/jwt_secret
       WHOOSH_AUTH_SERVICE_TOKENS_FILE: /run/secrets/service_token
       WHOOSH_GITEA_TOKEN_FILE: ${WHOOSH_GITEA_TOKEN_FILE:-}
@@ -253,6 +256,8 @@ networks:
   # Agents have this network only. Its one way out is the service egress.
   chorus_net: { driver: overlay, internal: true }
   internet: { driver: overlay }
+  # For your containers that read BarReports. Of the services, it has only NATS.
+  subscribers: { driver: overlay, attachable: true }
 
 volumes:
   nats:

@@ -17,12 +17,23 @@ data:
       WHOOSH {
         jetstream: enabled
         exports = [
-          { stream: "backbeat.*.beat", accounts: [ AGENTS ] }
-          { stream: "backbeat.*.report", accounts: [ AGENTS ] }
+          { stream: "backbeat.*.beat", accounts: [ AGENTS, SUBSCRIBERS ] }
+          { stream: "backbeat.*.report", accounts: [ AGENTS, SUBSCRIBERS ] }
           { stream: "whoosh.v1.agents.opportunity.*", accounts: [ AGENTS ] }
           { stream: "whoosh.v1.agents.team_opportunity.*", accounts: [ AGENTS ] }
           { service: "backbeat.*.claim.*", accounts: [ AGENTS ] }
-          { service: "$JS.API.DIRECT.GET.BACKBEAT_BEATS.backbeat.*.beat", accounts: [ AGENTS ] }
+          { service: "$JS.API.DIRECT.GET.BACKBEAT_BEATS.backbeat.*.beat", accounts: [ AGENTS, SUBSCRIBERS ] }
+          { service: "$JS.API.INFO", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.API.STREAM.INFO.SUBSCRIBER_REPORTS", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.API.CONSUMER.NAMES.SUBSCRIBER_REPORTS", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.API.CONSUMER.LIST.SUBSCRIBER_REPORTS", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.API.CONSUMER.INFO.SUBSCRIBER_REPORTS.*", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.API.CONSUMER.DELETE.SUBSCRIBER_REPORTS.*", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.API.CONSUMER.MSG.NEXT.SUBSCRIBER_REPORTS.*", response_type: stream, accounts: [ SUBSCRIBERS ] }
+          { service: "backbeat.v1.subscriber.consumer.CREATE", accounts: [ SUBSCRIBERS ] }
+          { service: "backbeat.v1.subscriber.consumer.CREATE.>", accounts: [ SUBSCRIBERS ] }
+          { service: "backbeat.v1.subscriber.consumer.DURABLE.CREATE.*", accounts: [ SUBSCRIBERS ] }
+          { service: "$JS.ACK.SUBSCRIBER_REPORTS.>", accounts: [ SUBSCRIBERS ] }
         ]
         # The orchestrators close the connections of agents that should not run.
         imports = [
@@ -82,6 +93,7 @@ data:
                   "$JS.API.CONSUMER.DELETE.BACKBEAT_REPORTS.*"
                   "$JS.ACK.BACKBEAT_REPORTS.*.>"
                   "$JS.API.STREAM.MSG.GET.BACKBEAT_REPORTS"
+                  "$JS.API.CONSUMER.CREATE.SUBSCRIBER_REPORTS.*"
                   "$JS.API.STREAM.INFO.*"
                   "$SRV.PING.*"
                 ]
@@ -96,6 +108,7 @@ data:
                 "backbeat.v1.call.window.list.*"
                 "backbeat.v1.call.window.list.*.*"
                 "backbeat.*.beat"
+                "backbeat.v1.subscriber.consumer.>"
                 "_INBOX_reverb.>"
                 "$SRV.*"
                 "$SRV.*.reverb"
@@ -186,6 +199,74 @@ data:
                 "_INBOX_agent-sim.>"
               ]
           } }
+        ]
+      }
+
+      # For programs that only read beats and BarReports. Their consumers read a copy of the reports, and reverb creates them.
+      SUBSCRIBERS {
+        # To admit them, set the variable and enable this line:
+        # users = [ { user: subscriber, password: $NATS_PASSWORD_SUBSCRIBER } ]
+        limits { max_connections: 64, max_subscriptions: 64, max_payload: 4096 }
+        default_permissions {
+          publish: {
+            allow: [
+              "reports.INFO"
+              "reports.STREAM.INFO"
+              "reports.CONSUMER.NAMES"
+              "reports.CONSUMER.LIST"
+              "reports.CONSUMER.INFO.*"
+              "reports.CONSUMER.DELETE.*"
+              "reports.CONSUMER.MSG.NEXT.*"
+              "reports.CONSUMER.CREATE"
+              "reports.CONSUMER.CREATE.>"
+              "reports.CONSUMER.DURABLE.CREATE.*"
+              "$JS.ACK.SUBSCRIBER_REPORTS.>"
+              "$JS.API.DIRECT.GET.BACKBEAT_BEATS.backbeat.*.beat"
+            ]
+          }
+          subscribe: [
+            "backbeat.*.beat"
+            "backbeat.*.report"
+            "_INBOX.>"
+            "_INBOX_subscriber.>"
+          ]
+        }
+        mappings {
+          "$JS.API.INFO": "reports.INFO"
+          "$JS.API.STREAM.INFO.BACKBEAT_REPORTS": "reports.STREAM.INFO"
+          "$JS.API.STREAM.INFO.SUBSCRIBER_REPORTS": "reports.STREAM.INFO"
+          "$JS.API.CONSUMER.NAMES.BACKBEAT_REPORTS": "reports.CONSUMER.NAMES"
+          "$JS.API.CONSUMER.NAMES.SUBSCRIBER_REPORTS": "reports.CONSUMER.NAMES"
+          "$JS.API.CONSUMER.LIST.BACKBEAT_REPORTS": "reports.CONSUMER.LIST"
+          "$JS.API.CONSUMER.LIST.SUBSCRIBER_REPORTS": "reports.CONSUMER.LIST"
+          "$JS.API.CONSUMER.INFO.BACKBEAT_REPORTS.*": "reports.CONSUMER.INFO.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.INFO.SUBSCRIBER_REPORTS.*": "reports.CONSUMER.INFO.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.DELETE.BACKBEAT_REPORTS.*": "reports.CONSUMER.DELETE.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.DELETE.SUBSCRIBER_REPORTS.*": "reports.CONSUMER.DELETE.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.MSG.NEXT.BACKBEAT_REPORTS.*": "reports.CONSUMER.MSG.NEXT.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.MSG.NEXT.SUBSCRIBER_REPORTS.*": "reports.CONSUMER.MSG.NEXT.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.CREATE.BACKBEAT_REPORTS": "reports.CONSUMER.CREATE"
+          "$JS.API.CONSUMER.CREATE.SUBSCRIBER_REPORTS": "reports.CONSUMER.CREATE"
+          "$JS.API.CONSUMER.CREATE.BACKBEAT_REPORTS.>": "reports.CONSUMER.CREATE.>"
+          "$JS.API.CONSUMER.CREATE.SUBSCRIBER_REPORTS.>": "reports.CONSUMER.CREATE.>"
+          "$JS.API.CONSUMER.DURABLE.CREATE.BACKBEAT_REPORTS.*": "reports.CONSUMER.DURABLE.CREATE.{{wildcard(1)}}"
+          "$JS.API.CONSUMER.DURABLE.CREATE.SUBSCRIBER_REPORTS.*": "reports.CONSUMER.DURABLE.CREATE.{{wildcard(1)}}"
+        }
+        imports = [
+          { stream: { account: WHOOSH, subject: "backbeat.*.beat" } }
+          { stream: { account: WHOOSH, subject: "backbeat.*.report" } }
+          { service: { account: WHOOSH, subject: "$JS.API.INFO" }, to: "reports.INFO" }
+          { service: { account: WHOOSH, subject: "$JS.API.STREAM.INFO.SUBSCRIBER_REPORTS" }, to: "reports.STREAM.INFO" }
+          { service: { account: WHOOSH, subject: "$JS.API.CONSUMER.NAMES.SUBSCRIBER_REPORTS" }, to: "reports.CONSUMER.NAMES" }
+          { service: { account: WHOOSH, subject: "$JS.API.CONSUMER.LIST.SUBSCRIBER_REPORTS" }, to: "reports.CONSUMER.LIST" }
+          { service: { account: WHOOSH, subject: "$JS.API.CONSUMER.INFO.SUBSCRIBER_REPORTS.*" }, to: "reports.CONSUMER.INFO.*" }
+          { service: { account: WHOOSH, subject: "$JS.API.CONSUMER.DELETE.SUBSCRIBER_REPORTS.*" }, to: "reports.CONSUMER.DELETE.*" }
+          { service: { account: WHOOSH, subject: "$JS.API.CONSUMER.MSG.NEXT.SUBSCRIBER_REPORTS.*" }, to: "reports.CONSUMER.MSG.NEXT.*" }
+          { service: { account: WHOOSH, subject: "backbeat.v1.subscriber.consumer.CREATE" }, to: "reports.CONSUMER.CREATE" }
+          { service: { account: WHOOSH, subject: "backbeat.v1.subscriber.consumer.CREATE.>" }, to: "reports.CONSUMER.CREATE.>" }
+          { service: { account: WHOOSH, subject: "backbeat.v1.subscriber.consumer.DURABLE.CREATE.*" }, to: "reports.CONSUMER.DURABLE.CREATE.*" }
+          { service: { account: WHOOSH, subject: "$JS.ACK.SUBSCRIBER_REPORTS.>" } }
+          { service: { account: WHOOSH, subject: "$JS.API.DIRECT.GET.BACKBEAT_BEATS.backbeat.*.beat" } }
         ]
       }
 

@@ -10,11 +10,12 @@ groups:
           summary: '{{ $labels.service }} does not answer at {{ $labels.instance }}'
           runbook: docs/ALERTS.md#servicedown
       # `make run-dev` uses the address 127.0.0.1. It has neither egress nor docker-proxy, which protect containers of agents.
+      # In the job of `whoosh prometheus`, these two are down when they are expected and missing.
       - alert: ServiceMissing
         expr: >-
           absent(up{service="gateway"}) or absent(up{service="monitor"}) or absent(up{service="composer"}) or absent(up{service="council"})
           or absent(up{service="orchestrator"}) or absent(up{service="pulse"}) or absent(up{service="reverb"})
-          or ((absent(up{service="egress"}) or absent(up{service="docker-proxy"})) unless on() up{instance=~"127[.].+"})
+          or ((absent(up{service="egress"}) or absent(up{service="docker-proxy"})) unless on() up{instance=~"127[.].+|gateway/.+"})
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -35,10 +36,10 @@ groups:
           summary: '{{ $labels.service }} waits for connections to PostgreSQL'
           runbook: docs/ALERTS.md#databasebusy
       - alert: GatewayErrors
-        # /health/ready answers 503 while a service is not ready. Other alerts report that.
+        # /health/ready and /metrics answer 503 while a service is not ready. Other alerts report that.
         expr: >-
-          sum(rate(gateway_http_requests_total{status=~"5..",route!="/health/ready"}[5m]))
-          > 0.05 * sum(rate(gateway_http_requests_total{route!="/health/ready"}[5m]))
+          sum(rate(gateway_http_requests_total{status=~"5..",route!~"/health/ready|/metrics/.+"}[5m]))
+          > 0.05 * sum(rate(gateway_http_requests_total{route!~"/health/ready|/metrics/.+"}[5m]))
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { repositoryRoot } from '@whoosh/devkit';
 import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
 
@@ -23,4 +24,15 @@ export function runWhoosh(
     );
     child.stdin?.end(input);
   });
+}
+
+/** Returns the output of a command that works on this machine, such as `subscribe`, for the data folder `home`. Throws when it fails. */
+export async function runLauncher(
+  home: string,
+  args: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): Promise<string> {
+  const env = { ...INHERITED_VARIABLES, ...variables, WHOOSH_HOME: home };
+  const main = compiledProgram(join(repositoryRoot, 'packages/launcher/src/main.ts'));
+  return (await promisify(execFile)(process.execPath, [main, ...args], { cwd: home, env })).stdout;
 }

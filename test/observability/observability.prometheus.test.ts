@@ -20,6 +20,7 @@ import {
 } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { expectTaskTrace, tracingSettings } from '../main-workflow/task-trace.ts';
+import { runLauncher } from '../main-workflow/command-line.ts';
 import { Collector } from './collector.ts';
 import { addModelCall } from '../main-workflow/model-call.ts';
 import { panelQueries } from './dashboards.ts';
@@ -55,6 +56,7 @@ const PUBLISHED = `
 const resources = new AsyncDisposableStack();
 let whoosh: RunningWhoosh;
 let task: number;
+/** Has the job of `whoosh prometheus`. */
 let prometheus: Prometheus;
 let collector: Collector;
 /** Has only the spans that the collector has accepted. */
@@ -65,7 +67,9 @@ beforeAll(async () => {
   collector = resources.use(await Collector.start(accepted.url));
   const env = { WHOOSH_METRICS_TOKEN: METRICS_TOKEN, ...tracingSettings(collector.url) };
   whoosh = resources.use(await startWhoosh({ env }));
-  prometheus = resources.use(await Prometheus.start(whoosh.directory));
+  prometheus = resources.use(
+    await Prometheus.withConfig(await runLauncher(whoosh.directory, ['prometheus'])),
+  );
   await addRepository(whoosh);
   await fleetOnline(whoosh);
   task = await openTask(whoosh);
@@ -107,13 +111,18 @@ test('the tests of the alerts pass', () => {
     execFileSync('promtool', command, { cwd: PROMETHEUS_FOLDER, stdio: 'pipe' });
 });
 
-test('Prometheus reads every service with the token for metrics', async () => {
-  const upServices = async () => {
-    const up = await prometheus.query('up == 1');
-    return [...new Set(up.map(({ metric }) => metric['service']))].toSorted();
-  };
-  await expect.poll(upServices, SAMPLES).toEqual(SERVICES);
-  expect(await prometheus.query('up == 0')).toEqual([]);
+async function upServices(of: Prometheus) {
+  return (await of.query('sum by (service) (up == 1)')).map(({ metric }) => metric['service']).toSorted();
+}
+
+test('the printed job reads every service and replica, and promtool finds nothing', async () => {
+  await expect
+    .poll(() => upServices(prometheus), SAMPLES)
+    .toEqual(SERVICES.filter((name) => name !== 'agent-sim'));
+  const pulses = Object.keys(whoosh.run.file().admin).filter((name) => name.startsWith('pulse'));
+  expect(await prometheus.query('up{service="pulse"}')).toHaveLength(pulses.length);
+  await expect.poll(() => prometheus.query('up == 0'), SAMPLES).toEqual([]);
+  expect(await prometheus.lintTargets(METRICS_TOKEN)).toEqual([]);
 });
 
 test('each published metric exists', async () => {
@@ -163,13 +172,19 @@ test('the dashboard has the insights of the REST API', async () => {
   await expect.poll(read, SAMPLES).toEqual([1, 1, total.median_seconds_to_merge, total.cost_per_merged_usd]);
 });
 
-test('Prometheus finds a restarted service at its new address', async () => {
-  const addresses = async () =>
-    (await prometheus.query('up{service="composer"} == 1')).map(({ metric }) => metric['instance']);
-  const [before] = await addresses();
-  expect(before).toBeDefined();
+test('the printed job and the file of the data folder both find a restarted service', async () => {
+  await using direct = await Prometheus.start(whoosh.directory);
+  await expect.poll(() => upServices(direct), SAMPLES).toEqual(SERVICES);
+  const composers = async () =>
+    (await Promise.all([prometheus, direct].map((each) => each.query('up{service="composer"}'))))
+      .flat()
+      .map(({ metric, value }) => [metric['instance'], value[1]]);
+  const before = await composers();
+  expect(before).toHaveLength(2);
   whoosh.kill('composer');
-  await expect.poll(addresses, SAMPLES).toEqual([expect.not.stringContaining(before!)]);
+  await expect
+    .poll(composers, SAMPLES)
+    .toEqual(before.map(([instance]) => [expect.not.stringContaining(instance!), '1']));
 });
 
 async function queriesWithoutData(): Promise<string[]> {

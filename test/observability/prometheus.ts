@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +14,7 @@ export interface Series {
   readonly value: readonly [number, string];
 }
 
-/** A real Prometheus with the configuration that a dev run writes. Only the intervals differ. */
+/** A real Prometheus with a configuration that WHOOSH writes. Only the intervals differ. */
 export class Prometheus implements AsyncDisposable {
   readonly #base: string;
   readonly #process: OwnedProcess;
@@ -27,10 +28,18 @@ export class Prometheus implements AsyncDisposable {
 
   /** `runDirectory` is the folder of the dev run. */
   static async start(runDirectory: string): Promise<Prometheus> {
+    return await Prometheus.withConfig(await readFile(join(runDirectory, 'prometheus.yml'), 'utf8'));
+  }
+
+  /** Adds our alerts to a configuration, such as the one that `whoosh prometheus` prints. */
+  static async withConfig(text: string): Promise<Prometheus> {
     const directory = await mkdtemp(join(tmpdir(), 'whoosh-prometheus-'));
     const address = `127.0.0.1:${await freePort()}`;
     const file = join(directory, 'prometheus.yml');
-    const config = parse(await readFile(join(runDirectory, 'prometheus.yml'), 'utf8')) as object;
+    const config = {
+      ...(parse(text.replaceAll('interval: 15s', 'interval: 3s')) as object),
+      rule_files: [join(PROMETHEUS_FOLDER, 'alerts.yml')],
+    };
     await writeFile(
       file,
       stringify({ ...config, global: { scrape_interval: '1s', evaluation_interval: '1s' } }),
@@ -63,6 +72,21 @@ export class Prometheus implements AsyncDisposable {
   /** The names of all metrics that a service exports, also of those without a value yet. */
   async metricNames(): Promise<ReadonlySet<string>> {
     return new Set(Object.keys(await this.get<Record<string, unknown>>('/api/v1/metadata')));
+  }
+
+  /** What `promtool check metrics` says about all targets. */
+  async lintTargets(token: string): Promise<string[]> {
+    const { activeTargets } = await this.get<{ activeTargets: { scrapeUrl: string }[] }>('/api/v1/targets');
+    const findings: string[] = [];
+    for (const { scrapeUrl } of activeTargets) {
+      const response = await fetch(scrapeUrl, { headers: { authorization: `Bearer ${token}` } });
+      const { stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], {
+        input: await response.text(),
+        encoding: 'utf8',
+      });
+      findings.push(...`${stdout}${stderr}`.split('\n').filter(Boolean));
+    }
+    return findings;
   }
 
   async get<Data>(path: string): Promise<Data> {

@@ -36,7 +36,8 @@ test.each([
   ['http://whoosh:8080/health', '200'],
   ['http://whoosh:8090/metrics', '401'],
   ['http://egress:3128/refused', '200'],
-  ['http://egress:8096/metrics', 'none'],
+  ['http://egress:8096/metrics', '401'],
+  ['http://whoosh:8080/metrics/targets', '401'],
 ])('an agent gets from %s: %s', async (url, status) => {
   expect(await statusFor(url)).toBe(status);
 });

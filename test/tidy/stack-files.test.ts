@@ -29,7 +29,7 @@ const FILES = trackedFiles().filter((name) => /^deploy\/(?:stack|compose)[^/]*\.
 const read = (name: string) => parse(readFileSync(join(ROOT, name), 'utf8'), { merge: true }) as StackFile;
 
 /** These files only add to another one. */
-const ADDITIONS = /(?:settings|trial|observability|grafana|compose)\.yml$/;
+const ADDITIONS = /(?:settings|trial|observability|grafana|nats-port|compose)\.yml$/;
 /** Variables of the programs that are not ours, and those that every process has. */
 const OTHER_VARIABLES =
   /^(?:POSTGRES_|PGDATA$|GF_|GITEA_|SAMPLE_GITEA_|DOCKER_|DISCOVERY_METHOD$|ADMIN_PORT$)/;

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import { jetstream, type JetStreamClient, type JetStreamManager, jetstreamManager } from '@nats-io/jetstream';
 import { type NatsConnection, type Subscription } from '@nats-io/transport-node';
@@ -19,6 +20,7 @@ import {
 import { BusMetrics } from './metrics.ts';
 import { headersOf } from './nats-headers.ts';
 import { publishToStream, type PublishResult, type PublishOptions } from './publish-to-stream.ts';
+import { serveReplicaMetrics } from './replica-metrics.ts';
 import { ReplicaUpdater } from './replica-updater.ts';
 import { SharedWakeUps } from './shared-wake-ups.ts';
 import { type Ensurer, ensureStreams, resizeStreams } from './streams.ts';
@@ -188,13 +190,22 @@ export class Bus implements AsyncDisposable {
     await claimStreams(this.#ensurer, installationId);
   }
 
-  /** Reports this process with its health on `$SRV` (NATS ADR-32). */
+  /** Reports this process with its health on `$SRV` (NATS ADR-32), and offers its metrics there. */
   serveDiscovery(options: DiscoveryOptions): void {
     const { connection, service } = this;
-    const { instance, log } = this.#options;
-    const identity = { connection, service, log, ...(instance !== undefined && { instance }) };
+    const { instance = randomUUID(), log, registry } = this.#options;
+    const identity = { connection, service, log, instance };
     const health = async () => this.#withMissingStreams(await options.health());
-    this.#discovery.push(...serveDiscovery(identity, this.#callServer.endpoints, { ...options, health }));
+    this.#discovery.push(
+      ...serveDiscovery(identity, this.#callServer.endpoints, { ...options, health }),
+      ...serveReplicaMetrics(connection, {
+        service,
+        replica: instance,
+        registry,
+        relay: options.metricsRelay,
+        log,
+      }),
+    );
   }
 
   #withMissingStreams(report: HealthReport): HealthReport {

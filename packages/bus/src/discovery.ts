@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { type Msg, type NatsConnection, type Subscription } from '@nats-io/transport-node';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import * as z from 'zod';
 import { type EndpointStats } from './call-server.ts';
+import { type MetricsRelay } from './replica-metrics.ts';
 
 /** The health of one process, for operators. */
 export interface HealthReport {
@@ -19,6 +19,8 @@ export interface DiscoveryOptions {
   readonly health: () => Promise<HealthReport>;
   /** About the settings of this process. They become `details.setting_warnings` of its health. */
   readonly warnings?: readonly string[];
+  /** A service without NATS, whose metrics this process passes on. */
+  readonly metricsRelay?: MetricsRelay | undefined;
 }
 
 const ServiceIdentity = z.looseObject({
@@ -62,11 +64,11 @@ export function serveDiscovery(
     service,
     instance,
     log,
-  }: { connection: NatsConnection; service: string; instance?: string; log: Log },
+  }: { connection: NatsConnection; service: string; instance: string; log: Log },
   endpoints: readonly EndpointStats[],
   { version, description, health, warnings = [] }: DiscoveryOptions,
 ): Subscription[] {
-  const identity = { name: service, id: instance ?? randomUUID(), version, metadata: {} };
+  const identity = { name: service, id: instance, version, metadata: {} };
   const started = new Date().toISOString();
   const answers: Record<string, () => Promise<object>> = {
     PING: () => Promise.resolve({ type: 'io.nats.micro.v1.ping_response', ...identity }),

@@ -1,6 +1,7 @@
 import { type ServiceContext } from '@whoosh/lifecycle';
 import { callSecrets, natsAuth, natsServers } from '@whoosh/lifecycle/config';
 import { type BusOptions } from './connect.ts';
+import { type MetricsRelay } from './replica-metrics.ts';
 
 /** The options of `connectBus` that follow from the process of a service and from its settings. */
 export function serviceBusOptions(
@@ -18,4 +19,10 @@ export function serviceBusOptions(
     log,
     registry,
   };
+}
+
+/** The option `metricsRelay` of `serveDiscovery`, from the settings. */
+export function metricsRelay(env: ServiceContext<object>['env']): MetricsRelay | undefined {
+  const { WHOOSH_METRICS_RELAY: address, WHOOSH_METRICS_TOKEN: token } = env;
+  return address === undefined ? undefined : { address, token: token?.reveal() };
 }

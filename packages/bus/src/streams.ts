@@ -155,7 +155,7 @@ async function exists(jsm: JetStreamManager, stream: string): Promise<boolean> {
   );
 }
 
-async function findStream(jsm: JetStreamManager, name: string): Promise<StreamInfo | undefined> {
+export async function findStream(jsm: JetStreamManager, name: string): Promise<StreamInfo | undefined> {
   return await jsm.streams.info(name).catch((cause: unknown) => {
     if (cause instanceof JetStreamApiError && cause.code === CODE_STREAM_NOT_FOUND) return undefined;
     throw cause;

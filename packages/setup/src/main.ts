@@ -1,6 +1,6 @@
 /** The job `setup`: applies the migrations, and creates or updates the streams. Run it before the services start. */
 import { setTimeout as wait } from 'node:timers/promises';
-import { type Bus, connectBus } from '@whoosh/bus';
+import { type Bus, connectBus, ensureReportsCopy } from '@whoosh/bus';
 import {
   ConfigError,
   databaseConfig,
@@ -35,6 +35,8 @@ async function run(env: Env): Promise<void> {
   const owner = isDatabaseConfigured(env) ? await prepareDatabase(env, log) : undefined;
   await using bus = await connect(env, log);
   await prepareStreams(bus, { installationId: owner, log });
+  // Only a server with our users has the account of subscribers. Hosted NATS often limits the number of streams.
+  if (env.NATS_USER === SERVICE) await ensureReportsCopy(bus.jsm);
 }
 
 async function connect(env: Env, log: Log): Promise<Bus> {

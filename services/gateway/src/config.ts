@@ -137,6 +137,8 @@ export const Env = z.object({
   /** Required: the tokens of other programs, separated by commas. They have letters, digits and . _ ~ + / = - but not the form a.b.c. */
   WHOOSH_AUTH_SERVICE_TOKENS: secrets(),
   WHOOSH_AUTH_SERVICE_TOKENS_PREVIOUS: secrets().optional(),
+  /** Reads the metrics of all services through the gateway, as WHOOSH_METRICS_TOKEN does, but locks no admin port. `whoosh up` generates it. */
+  WHOOSH_SCRAPE_TOKEN: secret().optional(),
   /** The lifetime of a token from mint-token. */
   WHOOSH_AUTH_JWT_EXPIRY: duration('24h'),
   /** @see services/monitor/src/config.ts */
@@ -242,6 +244,6 @@ function endpointsOf(env: Env): Endpoint[] {
   return allEndpoints(settings, env.WHOOSH_MODEL_ENDPOINTS);
 }
 
-function revealed(...secretsGiven: readonly (Secret | undefined)[]): string[] {
+export function revealed(...secretsGiven: readonly (Secret | undefined)[]): string[] {
   return secretsGiven.filter((one) => one !== undefined).map((one) => one.reveal());
 }

@@ -28,6 +28,7 @@ import { noStore, securityHeaders } from './http/security-headers.ts';
 import { serveDocs } from './http/serve-docs.ts';
 import { serveEvents } from './http/serve-events.ts';
 import { serveHealth } from './http/serve-health.ts';
+import { serveMetrics } from './http/serve-metrics.ts';
 import { servePage } from './http/serve-page.ts';
 import {
   expressPath,
@@ -74,6 +75,8 @@ export interface GatewayOptions {
   readonly isFixed?: (name: string) => boolean;
   /** The last problem of the deliveries to a receiver. */
   readonly receiverProblem?: (name: string) => string | undefined;
+  /** With one of them, Prometheus reads the metrics of all services. Default: none. */
+  readonly metricsTokens?: readonly string[];
   /** The folder of the built web page. */
   readonly pageDirectory: string;
 }
@@ -227,13 +230,9 @@ export function buildGateway(options: GatewayOptions): Gateway {
   const checks = [authenticate, limits.general];
   const archives = serveArchives({ bus, checks, ending: endOfRelays(options.stopping) });
   app.use(relays.router, archives, limitReadTime(config.readTimeoutMs));
-  app.use(
-    serveHealth({
-      reporter: new HealthReporter({ bus, beats, version }),
-      authenticate,
-      limit: limits.general,
-    }),
-  );
+  const reporter = new HealthReporter({ bus, beats, version });
+  app.use(serveHealth({ reporter, authenticate, limit: limits.general }));
+  app.use(serveMetrics(bus, options.metricsTokens ?? [], limits.general));
   const finder = new RepositoryFinder(bus);
   app.use(serveStreams({ ...options, feed, finder, beats, metrics, checks }));
   const webhook = { format: giteaWebhooks, path: config.webhookPath, secrets: config.webhookSecrets };

@@ -4,10 +4,10 @@ import { type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
-import { connectBus, serviceBusOptions } from '@whoosh/bus';
+import { connectBus, metricsRelay, serviceBusOptions } from '@whoosh/bus';
 import { clusterName } from '@whoosh/lifecycle/config';
 import { runService, supervise } from '@whoosh/lifecycle';
-import { Env, gatewayConfig, problems } from './config.ts';
+import { Env, gatewayConfig, problems, revealed } from './config.ts';
 import { DiscardedEvents } from './events/discarded-events.ts';
 import { buildGateway } from './gateway.ts';
 import { messageClasses } from './http/message-classes.ts';
@@ -47,6 +47,11 @@ await runService({
         version,
         stopping,
         isFixed,
+        metricsTokens: revealed(
+          env.WHOOSH_METRICS_TOKEN,
+          env.WHOOSH_METRICS_TOKEN_PREVIOUS,
+          env.WHOOSH_SCRAPE_TOKEN,
+        ),
         receiverProblem: (name) => sent.problemOf(name),
         collector: tracing.collector,
         pageDirectory: fileURLToPath(new URL('../page-dist', import.meta.url)),
@@ -67,6 +72,7 @@ await runService({
     resources.use(supervise('discarded events', (signal) => discarded.run(signal), { log, stopping }));
     bus.serveDiscovery({
       version,
+      metricsRelay: metricsRelay(env),
       description: 'REST API, webhook endpoint, event stream and web page',
       health: async () =>
         Promise.resolve({

@@ -1,7 +1,7 @@
 import { connect } from '@whoosh/backbeat-sdk';
 import { claimSignatures } from '@whoosh/beat-signatures/claims';
 import { signaturePolicy } from '@whoosh/beat-signatures';
-import { connectBus } from '@whoosh/bus';
+import { connectBus, metricsRelay } from '@whoosh/bus';
 import {
   callSecrets,
   clusterName,
@@ -112,6 +112,12 @@ await runService({
     const description = 'Registers agents and runs the agents that councils and teams need';
     const parts = { bus, db, relay, inbox, runtime, profiles: orchestrator.profiles };
     const health = healthReporter({ ...parts, ...localState(env) });
-    bus.serveDiscovery({ warnings: warnings.all, version, description, health });
+    bus.serveDiscovery({
+      warnings: warnings.all,
+      version,
+      description,
+      health,
+      metricsRelay: metricsRelay(env),
+    });
   },
 });

@@ -14,6 +14,7 @@ import { loginOptions } from '@whoosh/nats-connect';
 import { Env, problems, signatureSettings } from './config.ts';
 import { Reverb, type ReverbOptions } from './reverb.ts';
 import { routeAdmin, serveCalls } from './serve.ts';
+import { serveSubscriberConsumers } from './subscriber-consumers.ts';
 import { ReportStore } from './store/reports.ts';
 
 await runService({
@@ -80,6 +81,7 @@ await runService({
 
     serveCalls(bus, reverb);
     routeAdmin(admin, reverb);
+    resources.use(serveSubscriberConsumers(bus));
     bus.serveDiscovery({
       version,
       description: 'StatusClaims to BarReports, one per window',

@@ -23,6 +23,8 @@ export interface NatsUser extends Permissions {
 export interface NatsUserOptions {
   /** Adds the user `agent-sim`, which may send the claims of all agents. For development. */
   readonly hasSimulatedAgents?: boolean;
+  /** Admits the user `subscriber`. Otherwise the configuration has it as a comment, and needs no password for it. */
+  readonly hasSubscriber?: boolean;
 }
 
 /** The users with a password in the configuration of nats-server. The orchestrator admits agents. */
@@ -81,8 +83,9 @@ function permissionsOfAgent(agentId: string, user: string): Permissions {
 
 function servicePermissions(service: Service): Permissions {
   const rights = rightsOf(service);
-  // Services ask whether another one runs. The gateway asks all for their health.
-  const discovery = service === 'gateway' ? ['$SRV.PING', '$SRV.STATS'] : [];
+  // Services ask whether another one runs. The gateway asks all for their health and metrics.
+  const discovery =
+    service === 'gateway' ? ['$SRV.PING', '$SRV.STATS', '$SRV.TARGETS', '$SRV.METRICS.>'] : [];
   return {
     publish: [
       ...subjectsOf(rights, 'publish'),

@@ -10,6 +10,7 @@ import {
   STREAMS,
   wakeSubject,
 } from '../streams.ts';
+import { SUBSCRIBERS } from './subscribers.ts';
 
 /** One right, in words for the documentation and as subjects for nats-server. */
 export interface Right {
@@ -60,6 +61,7 @@ export function rightsOf(program: Program): Right[] {
     ...consumers.map(consumerRight),
     ...streams.flatMap((stream) => streamRights(stream, program)),
     ...(program === 'orchestrator' ? agentConnectionRights() : []),
+    ...(program === 'reverb' ? subscriberConsumerRights() : []),
   ];
 }
 
@@ -183,5 +185,21 @@ function agentConnectionRights(): Right[] {
   return [
     { kind: 'subscribe', what: 'logins of agents', subjects: [authRequests] },
     { kind: 'publish', what: 'list and close connections', subjects: [list, closeAt('*')] },
+  ];
+}
+
+function subscriberConsumerRights(): Right[] {
+  const { consumerRequests, copy } = SUBSCRIBERS;
+  return [
+    {
+      kind: 'subscribe',
+      what: 'requests of subscribers for a consumer',
+      subjects: [`${consumerRequests}.>`],
+    },
+    {
+      kind: 'stream',
+      what: `create consumers of \`${copy}\``,
+      subjects: [`$JS.API.CONSUMER.CREATE.${copy}.*`],
+    },
   ];
 }

@@ -1,5 +1,6 @@
 /** The part of nats-server's configuration that admits users. */
 import {
+  inboxPrefix,
   type NatsUser,
   type NatsUserOptions,
   natsUsers,
@@ -7,6 +8,7 @@ import {
   sharedSubjects,
 } from './permissions.ts';
 import { AGENT_CONNECTIONS } from './rights.ts';
+import { SUBSCRIBED, SUBSCRIBER_REQUESTS, SUBSCRIBERS } from './subscribers.ts';
 import { CLAIM_BYTES_MAX } from '../backbeat.ts';
 import { PAYLOAD_BYTES_MAX } from '../streams.ts';
 
@@ -43,11 +45,11 @@ export function natsUserConfig(options: NatsUserOptions = {}): string {
     '  }',
     '}',
     '',
-    accountConfig(users),
+    accountConfig(users, options),
   ].join('\n');
 }
 
-function accountConfig(users: readonly NatsUser[]): string {
+function accountConfig(users: readonly NatsUser[], { hasSubscriber = false }: NatsUserOptions = {}): string {
   const [services, agents] = [usersOf(users, 'WHOOSH'), usersOf(users, 'AGENTS')];
   const { publish, subscribe } = sharedSubjects();
   const { list, closeAt } = AGENT_CONNECTIONS;
@@ -57,8 +59,11 @@ function accountConfig(users: readonly NatsUser[]): string {
     '  WHOOSH {',
     '    jetstream: enabled',
     ...listOf('exports', [
-      ...subscribe.map((subject) => `{ stream: ${quoted(subject)}, accounts: [ AGENTS ] }`),
-      ...publish.map((subject) => `{ service: ${quoted(subject)}, accounts: [ AGENTS ] }`),
+      ...exported('stream', { AGENTS: subscribe, SUBSCRIBERS: SUBSCRIBED }),
+      ...exported('service', {
+        AGENTS: publish,
+        SUBSCRIBERS: SUBSCRIBER_REQUESTS.map(({ served }) => served),
+      }),
     ]),
     '    # The orchestrators close the connections of agents that should not run.',
     ...listOf(
@@ -80,6 +85,8 @@ function accountConfig(users: readonly NatsUser[]): string {
     ...(agents.length === 0 ? [] : listOf('users', agents.flatMap(userLines))),
     '  }',
     '',
+    ...subscriberAccount(hasSubscriber),
+    '',
     '  "$SYS" {',
     ...listOf('exports', [
       `{ service: ${quoted(list)}, response_type: stream, accounts: [ WHOOSH ] }`,
@@ -89,6 +96,50 @@ function accountConfig(users: readonly NatsUser[]): string {
     '}',
     '',
   ].join('\n');
+}
+
+function exported(
+  kind: 'stream' | 'service',
+  byAccount: Readonly<Record<string, readonly string[]>>,
+): string[] {
+  return [...new Set(Object.values(byAccount).flat())].map((subject) => {
+    const accounts = Object.keys(byAccount).filter((account) => byAccount[account]?.includes(subject));
+    const request = SUBSCRIBER_REQUESTS.find(({ served }) => served === subject);
+    const replies = request?.hasManyReplies ? ' response_type: stream,' : '';
+    return `{ ${kind}: ${quoted(subject)},${replies} accounts: [ ${accounts.join(', ')} ] }`;
+  });
+}
+
+function subscriberAccount(hasUser: boolean): string[] {
+  const { user, connectionsMax, subscriptionsMax, payloadBytesMax } = SUBSCRIBERS;
+  const users = `users = [ { user: ${user}, password: $${passwordVariable(user)} } ]`;
+  const permissions = permissionLines({
+    // nats-server checks a subject after it has mapped it.
+    publish: SUBSCRIBER_REQUESTS.map(({ local }) => local),
+    denyPublish: [],
+    subscribe: [...SUBSCRIBED, '_INBOX.>', `${inboxPrefix(user)}.>`],
+  });
+  return [
+    '  # For programs that only read beats and BarReports. Their consumers read a copy of the reports, and reverb creates them.',
+    '  SUBSCRIBERS {',
+    ...(hasUser
+      ? [`    ${users}`]
+      : ['    # To admit them, set the variable and enable this line:', `    # ${users}`]),
+    `    limits { max_connections: ${connectionsMax}, max_subscriptions: ${subscriptionsMax}, max_payload: ${payloadBytesMax} }`,
+    '    default_permissions {',
+    ...permissions.map((line) => `      ${line}`),
+    '    }',
+    '    mappings {',
+    ...SUBSCRIBER_REQUESTS.flatMap(({ sent, local }) =>
+      sent.map((subject) => `      ${quoted(subject)}: ${quoted(local.replace('*', '{{wildcard(1)}}'))}`),
+    ),
+    '    }',
+    ...listOf('imports', [
+      ...SUBSCRIBED.map((subject) => imported('stream', 'WHOOSH', subject)),
+      ...SUBSCRIBER_REQUESTS.map(({ served, local }) => imported('service', 'WHOOSH', served, local)),
+    ]),
+    '  }',
+  ];
 }
 
 /** The limits of every nats-server for WHOOSH, also for development and tests. */
@@ -108,7 +159,7 @@ const SERVER_SETTINGS = [
 ];
 
 /** `deploy/nats-server.conf`: the whole configuration of a server. */
-export function natsServerConfig(): string {
+export function natsServerConfig(options: NatsUserOptions = {}): string {
   const variables = [ISSUER_VARIABLE, ...natsUsers().map(({ name }) => passwordVariable(name))];
   return [
     '# The configuration of each nats-server for WHOOSH: nats-server -c nats-server.conf -sd DIRECTORY',
@@ -120,7 +171,7 @@ export function natsServerConfig(): string {
     '',
     ...SERVER_SETTINGS,
     '',
-    natsUserConfig(),
+    natsUserConfig(options),
   ].join('\n');
 }
 
@@ -148,8 +199,9 @@ function listOf(name: string, items: readonly string[]): string[] {
   return [`    ${name} = [`, ...items.map((item) => `      ${item}`), '    ]'];
 }
 
-function imported(kind: 'stream' | 'service', account: string, subject: string): string {
-  return `{ ${kind}: { account: ${account}, subject: ${quoted(subject)} } }`;
+function imported(kind: 'stream' | 'service', account: string, subject: string, local = subject): string {
+  const to = local === subject ? '' : `, to: ${quoted(local)}`;
+  return `{ ${kind}: { account: ${account}, subject: ${quoted(subject)} }${to} }`;
 }
 
 function userLines(user: NatsUser): string[] {

@@ -19,7 +19,8 @@ const DECIDED_BY_THE_STACK: readonly (readonly [RegExp, string])[] = [
   [/ WHOOSH_DATABASE_(?:SESSION_)?URL$/, 'it contains the password, which is a secret of the stack'],
   [/ WHOOSH_DATABASE_AUTO_MIGRATE$/, 'the job setup applies the migrations'],
   [/ WHOOSH_SERVER_SHUTDOWN_TIMEOUT$/, 'it must be shorter than stop_grace_period'],
-  [/ WHOOSH_METRICS_TOKEN$/, 'agents can reach only the gateway, which has the token'],
+  [/ WHOOSH_(?:METRICS|SCRAPE)_TOKEN$/, 'agents can reach only the gateway and egress, which have the token'],
+  [/ WHOOSH_METRICS_RELAY$/, 'it follows from the networks of the stack'],
   [/^(?:egress|docker-proxy): WHOOSH_OPENTELEMETRY_/, 'no network leads from there to the collector'],
   [
     / (?:BACKBEAT_KEYS|BACKBEAT_REQUIRE_SIGNATURES|BACKBEAT_SIGNING_\w+|WHOOSH_AGENT_VOUCHER_KEY)$/,

@@ -33,6 +33,7 @@ export function addLauncherCommands(program: Command): void {
   addUp(program);
   addProve(program);
   addRunCommands(program);
+  addAccessCommands(program);
   addServiceCommands(program);
   addDataCommands(program);
   addStackCommands(program);
@@ -44,7 +45,10 @@ function run<Options>(command: Command, load: () => Promise<(options: Options) =
     const options = command.optsWithGlobals();
     const refused = { url: '--url', tokenFile: '--token-file', json: '--json' };
     for (const [key, flag] of Object.entries(refused)) {
-      if (options[key] === undefined || (key === 'json' && ['ps', 'link', 'prove'].includes(command.name())))
+      if (
+        options[key] === undefined ||
+        (key === 'json' && ['ps', 'link', 'prove', 'subscribe'].includes(command.name()))
+      )
         continue;
       throw new CliError(
         EXIT.usage,
@@ -170,6 +174,24 @@ function addRunCommands(program: Command): void {
       .option('-f, --follow', 'keep printing new lines')
       .option('-n, --tail <lines>', 'how many of the last lines of each process', '40'),
     async () => (await import('./logs.ts')).logs,
+  );
+}
+
+function addAccessCommands(program: Command): void {
+  const add = (name: string, text: string) =>
+    program.command(name).description(text).option('--sample', SAMPLE).option('--stack <name>', STACK);
+  run(
+    add('subscribe', 'print the address of NATS, and a login that can only read beats and BarReports')
+      .option('--new-password', 'change the password; the next start or deployment applies it')
+      .option('--json', 'print JSON'),
+    async () => (await import('./access.ts')).subscribe,
+  );
+  run(
+    add('prometheus', 'print the job with which your Prometheus reads every service, with its token').option(
+      '--address <url>',
+      'where Prometheus reaches WHOOSH; default: its public address, else that on this machine',
+    ),
+    async () => (await import('./access.ts')).prometheus,
   );
 }
 

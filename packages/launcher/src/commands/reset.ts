@@ -15,7 +15,7 @@ import { openDialog } from '../up/dialog.ts';
 
 /** The user chooses the data folder, so it can have other files. */
 const OWN_NAMES =
-  /^(?:admin|agents|logs|secrets|servers|postgres|pulse|nats(?:-\d)?|gitea(?:\.(?:server|port|json|json\.repositories))?|last-data|(?:dev|started|answers|sample-answers|prometheus-targets)\.json|prometheus\.yml)$/;
+  /^(?:admin|agents|logs|secrets|servers|postgres|pulse|nats(?:-\d|-port)?|gitea(?:\.(?:server|port|json|json\.repositories))?|last-data|(?:dev|started|answers|sample-answers|prometheus-targets)\.json|prometheus\.yml)$/;
 
 export async function reset(options: HomeOptions & { readonly yes?: boolean }): Promise<void> {
   const home = await findHome(options);

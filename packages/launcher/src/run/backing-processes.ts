@@ -9,6 +9,7 @@ import { type ProcessSpec } from '../processes/supervised-process.ts';
 import { type Supervisor } from '../processes/supervisor.ts';
 import { type DevSettings } from './dev-settings.ts';
 import { moveGlobalStreams } from './move-global-streams.ts';
+import { type ListenAddress, natsAddress } from './nats-address.ts';
 import { type NatsCredentials, natsServerUsers } from './nats-credentials.ts';
 import { sampleServer } from './sample-server.ts';
 import { type DevSecrets } from './secrets.ts';
@@ -39,8 +40,10 @@ export async function startBacking(
   let nats = external.nats;
   if (nats === undefined) {
     await moveGlobalStreams(join(settings.dataDirectory, 'nats'));
-    const servers = await natsServers(settings, natsCredentials);
-    nats = servers.map(({ port }) => `nats://127.0.0.1:${port}`).join(',');
+    const servers = await natsServers(settings, natsCredentials, await natsAddress(settings, print));
+    nats = servers
+      .map(({ host, port }) => `nats://${host === '0.0.0.0' ? '127.0.0.1' : host}:${port}`)
+      .join(',');
     natsMonitoring = `http://127.0.0.1:${servers[0]?.monitoringPort}`;
     specs.push(...(await Promise.all(servers.map((server) => natsSpec(server, servers.length > 1)))));
   }
@@ -68,6 +71,7 @@ export async function startBacking(
 
 interface NatsServerPlan extends NatsServerOptions {
   readonly name: string;
+  readonly host: string;
   readonly port: number;
   readonly monitoringPort: number;
 }
@@ -76,6 +80,7 @@ interface NatsServerPlan extends NatsServerOptions {
 async function natsServers(
   { natsServers: size, dataDirectory }: DevSettings,
   credentials: NatsCredentials,
+  first: ListenAddress,
 ): Promise<readonly NatsServerPlan[]> {
   const { config, env } = natsServerUsers(credentials);
   const names = size === 1 ? ['nats'] : Array.from({ length: size }, (_, at) => `nats-${at + 1}`);
@@ -88,8 +93,7 @@ cluster { name: "dev", listen: "127.0.0.1:${clusterPorts[at]}", routes: [${route
       return {
         name,
         directory: join(dataDirectory, name),
-        // Not the default port 4222: programs on this machine that use the default would connect to this run.
-        port: await freePort(),
+        ...(at === 0 ? first : { host: '127.0.0.1', port: await freePort() }),
         monitoringPort: await freePort(),
         config: size === 1 ? config : `${config}\n${cluster}`,
         env,

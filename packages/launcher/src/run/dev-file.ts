@@ -27,6 +27,8 @@ export interface DevFile {
     readonly service: string;
     readonly gitea: string;
   };
+  /** For the job of `whoosh prometheus`. Missing while an older version runs. */
+  readonly metrics_token?: string;
   /** The admin address of each process by its name; `pulse` and `reverb` also by themselves. */
   readonly admin: Readonly<Record<string, string>>;
   readonly pulse: string;

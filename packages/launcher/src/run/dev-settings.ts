@@ -2,6 +2,7 @@
  * The settings of a dev run. They also tell which servers the user provides (NATS, PostgreSQL, Gitea); the run starts
  * the others.
  */
+import { PORT_MAX } from '@whoosh/lifecycle/config';
 import { parseSwitch } from '@whoosh/stdx';
 import { stateDirectory } from '../paths.ts';
 
@@ -15,6 +16,8 @@ export interface DevSettings {
   readonly gatewayHost: string;
   readonly gatewayPort: number;
   readonly natsServers: number;
+  /** Where the first one listens, if the operator has chosen it. */
+  readonly natsListen?: { readonly host: string; readonly port: number };
   /** The number of pulses for new data. Stored data keeps its number, unless `DEV_PULSES` is set. */
   readonly pulses: number;
   /** All services share one process. */
@@ -65,6 +68,9 @@ export function readDevSettings(
   const gatewayPort = Number(port);
   if (Number.isNaN(gatewayPort))
     problems.push('WHOOSH_SERVER_LISTEN_ADDR ends with a port, as in 127.0.0.1:8080');
+  const [, natsHost, natsPort] = /^([\w.-]+):([1-9]\d*)$/.exec(env['NATS_LISTEN_ADDR'] ?? '') ?? [];
+  if (env['NATS_LISTEN_ADDR'] && !(Number(natsPort) <= PORT_MAX))
+    problems.push('NATS_LISTEN_ADDR is a host and a port, as in 0.0.0.0:4222');
   const wantsSample = parseSwitch(env['DEV_SAMPLE'] || 'true');
   if (wantsSample === undefined) problems.push('DEV_SAMPLE is true or false');
   const isOneProcess = parseSwitch(env['DEV_ONE_PROCESS'] || String(defaults.isOneProcess));
@@ -78,6 +84,7 @@ export function readDevSettings(
     gatewayHost: host === '' ? '127.0.0.1' : host,
     gatewayPort,
     natsServers: Math.max(1, whole('DEV_NATS_SERVERS', 1, 5)),
+    ...(natsHost && { natsListen: { host: natsHost, port: Number(natsPort) } }),
     pulses: whole('DEV_PULSES', defaults.pulses, 5),
     isOneProcess: isOneProcess === true,
     // Simulated agents would hide the user's own.

@@ -31,6 +31,8 @@ export async function withGivenSecrets(
     .find((token) => token !== '');
   const all = { ...secrets };
   if (jwtSecret !== undefined) all.jwt_secret = { ...all.jwt_secret, value: jwtSecret };
+  const scrapeToken = await givenValue(env, 'WHOOSH_SCRAPE_TOKEN');
+  if (scrapeToken !== undefined) all.metrics_token = { ...all.metrics_token, value: scrapeToken };
   if (giteaToken !== undefined) all.gitea_token = { ...all.gitea_token, value: giteaToken };
   if (serviceToken !== undefined) {
     const file = join(directory, 'given_service_token');

@@ -1,10 +1,10 @@
 /** The users of the embedded nats-server. It has the same permissions as a server with `deploy/nats-server.conf`. */
 import { join } from 'node:path';
 import { nkeys } from '@nats-io/nats-core';
-import { ISSUER_VARIABLE, natsUserConfig, natsUsers, passwordVariable } from '@whoosh/contracts';
+import { ISSUER_VARIABLE, natsUserConfig, natsUsers, passwordVariable, SUBSCRIBERS } from '@whoosh/contracts';
 import { type DevSecret, generatedSecret, openSecret } from './secrets.ts';
 
-const permissions = { hasSimulatedAgents: true } as const;
+const permissions = { hasSimulatedAgents: true, hasSubscriber: true } as const;
 const passwordBytes = 32;
 
 export interface NatsCredentials {
@@ -16,7 +16,7 @@ export interface NatsCredentials {
 
 export async function openNatsCredentials(directory: string): Promise<NatsCredentials> {
   const passwords: Record<string, DevSecret> = {};
-  for (const { name } of natsUsers(permissions)) {
+  for (const name of [...natsUsers(permissions).map((user) => user.name), SUBSCRIBERS.user]) {
     passwords[name] = await openSecret(join(directory, `nats_${name}`), () => generatedSecret(passwordBytes));
   }
   const agentSeed = await openSecret(join(directory, 'nats_agent_seed'), () =>

@@ -97,6 +97,7 @@ export function serviceStages(
         secrets: {
           ...jwt,
           ...webhook,
+          WHOOSH_SCRAPE_TOKEN: secrets.metrics_token.file,
           WHOOSH_AUTH_SERVICE_TOKENS: secrets.service_token.file,
           ...gitea.secrets,
         },

@@ -23,6 +23,7 @@ const lengths = {
   backbeat_admin_token: secretBytes,
   raft_secret: secretBytes,
   call_secret: secretBytes,
+  metrics_token: secretBytes,
   secret_key: secretBytes,
   gitea_token: giteaTokenBytes,
   gitea_dev_token: giteaTokenBytes,

@@ -277,6 +277,7 @@ function devFile({
       service: secrets.service_token.value,
       gitea: (settings.hasSample ? secrets.gitea_dev_token : secrets.gitea_token).value,
     },
+    metrics_token: secrets.metrics_token.value,
     admin,
     pulse: admin['pulse-1'] ?? '',
     reverb: admin['reverb'] ?? '',

@@ -11,6 +11,8 @@ const THREAD_STRIDE = 31;
 const TRIES_MAX = 1_000;
 
 let given = 0;
+/** Their programs may not listen yet. */
+const wishedPorts = new Set<number>();
 
 /**
  * A TCP port of 127.0.0.1 that was free a moment ago, and that nobody gets by chance until it is used. Another process may take it
@@ -21,7 +23,7 @@ export async function freePort(): Promise<number> {
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {
     const port = PORT_MIN + ((start + given) % PORT_COUNT);
     given += 1;
-    if (await isFree(port)) return port;
+    if (!wishedPorts.has(port) && (await isFree(port))) return port;
   }
   throw new Error(`no free port among ${TRIES_MAX} from ${PORT_MIN} on`);
 }
@@ -40,5 +42,6 @@ async function isFree(port: number, host = '127.0.0.1'): Promise<boolean> {
 
 /** The wished port when it is free on this address, else another one. */
 export async function freePortNear(wished: number, host?: string): Promise<number> {
+  wishedPorts.add(wished);
   return (await isFree(wished, host?.replaceAll(/[[\]]/g, ''))) ? wished : freePort();
 }

@@ -1,4 +1,10 @@
-import { ISSUER_VARIABLE, natsServerConfig, natsUsers, passwordVariable } from '@whoosh/contracts';
+import {
+  ISSUER_VARIABLE,
+  natsServerConfig,
+  natsUsers,
+  passwordVariable,
+  SUBSCRIBERS,
+} from '@whoosh/contracts';
 import { nkeys } from '@nats-io/nats-core';
 import { AGENT_SEED, NATS_ALONE, NATS_CLUSTER, natsPasswordName, ROUTES_PASSWORD } from './secrets.ts';
 
@@ -28,9 +34,11 @@ export function natsConfiguration(passwords: Readonly<Record<string, string>>, a
   const value = (name: string) => passwords[natsPasswordName(name)];
   return [
     `${ISSUER_VARIABLE}: "${agentIssuer}"`,
-    ...natsUsers().map(({ name }) => `${passwordVariable(name)}: "${value(name)}"`),
+    ...[...natsUsers().map(({ name }) => name), SUBSCRIBERS.user].map(
+      (name) => `${passwordVariable(name)}: "${value(name)}"`,
+    ),
     '',
-    natsServerConfig(),
+    natsServerConfig({ hasSubscriber: true }),
     'server_name: $HOSTNAME',
     // Only for the check of the container. Without an address, agents could read all connections and subscriptions there.
     'http: 127.0.0.1:8222',

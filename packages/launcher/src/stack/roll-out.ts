@@ -58,7 +58,7 @@ export async function rollOut({ env, natsServers = ['nats'], ...options }: RollO
 const DEPLOYED = 'deployed';
 
 /** What the services of this stack have now. Docker does not show the values of its secrets. */
-function deployedSecretsFile(stack: string): string {
+export function deployedSecretsFile(stack: string): string {
   return join(secretsDirectory, DEPLOYED, `${stack}.json`);
 }
 

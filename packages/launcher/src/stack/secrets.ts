@@ -1,6 +1,6 @@
 /** The secrets of a stack: which there are, and where their values come from. */
 import { createHmac } from 'node:crypto';
-import { natsUsers } from '@whoosh/contracts';
+import { natsUsers, SUBSCRIBERS } from '@whoosh/contracts';
 
 export interface StackSecret {
   /** The file in `deploy/secrets`, and the secret in the stack file. */
@@ -51,6 +51,7 @@ export const STACK_SECRETS: readonly StackSecret[] = [
     bytes: KEY_BYTES,
     accepted: 'NATS_PASSWORD',
   })),
+  { name: natsPasswordName(SUBSCRIBERS.user), bytes: KEY_BYTES },
   { name: ROUTES_PASSWORD, bytes: KEY_BYTES },
   optional('gitea_git_token', 'WHOOSH_GITEA_GIT_TOKEN'),
   optional('git_signing_key', 'WHOOSH_GIT_SIGNING_KEY'),

@@ -1,6 +1,6 @@
 /** What `make stack-deploy` deploys, from its environment. */
 import { parseDurationMs } from '@whoosh/stdx';
-import { readSwitch } from '@whoosh/lifecycle/config';
+import { PORT_MAX, readSwitch } from '@whoosh/lifecycle/config';
 import { imageReference, type ImageOptions, IMAGES } from './images.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -57,6 +57,7 @@ export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes):
     files: [
       file,
       'deploy/stack.settings.yml',
+      ...(opensNats(env) ? ['deploy/stack.nats-port.yml'] : []),
       ...(isTrial ? ['deploy/stack.trial.yml'] : []),
       ...(isObserved ? ['deploy/stack.observability.yml'] : []),
       ...(isObserved && env['GRAFANA_IMAGE'] ? ['deploy/stack.grafana.yml'] : []),
@@ -79,6 +80,12 @@ export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes):
       ...(engine?.startsWith('unix://') && { DOCKER_SOCKET: engine.slice('unix://'.length) }),
     },
   };
+}
+
+function opensNats({ STACK_NATS_PORT: port }: Env): boolean {
+  if (!port) return false;
+  if (/^[1-9]\d*$/.test(port) && Number(port) <= PORT_MAX) return true;
+  throw new Error('STACK_NATS_PORT is a port such as 4222. Swarm opens it on all addresses');
 }
 
 /** The host names of the NATS servers, as `deploy/stack.yml` gives them. */

@@ -152,6 +152,11 @@ export const adminEnv = {
   /** With a token, /metrics answers only requests with the header `Authorization: Bearer TOKEN`. */
   WHOOSH_METRICS_TOKEN: secret().optional(),
   WHOOSH_METRICS_TOKEN_PREVIOUS: secret().optional(),
+  /** For gateway and orchestrator: a service without NATS whose metrics they pass on, such as egress:8096. The stack files set it. */
+  WHOOSH_METRICS_RELAY: z
+    .string()
+    .regex(/^[\w-]+:\d{1,5}$/, 'must be a service and its admin port, as in egress:8096')
+    .optional(),
   /** How long a service may finish its work after SIGTERM. */
   WHOOSH_SERVER_SHUTDOWN_TIMEOUT: duration('30s'),
 };

@@ -1,6 +1,7 @@
 /** The paths that are not in the table of routes, because they do not return JSON in the usual envelope. */
 import { environments } from '@whoosh/contracts';
 import { ARCHIVE_DOWNLOAD_PATH, ARCHIVE_UPLOAD_PATH } from '../domain/archive-paths.ts';
+import { SCRAPE_PATHS } from '../domain/scrape-targets.ts';
 import { TRANSCRIPT_PATH } from '../routes/transcripts.ts';
 import { errorResponses } from './openapi-errors.ts';
 
@@ -156,6 +157,35 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
       responses: {
         '200': json('Details'),
         ...errorResponses(['unauthenticated', 'permission_denied', 'rate_limited']),
+      },
+    },
+  },
+  [SCRAPE_PATHS.targets]: {
+    get: {
+      operationId: 'listScrapeTargets',
+      tags: ['health'],
+      summary: 'Lists the replicas of all services for the HTTP service discovery of Prometheus',
+      description: 'Needs: the token that `whoosh prometheus` prints.',
+      responses: {
+        '200': { description: 'The targets', content: { 'application/json': { schema: { type: 'array' } } } },
+        ...errorResponses(['unauthenticated', 'rate_limited', 'unavailable']),
+      },
+    },
+  },
+  [SCRAPE_PATHS.replica]: {
+    get: {
+      operationId: 'getReplicaMetrics',
+      tags: ['health'],
+      summary: 'The metrics of one of these replicas',
+      description: 'Needs: the token that `whoosh prometheus` prints.',
+      parameters: [
+        required('service', 'query'),
+        required('replica', 'query'),
+        { ...required('via', 'query'), required: false },
+      ],
+      responses: {
+        '200': { description: 'The metrics', content: { 'text/plain': { schema: { type: 'string' } } } },
+        ...errorResponses(['invalid_argument', 'unauthenticated', 'rate_limited', 'unavailable']),
       },
     },
   },

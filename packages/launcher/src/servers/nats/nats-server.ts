@@ -15,6 +15,8 @@ const STORE_MAX = '1T';
 export interface NatsServerOptions {
   /** Configuration, ports file and the JetStream store live here; it is created and never removed. */
   readonly directory: string;
+  /** For clients. Default: 127.0.0.1. */
+  readonly host?: string;
   /** -1 takes a free one. */
   readonly port?: number;
   readonly monitoringPort?: number;
@@ -50,7 +52,7 @@ export async function natsServerCommand(options: NatsServerOptions): Promise<Nat
   await mkdir(portsDirectory, { recursive: true });
   const configFile = join(directory, 'nats-server.conf');
   const lines = [
-    'host: "127.0.0.1"',
+    `host: ${JSON.stringify(options.host ?? '127.0.0.1')}`,
     `port: ${port}`,
     `http: "127.0.0.1:${monitoringPort}"`,
     ...NATS_SERVER_LIMITS,

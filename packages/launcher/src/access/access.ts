@@ -1,0 +1,29 @@
+/** How other programs reach an installation. `whoosh subscribe` and `whoosh prometheus` print it. */
+import { existsSync } from 'node:fs';
+import { readValueFile } from '@whoosh/lifecycle/config';
+
+export interface SubscriberAccess {
+  readonly url: string;
+  readonly password: string;
+  readonly passwordFile: string;
+  /** Sentences that say from where the address works, and how to open it to others. */
+  readonly reach: string;
+  /** The commands after which NATS has a changed password, in backticks. */
+  readonly restart: string;
+}
+
+export interface MetricsAccess {
+  readonly gateway: string;
+  readonly token: string;
+}
+
+export interface Access {
+  subscriber(): Promise<SubscriberAccess>;
+  metrics(): Promise<MetricsAccess>;
+}
+
+/** @param writer the command that writes the secret, in backticks */
+export function requireSecret(file: string, writer: string): string {
+  if (!existsSync(file)) throw new Error(`${file} does not exist. Run ${writer} on this machine first.`);
+  return readValueFile(file);
+}

@@ -1,0 +1,23 @@
+import { stringify } from 'yaml';
+import { type MetricsAccess } from './access.ts';
+
+/** Returns `scrape_configs` with one job. The alerts and dashboards expect its name. */
+export function prometheusJob({ gateway, token }: MetricsAccess): string {
+  const url = URL.parse(gateway);
+  if (url === null || !['http:', 'https:'].includes(url.protocol))
+    throw new Error(`${gateway} is no address such as https://whoosh.example.com`);
+  const path = `${url.pathname.replace(/\/+$/, '')}/metrics`;
+  const authorization = { credentials: token };
+  const job = {
+    job_name: 'whoosh',
+    // The rates in the dashboards need several samples per minute.
+    scrape_interval: '15s',
+    scheme: url.protocol.slice(0, -1),
+    metrics_path: `${path}/replica`,
+    honor_labels: true,
+    authorization,
+    http_sd_configs: [{ url: `${url.origin}${path}/targets`, refresh_interval: '15s', authorization }],
+    relabel_configs: [{ target_label: '__address__', replacement: url.host }],
+  };
+  return stringify({ scrape_configs: [job] }, { aliasDuplicateObjects: false, lineWidth: 0 }).trimEnd();
+}

@@ -1,0 +1,32 @@
+/** `whoosh subscribe` and `whoosh prometheus`. Other programs read their output, so hints go to stderr. */
+import { writeFile } from 'node:fs/promises';
+import { SUBSCRIBERS } from '@whoosh/contracts';
+import { type AccessOptions, findAccess } from '../access/find-access.ts';
+import { prometheusJob } from '../access/prometheus-job.ts';
+import { printOnStdout as print } from '../progress.ts';
+import { generatedSecret } from '../run/secrets.ts';
+import { KEY_BYTES } from '../stack/secrets.ts';
+
+interface SubscribeOptions extends AccessOptions {
+  readonly json?: boolean;
+  readonly newPassword?: boolean;
+}
+
+export async function subscribe(options: SubscribeOptions): Promise<void> {
+  const access = await (await findAccess(options)).subscriber();
+  const { url, passwordFile, reach, restart } = access;
+  const { user } = SUBSCRIBERS;
+  const password = options.newPassword ? generatedSecret(KEY_BYTES) : access.password;
+  if (options.newPassword) await writeFile(passwordFile, `${password}\n`, { mode: 0o600 });
+  if (options.json) print(JSON.stringify({ url, user, password }));
+  else print(`NATS_URL=${url}\nNATS_USER=${user}\nNATS_PASSWORD=${password}`);
+  const hint = options.newPassword
+    ? `Run ${restart} now. Until then, NATS accepts only the old password. The consumers stay.`
+    : reach;
+  process.stderr.write(`${hint}\n`);
+}
+
+export async function prometheus(options: AccessOptions & { readonly address?: string }): Promise<void> {
+  const { gateway, token } = await (await findAccess(options)).metrics();
+  print(prometheusJob({ gateway: options.address ?? gateway, token }));
+}
