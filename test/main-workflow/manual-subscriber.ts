@@ -9,6 +9,13 @@ import { OwnedProcess, repositoryRoot } from '@whoosh/devkit';
 import { INHERITED_VARIABLES } from '@whoosh/testkit';
 
 const PAGE = readFileSync(join(repositoryRoot, 'docs/BACKBEAT.md'), 'utf8');
+/** By the name of the file. */
+export const SUBSCRIBER_PROGRAMS: ReadonlyMap<string, string> = new Map(
+  Array.from(PAGE.matchAll(/^```\w+ (reports\.\w+)\n(.*?)^```/gms), ([, name = '', text = '']) => [
+    name,
+    text,
+  ]),
+);
 const INTERPRETERS = { 'reports.mts': process.execPath, 'reports.py': 'python3' } as const;
 
 export interface ManualSubscriber extends AsyncDisposable {
@@ -19,8 +26,7 @@ export interface ManualSubscriber extends AsyncDisposable {
 /** Writes both programs with their libraries into a new folder. */
 export async function installSubscribers(folder: string): Promise<void> {
   await mkdir(folder);
-  for (const [, name = '', text = ''] of PAGE.matchAll(/^```\w+ (reports\.\w+)\n(.*?)^```/gms))
-    await writeFile(join(folder, name), text);
+  for (const [name, text] of SUBSCRIBER_PROGRAMS) await writeFile(join(folder, name), text);
   await symlink(join(repositoryRoot, 'node_modules'), join(folder, 'node_modules'));
   const [, library = ''] = /^pip install (\S+)$/m.exec(PAGE) ?? [];
   await promisify(execFile)('python3', ['-m', 'pip', 'install', '--no-compile', '--target', folder, library]);

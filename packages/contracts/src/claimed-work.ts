@@ -22,6 +22,8 @@ export interface WorkMetadata {
   readonly files?: readonly string[];
   /** How many changed paths are missing in `files`. */
   readonly files_omitted?: number;
+  /** The claim is no new result of real work, so `on_time_reviews` leaves it out. */
+  readonly uncounted?: true;
 }
 
 /** Ignores a key with a wrong value, because `metadata` may contain anything. Returns undefined without any valid key. */
@@ -37,8 +39,10 @@ export function readWorkMetadata(
     Array.isArray(files) &&
     files.every((path): path is string => typeof path === 'string' && path !== '');
   const hasQuiet = typeof quiet === 'number' && isCount(Math.floor(quiet));
-  if (!isCount(due) && !hasQuiet && !hasFiles) return undefined;
+  const uncounted = metadata['uncounted'] === true;
+  if (!isCount(due) && !hasQuiet && !hasFiles && !uncounted) return undefined;
   return {
+    ...(uncounted && { uncounted }),
     ...(isCount(due) && { due_beat: due }),
     ...(hasQuiet && { quiet_seconds: Math.floor(quiet) }),
     ...(hasFiles && { repository, ...fitFiles(files, isCount(omitted) ? omitted : 0) }),

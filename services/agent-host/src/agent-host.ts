@@ -20,7 +20,7 @@ export function agentHost(allowReuse: () => void = () => undefined): ServiceSpec
 }
 
 /**
- * Runs one round of work on a task, one member of a council, or one run without a coding agent: registers, works, submits the result, and claims `completed` until the
+ * Runs one round of work on a task, one member of a council, or one run without a coding agent: registers, works, submits the result, and claims its end until the
  * orchestrator stops it. The agent of a pool works on one task after another. The work does not wait for the beat.
  */
 async function startAgentHost(ctx: ServiceContext<StartEnv>, allowReuse: () => void): Promise<void> {

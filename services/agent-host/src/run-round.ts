@@ -61,6 +61,7 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
   await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => slots.close() });
   await using transcript = new Transcript({ agentId: session.agentId, rest, log });
   await using resources = new AsyncDisposableStack();
+  let end: Activity = { state: 'completed' };
   try {
     const folderFull = limit.full;
     const answeredFeedback = task.candidate?.feedback ?? result?.feedback ?? 0;
@@ -70,15 +71,17 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
     const open = () => openRound({ ...options, run, path: folder, limit }, known, resources);
     const { submit, hasFailed } = await workInRole(open, role, known);
+    end = hasFailed ? { state: 'failed' } : { state: 'completed', isNewResult: true };
     await withRetry(() => submit(session, common), signal, log).catch((cause: unknown) => {
       if (signal.aborted || !(cause instanceof RestError)) throw cause;
       log.warn({ err: cause }, 'result rejected');
+      end = { state: 'failed' };
       // Without any result, the task would wait for ever.
       return withRetry(() => submit(session, common, cause.message), signal, log);
     });
     return !hasFailed && task.request?.pull?.is_trusted !== false;
   } finally {
     await killProcessesWith('WHOOSH_RUN', run);
-    report({ state: 'completed' });
+    report(end);
   }
 }

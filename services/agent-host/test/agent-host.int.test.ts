@@ -58,11 +58,13 @@ test('StatusClaims report the work, and `completed` until the host is stopped', 
   await using bus = await connectBus({ servers: nats.url, service: 'test', profile: 'beat', log, registry });
   await bus.ensureStreams(['BACKBEAT_BEATS', 'BACKBEAT_CLAIMS']);
   const states: string[] = [];
+  let counted = 0;
   bus.connection.subscribe('backbeat.c.claim.*', {
     callback: (_, message) => {
       const claim = backbeat.StatusClaim.parse(message.json());
       expect(claim).toMatchObject({ agent_id: 'team-executor', task_id: gateway.task.task_id });
       states.push(claim.state);
+      if (claim.state === 'completed' && claim.metadata?.['uncounted'] !== true) counted += 1;
     },
   });
   using pulse = new TestPulse({ connection: bus.connection, clusterId: 'c', tempoBpm: 300 });
@@ -76,5 +78,6 @@ test('StatusClaims report the work, and `completed` until the host is stopped', 
   host.child.kill('SIGTERM');
   expect(await host.exited).toEqual([0, null]);
   expect(new Set(states.slice(states.indexOf('completed')))).toEqual(new Set(['completed']));
+  expect(counted).toBe(1);
   expect(gateway.requests.at(-1)).toBe('PUT /api/v1/agents/team-executor/status');
 });

@@ -76,12 +76,14 @@ export async function runGateway(
     log = quietLog(),
     collector,
     signer,
+    metricsTokens = [],
     ...change
   }: Partial<GatewayConfig> & {
     readonly backbeat?: boolean;
     readonly log?: Log;
     readonly collector?: string;
     readonly signer?: Signer;
+    readonly metricsTokens?: readonly string[];
   } = {},
   builtPage?: string,
 ): Promise<RunningGateway> {
@@ -115,6 +117,7 @@ export async function runGateway(
       stopping: stopping.signal,
       collector,
       signer,
+      metricsTokens,
       pageDirectory,
       config: {
         cluster: CLUSTER,

@@ -2,7 +2,7 @@ import { SIGNATURE_BYTES } from '@whoosh/beat-signatures/claims';
 import { newPrivateKey, readSigner, signaturePolicy, trustedKeyLine } from '@whoosh/beat-signatures';
 import { settingsReader } from '@whoosh/lifecycle/config/testing';
 import { describe, expect, test } from 'vitest';
-import { Env, problems, signatureSettings } from './config.ts';
+import { Env, problems, signatureSettings, barLengthWarning } from './config.ts';
 import { askEntry } from './entry-signature.ts';
 
 const keyLine = (name: string, owner: string) => trustedKeyLine(readSigner(name, newPrivateKey()), owner);
@@ -85,4 +85,9 @@ describe('one file of keys for pulse, reverb and agents', () => {
     for (const key of ['pulse-1', 'rotator'])
       expect(askEntry(settings, claimOf('a'), headersOf(key))).toBe('signature');
   });
+});
+
+test('a chosen length of bars gets a warning when the pulses have another one', () => {
+  expect(barLengthWarning(120, 4)).toContain('Set it for the pulses');
+  expect([barLengthWarning(120, 120), barLengthWarning(4, 120)]).toEqual([undefined, undefined]);
 });

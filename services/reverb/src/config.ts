@@ -11,6 +11,8 @@ import {
 } from '@whoosh/lifecycle/config';
 import * as z from 'zod';
 
+const BAR_LENGTH_DEFAULT = 4;
+
 /**
  * The variables of reverb, in addition to those of every service. Flags: `--cluster --node --nats
  * --bar-length --keys-file --require-signatures --log-level`.
@@ -22,7 +24,7 @@ export const Env = z.object({
   ...trustEnv,
   /** @see services/pulse/src/config.ts */
   BACKBEAT_NODE: z.string().min(1).max(128).default(hostname()),
-  BACKBEAT_BAR_LENGTH: integer(4, { min: 1, max: 10_000 }),
+  BACKBEAT_BAR_LENGTH: integer(BAR_LENGTH_DEFAULT, { min: 1, max: 10_000 }),
 });
 export type Env = z.infer<typeof Env>;
 
@@ -33,4 +35,10 @@ export function problems(env: Partial<Env>): string[] {
 /** For claims and rotations. Beats use the policy itself. */
 export function signatureSettings(env: Env): SignatureSettings | undefined {
   return claimSignatures(signaturePolicy(env));
+}
+
+/** Returns a warning when the operator has given reverb a length that the pulses do not have. */
+export function barLengthWarning(own: number, ofPulses: number): string | undefined {
+  if (own === BAR_LENGTH_DEFAULT || own === ofPulses) return undefined;
+  return `--bar-length (BACKBEAT_BAR_LENGTH) is ${own} for reverb, but reports follow the pulses, whose bars have ${ofPulses} beats. Set it for the pulses.`;
 }

@@ -11,7 +11,7 @@ import {
 import { migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
 import { loginOptions } from '@whoosh/nats-connect';
-import { Env, problems, signatureSettings } from './config.ts';
+import { barLengthWarning, Env, problems, signatureSettings } from './config.ts';
 import { Reverb, type ReverbOptions } from './reverb.ts';
 import { routeAdmin, serveCalls } from './serve.ts';
 import { serveSubscriberConsumers } from './subscriber-consumers.ts';
@@ -22,7 +22,7 @@ await runService({
   env: Env,
   check: problems,
   async start(context) {
-    const { env, log, registry, resources, readiness, admin, version } = context;
+    const { env, log, registry, resources, readiness, admin, version, warnings } = context;
     const clusterId = clusterName(env);
     const auth = natsAuth(env);
     const options = { ...serviceBusOptions('reverb', context), profile: 'beat' } as const;
@@ -54,6 +54,10 @@ await runService({
         signatures: beatSignatures,
       }),
     );
+    listener.onBeat((beat) => {
+      const warning = barLengthWarning(barLength, beat.barLength);
+      if (warning && !beat.replayed && !warnings.all.includes(warning)) warnings.add(warning);
+    });
     const reverb = resources.use(
       await Reverb.start({
         bus,
@@ -84,6 +88,7 @@ await runService({
     resources.use(serveSubscriberConsumers(bus));
     bus.serveDiscovery({
       version,
+      warnings: warnings.all,
       description: 'StatusClaims to BarReports, one per window',
       health: async () => ({
         status: Object.keys(await readiness.failing()).length === 0 ? 'ok' : 'degraded',

@@ -41,6 +41,7 @@ const HOUR_MS = 3_600_000;
 async function record(
   reports: ReportStore,
   { epoch, from, recordedAt = new Date() }: { epoch: number; from: number; recordedAt?: Date },
+  content: Partial<backbeat.BarReport> = {},
 ): Promise<string> {
   const windowId = `${epoch}${from}`.repeat(16).slice(-32);
   await reports.record({
@@ -57,6 +58,7 @@ async function record(
       secret_rotations_ok: true,
       tempo_drift_ms: 0,
       issues: [],
+      ...content,
     },
     openPromises: NO_PROMISES,
     streamSequence: from + 1,
@@ -224,6 +226,28 @@ describe('bar_reports', () => {
     await target.db.schema.dropTable('bar_reports').execute();
     nowMs += HOUR_MS;
     expect([await sweep.step(), await sweep.step()]).toEqual([0, undefined]);
+  });
+
+  test('of idle windows are deleted when enough newer ones exist', async () => {
+    await using target = await openStore();
+    const store = target.store.reports;
+    const counting = (counts: Record<string, number>) => ({
+      issues: Object.entries(counts).map(
+        ([category, count]) => ({ severity: 'info', category, count }) as const,
+      ),
+    });
+    const idle = [{}, { agents_reporting: 3, ...counting({ tasks_working: 0, tasks_failed: 2 }) }];
+    const busy = [
+      { on_time_reviews: 1 },
+      { agents_reporting: 2 },
+      counting({ tasks_working: 1 }),
+      counting({ tasks_working: 0, missed_beats: 1 }),
+    ];
+    const ids = [];
+    for (const [at, content] of [...idle, ...busy, ...idle].entries())
+      ids.push(await record(store, { epoch: 1, from: 10 + at, recordedAt: new Date(at) }, content));
+    await store.deleteOlderThan(new Date(0), 100, idle.length);
+    expect(await target.rows()).toEqual(ids.slice(idle.length));
   });
 
   test('are deleted by several replicas without waiting for each other', async () => {

@@ -48,7 +48,8 @@ export class ReferencePromises {
     for (const { body, message } of members) {
       const work = `${body.agent_id} ${body.task_id ?? ''}`;
       const isReviewed = body.state === 'completed' || (body.state === 'reviewing' && body.progress === 1);
-      if (isReviewed && body.agent_id !== OWN_AGENT && message.storedAtMs <= untilMs) onTime.add(work);
+      const counts = body.agent_id !== OWN_AGENT && body.metadata?.['uncounted'] !== true;
+      if (isReviewed && counts && message.storedAtMs <= untilMs) onTime.add(work);
       if (body.state === 'completed' || body.state === 'failed') {
         for (const { due, isHelp } of this.#settle(work)) {
           if (body.state === 'failed' || body.beat_index > due) broken += 1;

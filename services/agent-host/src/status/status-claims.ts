@@ -5,7 +5,7 @@ import { type Activity, type BeatPromise, claimOf, promiseOf } from './domain/ac
 /** Reverb accepts 16 claims of an agent in one beat. */
 const EXTRA_CLAIMS_PER_BEAT_MAX = 8;
 
-/** Reports the present activity in each beat. A change of the files is reported at once, because a beat can last half a minute. */
+/** Reports the present activity in each beat. A result or a change of the files is reported at once, because a beat can last half a minute. */
 export class StatusClaims {
   readonly #taskId: string | undefined;
   readonly #log: Log;
@@ -28,7 +28,7 @@ export class StatusClaims {
   report(activity: Activity): void {
     const hasNewFiles = activity.files !== undefined && activity.files !== this.#activity.files;
     this.#activity = activity;
-    if (!hasNewFiles || this.#extraClaims >= EXTRA_CLAIMS_PER_BEAT_MAX) return;
+    if (!activity.isNewResult && (!hasNewFiles || this.#extraClaims >= EXTRA_CLAIMS_PER_BEAT_MAX)) return;
     this.#extraClaims += 1;
     this.#send();
   }
@@ -47,7 +47,9 @@ export class StatusClaims {
     const beat = this.#agent?.currentBeat();
     const before = this.#promise;
     this.#promise = beat && promiseOf(this.#activity, { before, beat, nowMs: performance.now() });
-    return claimOf(this.#activity, { taskId: this.#taskId, promise: this.#promise });
+    const claim = claimOf(this.#activity, { taskId: this.#taskId, promise: this.#promise });
+    if (this.#activity.isNewResult) this.#activity = { ...this.#activity, isNewResult: false };
+    return claim;
   }
 
   #send(): void {

@@ -34,6 +34,7 @@ export type InvalidMessage = {
 export interface WorkFacts {
   readonly dueBeat?: number | undefined;
   readonly isQuiet?: boolean | undefined;
+  readonly isUncounted?: boolean | undefined;
   /** A text of `writeFileList`. Null when reverb had no room for it. */
   readonly files?: string | null | undefined;
   /** It counts only in the claims of WHOOSH itself. */

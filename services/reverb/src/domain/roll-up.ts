@@ -78,7 +78,8 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises, ownAgent 
   };
 }
 
-function isReviewed({ state, isComplete }: KeptClaim): boolean {
+function isReviewed({ state, isComplete, work }: KeptClaim): boolean {
+  if (work?.isUncounted === true) return false;
   return state === 'completed' || (state === 'reviewing' && isComplete);
 }
 

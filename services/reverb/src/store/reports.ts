@@ -7,6 +7,15 @@ import { type ListedReport, type ReportCursor } from '../domain/report-cursor.ts
 /** How long reports are kept, counted from when the stream stored them. */
 export const REPORTS_KEPT_DAYS = 90;
 const DAY_MS = 86_400_000;
+/** A report of an idle window goes earlier, when this many are newer: after two days with `whoosh up`, and four weeks in a stack. */
+const NEWER_THAN_IDLE_MAX = 20_000;
+
+/** No task was in work, and nothing was finished or wrong. The totals of tasks are in each later report too. */
+const IS_IDLE = sql<boolean>`(
+  on_time_reviews = 0 and help_promises_fulfilled = 0
+  and not jsonb_path_exists(issues, '$[*] ? (!(@.category starts with "tasks_"))')
+  and (issues @> '[{"category": "tasks_working", "count": 0}]' or (issues = '[]' and agents_reporting <= 1))
+)`;
 
 /** Older reports are deleted. */
 export function keptSince(nowMs: number): Date {
@@ -67,8 +76,9 @@ export class ReportStore {
     return rows.map((row) => ({ stored: fromRow(row), epoch: Number(row.epoch) }));
   }
 
-  /** Deletes the oldest reports before this time, at most this many. Returns their number. */
-  async deleteOlderThan(before: Date, rowsMax: number): Promise<number> {
+  /** Deletes the oldest reports before this time and old idle ones, at most this many. Returns their number. */
+  async deleteOlderThan(before: Date, rowsMax: number, newerMax = NEWER_THAN_IDLE_MAX): Promise<number> {
+    const idleBefore = sql`(select recorded_at from bar_reports order by recorded_at desc offset ${newerMax - 1} limit 1)`;
     const { numDeletedRows } = await this.#db
       // Selected once. As a part of the condition, PostgreSQL could select again for each row and delete
       // more.
@@ -78,7 +88,8 @@ export class ReportStore {
           db
             .selectFrom('bar_reports')
             .select('window_id')
-            .where('recorded_at', '<', before)
+            .where('recorded_at', '<', sql<Date>`greatest(${before}, ${idleBefore})`)
+            .where((eb) => eb.or([eb('recorded_at', '<', before), IS_IDLE]))
             .orderBy('recorded_at')
             .limit(rowsMax)
             // Another replica that deletes at the same time takes other rows.

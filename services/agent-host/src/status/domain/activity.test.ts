@@ -43,5 +43,14 @@ test('a claim has the files and the time without activity, until the work is com
     progress: 0.25,
     metadata: { quiet_seconds: 301, repository: 'key', files: files.paths.slice(0, 200), files_omitted: 1 },
   });
-  expect(claim(undefined, { ...activity, state: 'completed' })).not.toHaveProperty('metadata');
+  expect(claim(undefined, { ...activity, state: 'completed', isNewResult: true })).not.toHaveProperty(
+    'metadata',
+  );
 });
+
+test.each([{ state: 'completed' }, { state: 'reviewing', progress: 1 }] as const)(
+  '%o without a new result does not count as finished work',
+  (activity) => {
+    expect(claim(undefined, activity).metadata).toEqual({ uncounted: true });
+  },
+);

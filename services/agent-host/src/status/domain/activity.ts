@@ -9,7 +9,9 @@ export interface FilesInWork {
 
 /** What the host does at this moment. The StatusClaims report it. */
 export interface Activity {
-  readonly state: 'idle' | 'planning' | 'executing' | 'reviewing' | 'blocked' | 'completed';
+  readonly state: 'idle' | 'planning' | 'executing' | 'reviewing' | 'blocked' | 'completed' | 'failed';
+  /** The host has delivered a round of a task, and no StatusClaim has said so yet. Only such a claim counts as finished work. */
+  readonly isNewResult?: boolean;
   /** Only an agent that gets one task after another names its task. */
   readonly taskId?: string;
   /** The notes name, for example, the tool that the coding agent uses. */
@@ -38,6 +40,7 @@ export interface BeatPromise {
 type Claim = Omit<backbeat.StatusClaim, 'type' | 'agent_id' | 'beat_index' | 'hlc'>;
 
 const NOTES_CHARACTERS_MAX = 200;
+const UNCOUNTED = { uncounted: true } as const;
 const MINUTE_MS = 60_000;
 
 /** The due beat stays fixed. It is computed again only when beats get another meaning: at a new tempo, and when the pulse begins again at 0. */
@@ -69,10 +72,14 @@ export function claimOf(
     task_id: activity.taskId ?? taskId,
     ...(notes && { notes: notes.slice(0, NOTES_CHARACTERS_MAX) }),
   };
-  if (state === 'completed') return { ...common, progress: 1, beats_left: 0 };
+  if (state === 'failed') return common;
+  if (state === 'completed')
+    return { ...common, progress: 1, beats_left: 0, ...(!activity.isNewResult && { metadata: UNCOUNTED }) };
   const beatsLeft = promise && Math.max(0, promise.dueBeat - promise.beat.index);
   const quietMs = activity.quietMs?.();
   const metadata = {
+    // A reviewer can finish its to-do list long before its review.
+    ...(state === 'reviewing' && progress === 1 && UNCOUNTED),
     ...(promise && { due_beat: promise.dueBeat }),
     ...(quietMs !== undefined && { quiet_seconds: Math.floor(quietMs / 1_000) }),
     ...(files && { repository: files.repository, ...claimedWork.fitFiles(files.paths) }),
