@@ -13,6 +13,7 @@ const names = [
   'raft_secret',
   'call_secret',
   'secret_key',
+  'metrics_token',
   'gitea_token',
   'gitea_dev_token',
 ];
