@@ -7,7 +7,8 @@ export function prometheusJob({ gateway, token }: MetricsAccess): string {
   if (url === null || !['http:', 'https:'].includes(url.protocol))
     throw new Error(`${gateway} is no address such as https://whoosh.example.com`);
   const path = `${url.pathname.replace(/\/+$/, '')}/metrics`;
-  const authorization = { credentials: token };
+  // In the service discovery of Prometheus 2.42, the type has no default.
+  const authorization = { type: 'Bearer', credentials: token };
   const job = {
     job_name: 'whoosh',
     // The rates in the dashboards need several samples per minute.
