@@ -65,7 +65,7 @@ test-servers: export TESTS = test/real-servers
 test-servers: ## Each kind of server and some system libraries from conda-forge, in the sandbox and without (VERSIONS=all for each release line)
 	$(DEVKIT)/check.ts agents
 
-test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
+test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST; needs prometheus (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
 	$(NODE) test/swarm/run.ts
 
 test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (needs Debian's chromium-headless-shell or chromium, or CHROMIUM_BIN=)

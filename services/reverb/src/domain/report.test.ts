@@ -85,10 +85,25 @@ test("an agent that has ended is not silent, and WHOOSH's own operations are no 
   const stream = new WrittenStream()
     .claim('whoosh', 0, { state: 'completed', task_id: 'scan:1' })
     .claim('finished', 0, { state: 'completed' })
+    .claim('install', 0, { state: 'completed', metadata: { uncounted: true } })
     .claim('failed', 0, { state: 'failed' })
     .claim('lost', 0, { state: 'executing' })
     .close(0, 3)
     .close(4, 7);
   const [first, second] = reportsOf(stream);
   expect([first?.on_time_reviews, issuesOf(second)]).toEqual([1, { silent_agents: 1 }]);
+});
+
+test('a report about 10,000 late and quiet agents has less than 4 KiB', () => {
+  const working = Array.from({ length: taskSummary.WORKING_NAMED_MAX }, (_, at) => task(at));
+  const stream = new WrittenStream().claim('whoosh', 1, summary({ counts: { working: 10_000 }, working }));
+  const metadata = { due_beat: 0, quiet_seconds: 600 };
+  for (let at = 0; at < 10_000; at += 1)
+    stream.claim(`agent-${at}`, 1, { state: 'executing', task_id: idOf(at), metadata });
+  const [report] = reportsOf(stream.close(0, 3));
+  expect(issuesOf(backbeat.BarReport.parse(report))).toMatchObject({
+    late_agents: 10_000,
+    quiet_agents: 10_000,
+  });
+  expect(JSON.stringify(report).length).toBeLessThan(4_096);
 });
