@@ -1,5 +1,6 @@
 /** Reads the objects of the Docker API. Objects without our labels are not ours. */
 import * as z from 'zod';
+import { type SwarmNode } from './domain/placement.ts';
 import { type SwarmService, type SwarmTask } from './domain/swarm-agents.ts';
 
 /** The name of the service. Tasks have no other trace of it once it is removed. */
@@ -29,7 +30,7 @@ const Task = z.object({
     Err: z.string().optional(),
     ContainerStatus: z.object({ ExitCode: z.number().optional() }).optional(),
   }),
-  Spec: z.object({ ContainerSpec: z.object({ Labels }) }),
+  Spec: z.object({ ContainerSpec: z.object({ Labels, Image: z.string().optional() }) }),
 });
 
 /** Undefined when the service is not an agent. */
@@ -53,6 +54,7 @@ export function toTask(value: unknown): SwarmTask | undefined {
     exitCode: task.Status.ContainerStatus?.ExitCode,
     createdAt: task.CreatedAt,
     nodeId: task.NodeID,
+    image: task.Spec.ContainerSpec.Image,
   };
 }
 
@@ -68,7 +70,6 @@ const Node = z
     availability,
     state,
   }));
-export type SwarmNode = z.infer<typeof Node>;
 
 export function toNode(value: unknown): SwarmNode | undefined {
   return Node.safeParse(value).data;

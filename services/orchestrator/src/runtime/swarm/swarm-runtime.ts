@@ -10,11 +10,12 @@ import { type DockerProblem, isEngineProblem } from '../../docker/domain/docker-
 import { type Observed } from '../domain/observed.ts';
 import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { isFromRegistry } from './domain/image-registry.ts';
+import { agentConstraints, type MissingImage, missingImages, type SwarmNode } from './domain/placement.ts';
 import { hasStoppingTask, type SwarmAgent, swarmAgents, type SwarmState } from './domain/swarm-agents.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { AgentSecrets } from './agent-secrets.ts';
 import { type AgentResources, agentService, REPOSITORY_IMAGE, serviceNameOf } from './agent-service.ts';
-import { SERVICE_LABEL, type SwarmNode, toNode, toService, toTask } from './swarm-objects.ts';
+import { SERVICE_LABEL, toNode, toService, toTask } from './swarm-objects.ts';
 
 export interface RegistryLogin {
   readonly serveraddress: string;
@@ -28,7 +29,7 @@ export interface SwarmRuntimeOptions {
   readonly installation: string;
   /** The network of agents, with or without the name of its stack. */
   readonly network: string;
-  /** Undefined: agents run on workers where the swarm has any, otherwise on managers. */
+  /** Undefined: agents run on workers where one can run them, otherwise on managers. */
   readonly constraints?: readonly string[] | undefined;
   readonly resources: AgentResources;
   readonly registry?: RegistryLogin | undefined;
@@ -59,6 +60,7 @@ export class SwarmRuntime implements AgentRuntime {
   readonly #labels: LabelFilter;
   readonly #secrets: AgentSecrets;
   #cleanedAtMs = -CLEAN_INTERVAL_MS;
+  #missingImages: readonly MissingImage[] = [];
 
   constructor(options: SwarmRuntimeOptions) {
     this.#options = options;
@@ -83,7 +85,8 @@ export class SwarmRuntime implements AgentRuntime {
     const name = serviceNameOf(spec);
     const labels = { ...spec.labels, ...this.#labels, [SERVICE_LABEL]: name };
     const networkId = await findNetwork(docker, network);
-    const constraints = await this.#constraints();
+    const constraints =
+      this.#options.constraints ?? agentConstraints(await this.#nodes(), this.#missingImages, spec.image);
     const values = { agent_token: spec.joinToken, agent_key: spec.key?.privateKey };
     try {
       const secrets = await this.#secrets.store(name, values, labels);
@@ -167,7 +170,9 @@ export class SwarmRuntime implements AgentRuntime {
   async #agents(): Promise<SwarmAgent[]> {
     const { metrics } = this.#options;
     try {
-      const agents = swarmAgents(await this.#read(this.#labels));
+      const state = await this.#read(this.#labels);
+      this.#noteMissingImages(state);
+      const agents = swarmAgents(state);
       metrics.set(countProblems(agents));
       return agents;
     } catch (cause) {
@@ -223,15 +228,14 @@ export class SwarmRuntime implements AgentRuntime {
     return undefined;
   }
 
-  /** Agents stay away from managers, which need their time for the swarm. */
-  async #constraints(): Promise<readonly string[]> {
-    const { constraints } = this.#options;
-    if (constraints !== undefined) return constraints;
-    const nodes = await this.#nodes();
-    const hasWorker = nodes.some(
-      ({ role, state, availability }) => role === 'worker' && state === 'ready' && availability === 'active',
-    );
-    return hasWorker ? ['node.role==worker'] : [];
+  #noteMissingImages({ tasks, now }: SwarmState): void {
+    const before = new Set(this.#missingImages);
+    this.#missingImages = missingImages(this.#missingImages, tasks, now);
+    for (const { nodeId: node, image } of this.#missingImages.filter((each) => !before.has(each)))
+      this.#options.log.warn(
+        { node, image },
+        'node lacks the image of an agent, load it there or set REGISTRY',
+      );
   }
 
   async #withReason({ problem, isRemoved, ...agent }: SwarmAgent): Promise<Observed> {

@@ -23,6 +23,7 @@ export interface SwarmTask {
   readonly exitCode: number | undefined;
   readonly createdAt: Instant;
   readonly nodeId: string | undefined;
+  readonly image?: string | undefined;
 }
 
 export interface SwarmAgent extends Observed {
