@@ -66,7 +66,8 @@ ENV ADMIN_PORT=${ADMIN_PORT}
 WORKDIR /app/${PROGRAM}
 ENTRYPOINT ["node", "src/main.ts"]
 # Swarm makes the first check after one interval. Before it succeeds, other containers cannot find the service by its name.
-HEALTHCHECK --interval=5s --timeout=10s --start-period=120s --retries=6 CMD /app/deploy/healthy.sh $ADMIN_PORT
+# healthy.sh limits each request itself, and explains why a check can last so long.
+HEALTHCHECK --interval=5s --timeout=250s --start-period=120s --retries=6 CMD exec /app/deploy/healthy.sh --watch $ADMIN_PORT
 
 FROM app AS job
 ARG PROGRAM
@@ -107,7 +108,7 @@ USER node
 ENV ADMIN_PORT=8080 BACKBEAT_ADMIN_PORT=8080 WHOOSH_ADMIN_PORT=8080 WHOOSH_WORK_DIR=/work PATH=$PATH:/opt/whoosh/bin
 WORKDIR /work
 ENTRYPOINT ["/app/deploy/agent.sh"]
-HEALTHCHECK --interval=5s --timeout=10s --start-period=120s --retries=6 CMD /app/deploy/healthy.sh $ADMIN_PORT
+HEALTHCHECK --interval=5s --timeout=250s --start-period=120s --retries=6 CMD exec /app/deploy/healthy.sh --watch $ADMIN_PORT
 
 FROM with-git AS sample
 USER node

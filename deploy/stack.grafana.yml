@@ -24,6 +24,7 @@ services:
       - { source: grafana_insights, target: /etc/grafana/dashboards/insights.json }
       - { source: grafana_services, target: /etc/grafana/dashboards/services.json }
     deploy:
+      placement: { constraints: ['${STACK_PLACEMENT:-node.platform.os==linux}'] }
       restart_policy: { condition: any, delay: 2s }
       update_config: { order: stop-first, failure_action: rollback, monitor: 20s }
       resources: { limits: { cpus: '1', memory: 512M } }

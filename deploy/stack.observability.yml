@@ -22,6 +22,7 @@ services:
     volumes: [prometheus:/prometheus]
     deploy: &deploy
       endpoint_mode: dnsrr
+      placement: { constraints: ['${STACK_PLACEMENT:-node.platform.os==linux}'] }
       restart_policy: { condition: any, delay: 2s }
       update_config: { order: stop-first, failure_action: rollback, monitor: 20s }
       resources: { limits: { cpus: '1', memory: 512M } }

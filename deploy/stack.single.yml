@@ -1,4 +1,5 @@
-# WHOOSH on one machine with Docker in swarm mode. `make stack-deploy` deploys it, and docs/DEPLOY.md explains each step.
+# WHOOSH on one machine with Docker in swarm mode, and agents on any number of workers.
+# `make stack-deploy` deploys it, and docs/DEPLOY.md explains each step.
 # By hand: docker stack deploy --resolve-image never -c deploy/stack.single.yml -c deploy/stack.settings.yml whoosh
 # with VERSION, WHOOSH_AGENT_IMAGE and your settings exported, and the files in deploy/secrets, which `make stack-secrets` writes.
 version: '3.8'
@@ -12,6 +13,8 @@ x-service: &service
   deploy:
     &deploy # Each container has its own address. Virtual addresses need IPVS in the kernel, and each service uses one.
     endpoint_mode: dnsrr
+    # This manager has the volumes, the images and the port. `make stack-deploy` names it by its id.
+    placement: &placement { constraints: ['${STACK_PLACEMENT:-node.role==manager}'] }
     restart_policy: { condition: any, delay: 2s }
     update_config: &update { order: start-first, failure_action: rollback, monitor: 20s }
     rollback_config: { order: start-first }
@@ -29,6 +32,8 @@ x-nats: &nats
 
 x-common: &common
   <<: *nats
+  # Frequent pings cost processor time, and there is no other server to move to.
+  NATS_PING_INTERVAL: 5s
   WHOOSH_CALL_SECRET_FILE: /run/secrets/call_secret
   WHOOSH_SERVER_SHUTDOWN_TIMEOUT: 15s
   WHOOSH_OPENTELEMETRY_ENABLED: ${WHOOSH_OPENTELEMETRY_ENABLED:-false}
@@ -49,7 +54,11 @@ services:
     volumes: [nats:/data]
     healthcheck:
       # After a full disk, nats-server stores nothing until it is restarted.
-      test: [CMD, wget, -q, -O, /dev/null, 'http://127.0.0.1:8222/healthz']
+      # After a success, the next check waits first: healthy.sh gives the reason.
+      test: >-
+        rmdir /dev/shm/healthy 2>/dev/null && sleep 40;
+        wget -q -T 20 -O /dev/null http://127.0.0.1:8222/healthz && { mkdir /dev/shm/healthy || true; }
+      timeout: 70s
       interval: 3s
       retries: 10
       start_period: 60s
@@ -84,6 +93,7 @@ services:
     secrets: [{ source: nats_setup, target: nats_password }, database_password, database_first_password]
     deploy:
       endpoint_mode: dnsrr
+      placement: *placement
       restart_policy: { condition: on-failure, delay: 2s }
       # It starts again until the database and NATS answer.
       update_config: { failure_action: continue }
@@ -161,10 +171,6 @@ services:
       WHOOSH_DOCKER_NETWORK: ${STACK:-whoosh}_chorus_net
       WHOOSH_OPENTELEMETRY_ENABLED: 'false'
     volumes: ['${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock']
-    deploy:
-      <<: *deploy
-      # Only a manager can start services.
-      placement: { constraints: [node.role == manager] }
 
   orchestrator:
     <<: *service

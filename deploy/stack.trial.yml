@@ -71,7 +71,11 @@ services:
       - gitea:/var/lib/gitea
       - { type: tmpfs, target: /tmp }
     healthcheck:
-      test: [CMD, wget, -q, -O, /dev/null, 'http://127.0.0.1:3000/api/healthz']
+      # After a success, the next check waits first: healthy.sh gives the reason.
+      test: >-
+        rmdir /dev/shm/healthy 2>/dev/null && sleep 40;
+        wget -q -T 20 -O /dev/null http://127.0.0.1:3000/api/healthz && { mkdir /dev/shm/healthy || true; }
+      timeout: 70s
       interval: 3s
       retries: 10
       start_period: 120s

@@ -38,6 +38,8 @@ x-nats: &nats
 
 x-common: &common
   <<: *nats
+  # With the default, a service soon leaves a lost server.
+  NATS_PING_INTERVAL: ''
   WHOOSH_CALL_SECRET_FILE: /run/secrets/call_secret
   WHOOSH_SERVER_SHUTDOWN_TIMEOUT: 15s
   WHOOSH_OPENTELEMETRY_ENABLED: ${WHOOSH_OPENTELEMETRY_ENABLED:-false}

@@ -165,3 +165,15 @@ test.each(['deploy/stack.single.yml', 'deploy/stack.yml'])(
     expect(ignored).toEqual([]);
   },
 );
+
+test('with one data machine, no service can move to a machine that joins', () => {
+  const files = FILES.filter((name) => /\/stack\.\w+\.yml$/.test(name));
+  const free = files.flatMap((name) =>
+    Object.entries(read(name).services)
+      .filter(
+        ([, service]) => service.image && !/\$\{(?:STACK|GITEA)_PLACEMENT/.test(JSON.stringify(service)),
+      )
+      .map(([service]) => `${name}: ${service}`),
+  );
+  expect(free).toEqual([]);
+});

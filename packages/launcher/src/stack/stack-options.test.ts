@@ -69,3 +69,29 @@ test('on several machines, the sample stays on the machine that has its volume',
     stackOptions({}, images, { ...several, withSample }).variables['GITEA_PLACEMENT'];
   expect([placement(), placement('d')]).toEqual(['node.hostname==a', 'node.hostname==d']);
 });
+
+const self = { id: 'id-of-a', host: 'a' };
+const onOne = (...hosts: string[]) => ({ isReplicated: false, hosts });
+
+test.each([
+  ['alone', { count: 1, withData: [] }],
+  ['with a worker', { count: 2, withData: [] }],
+  ['with the label', { count: 2, withData: ['a'] }],
+  ['after workers have joined', { count: 9, withData: [], deployed: onOne('a', 'a') }],
+])('all services stay on the machine that deploys them: %s', (_, nodes) => {
+  const { files, variables } = stackOptions({}, images, { ...nodes, self });
+  expect(files[0]).toBe('deploy/stack.single.yml');
+  expect(variables).toMatchObject({
+    STACK_PLACEMENT: 'node.id==id-of-a',
+    GITEA_PLACEMENT: 'node.id==id-of-a',
+  });
+});
+
+test.each([
+  [{ withData: [], deployed: onOne('a', 'b') }, /uses volumes on b/],
+  [{ withData: ['b'], deployed: onOne('a') }, /Only b has the label/],
+  [{ withData: ['a', 'b', 'c'], deployed: onOne('a') }, /back up/],
+  [{ withData: ['a'], deployed: { isReplicated: true, hosts: ['a'] } }, /three or five/],
+])('no deployment separates a service from its volume: %j', (nodes, message) => {
+  expect(() => stackOptions({}, images, { count: 3, self, ...nodes })).toThrow(message);
+});

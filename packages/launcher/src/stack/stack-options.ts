@@ -1,6 +1,7 @@
 /** What `make stack-deploy` deploys, from its environment. */
 import { parseDurationMs } from '@whoosh/stdx';
 import { PORT_MAX, readSwitch } from '@whoosh/lifecycle/config';
+import { isOnlyDataMachine, type SwarmNodes } from './data-machines.ts';
 import { imageReference, type ImageOptions, IMAGES } from './images.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -17,32 +18,17 @@ export interface StackOptions {
   readonly hasSample: boolean;
 }
 
-export interface SwarmNodes {
-  readonly count: number;
-  /** The host names of the machines with the label `whoosh.data=true`. */
-  readonly withData: readonly string[];
-  /** The machine on which the sample Gitea server has run last. It has the volume. */
-  readonly withSample?: string | undefined;
-}
-
-/** A majority of them must run. More would only make each write slower. */
-const DATA_NODES = [3, 5];
 const RAFT_PORT = 7420;
 const STEP_TIMEOUT = '5m';
 const NAME_FORM = /^[a-z0-9][a-z0-9-]{0,30}$/;
 
-/** Chooses the stack file by the number of machines, and adds the sample Gitea server when the operator has named none and wants to try WHOOSH. */
+/** Chooses the stack file by the number of data machines, and adds the sample Gitea server when the operator has named none and wants to try WHOOSH. */
 export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes): StackOptions {
   const name = stackName(env);
   const stepTimeoutMs = parseDurationMs(env['STACK_STEP_TIMEOUT'] || STEP_TIMEOUT);
   if (stepTimeoutMs === undefined) throw new Error('STACK_STEP_TIMEOUT is a duration such as 90s or 10m');
-  const isSingle = nodes.count === 1;
-  if (!isSingle && !DATA_NODES.includes(nodes.withData.length)) {
-    throw new Error(
-      `NATS and pulse need three or five machines with the label whoosh.data=true, and there are ${nodes.withData.length}. ` +
-        'Run for each: docker node update --label-add whoosh.data=true NAME',
-    );
-  }
+  const isSingle = isOnlyDataMachine(nodes);
+  const here = isSingle && nodes.self !== undefined && `node.id==${nodes.self.id}`;
   const file = isSingle ? 'deploy/stack.single.yml' : 'deploy/stack.yml';
   const hasGitea = Boolean(env['WHOOSH_GITEA_BASE_URL']);
   const isTrial = !hasGitea && readSwitch(env, 'STACK_SAMPLE', true);
@@ -75,6 +61,7 @@ export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes):
       // Without an address of Gitea, the monitor refuses a token.
       WHOOSH_GITEA_TOKEN_FILE: hasGitea ? '/run/secrets/gitea_token' : '',
       ...(!isSingle && { GITEA_PLACEMENT: `node.hostname==${sampleNode}` }),
+      ...(here && { STACK_PLACEMENT: here, GITEA_PLACEMENT: here }),
       POSTGRES_REPLICAS: env['WHOOSH_DATABASE_HOST'] ? '0' : '1',
       // The engine's socket on this machine, if it has another place.
       ...(engine?.startsWith('unix://') && { DOCKER_SOCKET: engine.slice('unix://'.length) }),

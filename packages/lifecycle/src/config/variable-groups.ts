@@ -31,8 +31,8 @@ export const natsEnv = {
   WHOOSH_BACKBEAT_NATS_URL: url().optional(),
   BACKBEAT_NATS: url().optional(),
   /**
-   * A service leaves a NATS server that misses a few pings. Default: 100ms for beats, 1s for calls, and 10s for the single server of
-   * `whoosh up`.
+   * A service leaves a NATS server that misses a few pings. Default: 100ms for beats, 1s for calls, 10s for the single server of
+   * `whoosh up`, and 5s for that of a stack.
    */
   NATS_PING_INTERVAL: optionalDuration(10),
   /** The login of this service on NATS. */
