@@ -11,7 +11,7 @@ MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
-	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
+	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-grow bench-idle-stack test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
@@ -76,6 +76,12 @@ test-install: ## Install the tarball and the git address with npm as a user, ope
 
 test-machines: ## Deploy to three Docker Engines, and lose the primary of PostgreSQL and a machine (needs root)
 	$(NODE) test/machines/run.ts
+
+test-grow: pack ## Follow docs/GROW.md on two Docker Engines, and lose the worker during a task (needs root)
+	$(NODE) test/machines/grow.ts
+
+bench-idle-stack: pack ## The processor time of an idle stack with its Docker Engine (BESIDE=another checkout after `make pack`; needs root)
+	$(NODE) test/machines/idle.ts $(BESIDE) .
 
 test-upgrade: ## Update a stack from an older version to the last commit while it works (FROM=commit)
 	$(NODE) test/upgrade/run.ts

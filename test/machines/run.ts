@@ -4,14 +4,10 @@
  * nothing of them is left at the end. `DOCKER_HOST` names an engine that builds the images and accepts registries without TLS; otherwise
  * one starts for this. `REGISTRY_DATA` names a folder that keeps the images for the next run.
  */
-import { once } from 'node:events';
 import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream';
-import { dockerProgram, secretsDirectory, sourceVersion, startGitea } from '@whoosh/devkit';
-import { prepareSample } from '@whoosh/sample-gitea';
+import { dockerProgram, secretsDirectory, sourceVersion } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
 import { addRepository } from '../main-workflow/main-workflow.ts';
 import { engineProblems, NoEngine } from '../swarm/engine.ts';
@@ -21,11 +17,12 @@ import { DATABASE_HOST, startDatabases } from './database.ts';
 import { type ImageSettings, publishImages, startRegistry } from './images.ts';
 import { startLoadBalancer } from './load-balancer.ts';
 import { make } from './make.ts';
-import { addressOf, startNetwork } from './network.ts';
+import { startNetwork } from './network.ts';
 import { dataIsComplete } from './data-is-complete.ts';
 import { loseDatabase } from './lose-database.ts';
 import { loseMachine } from './lose-machine.ts';
 import { replaceMachine } from './replace-machine.ts';
+import { GITEA_URL, startSample } from './sample.ts';
 import { startSwarm, type SwarmMachine } from './swarm.ts';
 
 const print = (line: string) => console.log(`${new Date().toISOString()} ${line}`);
@@ -39,8 +36,6 @@ const STACK = 'whoosh-machines';
 const GATEWAY_PORT = 8080;
 const NATS_PORT = 4222;
 const CONNECT_TIMEOUT_MS = 180_000;
-const GITEA = { host: addressOf(1), port: 3000 };
-const GITEA_URL = `http://${GITEA.host}:${GITEA.port}`;
 
 /** The file `.env` of the operator. */
 const SETTINGS = {
@@ -76,7 +71,10 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   resources.defer(async () => await rm(join(secretsDirectory, 'deployed', `${STACK}.json`), { force: true }));
   const password = await secret('database_password');
   const databases = resources.use(await startDatabases(network, directory, password));
-  await startSample(resources);
+  await startSample(resources, {
+    operator: await secret('gitea_token'),
+    dev: await secret('gitea_dev_token'),
+  });
   const { machines } = resources.use(await startSwarm(network, directory, docker));
   const [first] = machines as [SwarmMachine];
   await make('stack-deploy', { ...SETTINGS, ...images }, first);
@@ -109,19 +107,6 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   await replaceMachine({ name: STACK, stack, machines, print });
   print('A new machine has replaced a lost one. It has all data.');
   return 0;
-}
-
-/** The machines reach it over their network. It accepts the tokens in `deploy/secrets`. */
-async function startSample(resources: AsyncDisposableStack): Promise<void> {
-  const gitea = resources.use(await startGitea({ settings: { server: { ROOT_URL: `${GITEA_URL}/` } } }));
-  const forwarder = createServer((client) => {
-    const server = connect(gitea.port, '127.0.0.1');
-    pipeline(client, server, client, () => undefined);
-  }).listen(GITEA.port, GITEA.host);
-  await once(forwarder, 'listening');
-  resources.defer(() => void forwarder.close());
-  const tokens = { operator: await secret('gitea_token'), dev: await secret('gitea_dev_token') };
-  await prepareSample({ ...gitea, password: gitea.admin.password, tokens, print });
 }
 
 async function secret(name: string): Promise<string> {

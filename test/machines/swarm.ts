@@ -1,4 +1,4 @@
-/** Three machines with a Docker Engine each, set up as docs/DEPLOY.md says. */
+/** Machines with a Docker Engine each. */
 import { access, glob, mkdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dockerCommand } from '@whoosh/devkit';
@@ -6,14 +6,14 @@ import { untilAnswers } from '../swarm/engine.ts';
 import { Machine } from './machine.ts';
 import { addressOf, type Network, NETWORK } from './network.ts';
 
-const MACHINES = [1, 2, 3];
+const DATA_MACHINES = 3;
 const CONTROL_GROUP = 'whoosh-machines';
 
 export class SwarmMachine extends Machine {
   readonly #program: string;
   readonly #data: string;
   /** The engine's socket, as this computer sees it. */
-  readonly #host: string;
+  readonly host: string;
 
   constructor(network: Network, directory: string, program: string, number: number) {
     const socket = `unix://${join(directory, 'docker.sock')}`;
@@ -33,12 +33,12 @@ export class SwarmMachine extends Machine {
     });
     this.#program = program;
     this.#data = data;
-    this.#host = socket;
+    this.host = socket;
   }
 
   override async start(): Promise<void> {
     await super.start();
-    await untilAnswers(this.#program, this.#host, () => this.output);
+    await untilAnswers(this.#program, this.host, () => this.output);
   }
 
   /** Joins the swarm of `manager`, as another manager. */
@@ -54,7 +54,7 @@ export class SwarmMachine extends Machine {
   }
 
   async docker(...args: readonly string[]): Promise<string> {
-    return await dockerCommand(this.#program, args, { env: { ...process.env, DOCKER_HOST: this.#host } });
+    return await dockerCommand(this.#program, args, { env: { ...process.env, DOCKER_HOST: this.host } });
   }
 }
 
@@ -62,24 +62,38 @@ export interface Swarm extends AsyncDisposable {
   readonly machines: readonly SwarmMachine[];
 }
 
+/** Three data machines, set up as docs/DEPLOY.md says. */
 export async function startSwarm(network: Network, directory: string, docker: string): Promise<Swarm> {
+  await using started = new AsyncDisposableStack();
+  const swarm = started.use(await startMachines(network, directory, docker, DATA_MACHINES));
+  const { machines } = swarm;
+  const [first, ...others] = machines as [SwarmMachine, ...SwarmMachine[]];
+  await first.docker('swarm', 'init', '--advertise-addr', first.address);
+  for (const other of others) await other.join(first);
+  for (const { name } of machines)
+    await first.docker('node', 'update', '--label-add', 'whoosh.data=true', name);
+  started.move();
+  return swarm;
+}
+
+export async function startMachines(
+  network: Network,
+  directory: string,
+  docker: string,
+  count: number,
+): Promise<Swarm> {
   await using started = new AsyncDisposableStack();
   // Docker removes the control groups of containers, but not those of a lost machine.
   started.defer(removeControlGroups);
   await raiseProcessorShare();
   const machines: SwarmMachine[] = [];
-  for (const number of MACHINES) {
+  for (let number = 1; number <= count; number += 1) {
     const folder = join(directory, `machine-${number}`);
     await mkdir(folder);
     const machine = started.use(new SwarmMachine(network, folder, docker, number));
     await machine.start();
     machines.push(machine);
   }
-  const [first, ...others] = machines as [SwarmMachine, ...SwarmMachine[]];
-  await first.docker('swarm', 'init', '--advertise-addr', first.address);
-  for (const other of others) await other.join(first);
-  for (const { name } of machines)
-    await first.docker('node', 'update', '--label-add', 'whoosh.data=true', name);
   const resources = started.move();
   return { machines, [Symbol.asyncDispose]: async () => await resources.disposeAsync() };
 }

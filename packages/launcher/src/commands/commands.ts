@@ -265,6 +265,12 @@ function addStackCommands(program: Command): void {
     async () => (await load()).build,
   );
   run(
+    stack
+      .command('adopt')
+      .description('give the stack the keys and settings of `whoosh up`, before its first deployment'),
+    async () => (await load()).adopt,
+  );
+  run(
     stack.command('secrets').description('write the secrets of the stack; existing ones stay'),
     async () => (await load()).secrets,
   );

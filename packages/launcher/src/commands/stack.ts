@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readPathOrContent, readSwitch, readTextFile } from '@whoosh/lifecycle/config';
+import { adoptInstallation } from '../adopt/adopt-installation.ts';
 import { flagOrVariable } from '../command-line.ts';
 import { createHome, findHome, loadSettings } from '../home/home.ts';
 import { repositoryRoot } from '../paths.ts';
@@ -79,6 +80,10 @@ export async function deploy(flags: Flags): Promise<void> {
   print(`${options.name} runs: http://localhost:${env['STACK_PORT'] || 8080}`);
   if (!flags.checkout)
     print(`\`whoosh stack token\` prints a token for it. Its secrets are in ${secretsDirectory}`);
+  if (isLocal && nodes.count > 1) {
+    const copy = `docker save ${options.variables['WHOOSH_AGENT_IMAGE']} | ssh WORKER docker load`;
+    print(`Without REGISTRY, a worker runs agents only after it has got their image: ${copy}`);
+  }
   if (options.hasSample) {
     const gitea = `http://${env['STACK_HOST'] || 'localhost'}:${env['GITEA_PORT'] || 3000}`;
     const folder = flagOrVariable(secretsDirectory, 'deploy/secrets');
@@ -129,6 +134,11 @@ async function buildAndPush(env: Env, docker: string, images: ImageOptions, push
 export async function secrets(flags: Flags): Promise<void> {
   const names = Object.keys(await writeSecrets(await environment(flags)));
   print(`${secretsDirectory}: ${names.join(', ')}`);
+}
+
+export async function adopt(): Promise<void> {
+  const given = await environment({});
+  await adoptInstallation({ home: await findHome({}), given, secrets: secretsDirectory, print });
 }
 
 export async function token(flags: Flags): Promise<void> {

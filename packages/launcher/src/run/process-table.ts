@@ -170,13 +170,13 @@ function pulse(index: number, settings: DevSettings, secrets: DevSecrets, { raft
 }
 
 /** The team's Gitea cannot reach the loopback address of this machine. Without a webhook, the monitor only polls. */
-function webhookUrl({ env, isForTeam }: DevSettings, gateway: string): Record<string, string> {
+export function webhookUrl({ env, isForTeam }: DevSettings, gateway: string): Record<string, string> {
   const base = isForTeam === true ? env['WHOOSH_PUBLIC_URL']?.replace(/\/+$/, '') : gateway;
   const path = env['WHOOSH_GITEA_WEBHOOK_PATH'] || '/webhooks/gitea';
   return base ? { WHOOSH_GITEA_WEBHOOK_URL: `${base}${path}` } : {};
 }
 
-function allowedOrigins({ env }: DevSettings, gateway: string): string {
+export function allowedOrigins({ env }: DevSettings, gateway: string): string {
   const addresses = [gateway, env['WHOOSH_PUBLIC_URL'] ?? ''];
   return addresses.flatMap((address) => URL.parse(address)?.origin ?? []).join(',');
 }

@@ -29,14 +29,18 @@ export interface ServeOptions {
 }
 
 /** `make run-dev` is for developers, who stop single services and watch an election. `make demo` shares its data, and so its pulses. */
-export function settingsOf({ isCheckout, isSample }: Home, isDemo = false): DevSettings {
+export function settingsOf(
+  { isCheckout, isSample }: Home,
+  isDemo = false,
+  env: DevSettings['env'] = process.env,
+): DevSettings {
   const isForTeam = !isCheckout && !isSample;
   const defaults = {
     pulses: isCheckout ? DEFAULTS.pulses : 1,
     isOneProcess: isDemo || !isCheckout,
     tempoBpm: isForTeam ? TEAM_TEMPO_BPM : DEFAULTS.tempoBpm,
   };
-  return { ...readDevSettings(process.env, defaults), isForTeam };
+  return { ...readDevSettings(env, defaults), isForTeam };
 }
 
 export async function serve({ settings, started, print, onReady, lastLine }: ServeOptions): Promise<void> {

@@ -70,7 +70,7 @@ async function chooseAgent(dialog: Dialog, env: Variables, before = ''): Promise
   return await dialog.text('Its command. Without ACP, write {prompt} or {prompt_file} where the task goes');
 }
 
-function programOf(agent: string): string {
+export function programOf(agent: string): string {
   return knownAgent(agent)?.start({ provider: 'openai', model: null }).command[0] ?? '';
 }
 
