@@ -1,5 +1,13 @@
-# WHOOSH on a laptop with Docker Compose, without a swarm. This file changes stack.single.yml: agents are processes in the container of
-# the orchestrator, and not isolated from each other. docs/DEPLOY.md has the command.
+# Prefer `whoosh compose up`: docs/COMPOSE.md. With this file, agents are processes in the container of the orchestrator. The code of a
+# repository can read the secrets of WHOOSH, reach its database and the internet, and shares one memory limit with the orchestrator.
+# WHOOSH_SANDBOX has no effect. Code from forks does not run, and upkeep only with WHOOSH_UPKEEP=unisolated. In a checkout:
+#
+#   export VERSION=dev WHOOSH_AGENT_IMAGE=none
+#   make docker stack-secrets
+#   docker compose -f deploy/stack.single.yml -f deploy/stack.settings.yml -f deploy/stack.trial.yml -f deploy/compose.yml up
+#
+# For your own Gitea, leave out stack.trial.yml, and add `--env-file .env`. Give each secret there its value and its file, such as
+# WHOOSH_GITEA_TOKEN=the-token and WHOOSH_GITEA_TOKEN_FILE=/run/secrets/gitea_token.
 version: '3.8'
 
 services:
@@ -29,6 +37,7 @@ services:
       ADMIN_PORT: '8094'
       WHOOSH_ADMIN_PORT: ''
       BACKBEAT_ADMIN_PORT: ''
+    deploy: { resources: { limits: { memory: '${WHOOSH_AGENT_MEMORY_MAX_MIB:-2048}M' } } }
     tmpfs: [/tmp]
     volumes: [agents:/work, orchestrator:/data]
 

@@ -193,6 +193,11 @@ export interface SandboxHealth {
   readonly egress?: string;
   /** The operator's paths and ports. */
   readonly added?: readonly string[];
+  /** With `whoosh compose`: how many containers agents have. The limits are those of one. */
+  readonly containers?: number;
+  readonly has_landlock?: boolean;
+  /** Agents run in the container of the orchestrator, where no sandbox can start. */
+  readonly shares_container?: boolean;
 }
 
 const RepositoryRight = z.object({ id: z.string(), full_name: z.string(), may_write: z.boolean() });

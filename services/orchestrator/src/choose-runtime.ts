@@ -14,6 +14,7 @@ import { type DockerClient } from './docker/docker-client.ts';
 import { swarmSettings } from './docker/docker-env.ts';
 import { type DockerMetrics } from './docker/docker-metrics.ts';
 import { type AgentRuntime } from './runtime/agent-runtime.ts';
+import { ComposeRuntime } from './runtime/compose/compose-runtime.ts';
 import { ProcessRuntime } from './runtime/process/process-runtime.ts';
 import { SwarmRuntime } from './runtime/swarm/swarm-runtime.ts';
 
@@ -53,6 +54,8 @@ async function choose(env: Env, parts: RuntimeParts): Promise<Omit<ChosenRuntime
   const reason = `WHOOSH_AGENT_RUNTIME is ${choice}`;
   if (choice === 'none') return { runtime: undefined, reason };
   if (choice === 'process') return { runtime: await openProcesses(env, parts), reason };
+  if (choice === 'compose')
+    return { runtime: new ComposeRuntime(stateDirectory(env), environmentInContainers(env)), reason };
   if (!env.WHOOSH_DOCKER_ENABLED) {
     const runsProcesses = choice === 'auto' && isDevelopment(env);
     return {
@@ -99,6 +102,16 @@ function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime>
   });
 }
 
+function environmentInContainers(env: Env): Record<string, string> {
+  return agentContainerEnvironment(process.env, {
+    endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://whoosh:8080',
+    natsUrl: env.WHOOSH_AGENT_NATS_URL ?? 'nats://backbeat-nats:4222',
+    cluster: clusterName(env),
+    keys: env.BACKBEAT_KEYS,
+    proxy: env.WHOOSH_AGENT_PROXY,
+  });
+}
+
 function openSwarm(env: Env, { docker, installation, metrics, log }: RuntimeParts): SwarmRuntime {
   const settings = swarmSettings(env);
   const { WHOOSH_REPOSITORY_IMAGES: images } = env;
@@ -110,13 +123,7 @@ function openSwarm(env: Env, { docker, installation, metrics, log }: RuntimePart
     docker,
     installation,
     environment: {
-      ...agentContainerEnvironment(process.env, {
-        endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://whoosh:8080',
-        natsUrl: env.WHOOSH_AGENT_NATS_URL ?? 'nats://backbeat-nats:4222',
-        cluster: clusterName(env),
-        keys: env.BACKBEAT_KEYS,
-        proxy: env.WHOOSH_AGENT_PROXY,
-      }),
+      ...environmentInContainers(env),
       ...(images.length > 0 && { WHOOSH_REPOSITORY_IMAGES: images.join(',') }),
     },
     metrics,

@@ -71,8 +71,9 @@ export const Env = z.object({
   ...dockerEnv,
   /**
    * Where agents run: swarm, process, none or auto. auto means a Docker Swarm if a manager answers, otherwise process in development.
+   * `whoosh compose up` sets compose.
    */
-  WHOOSH_AGENT_RUNTIME: z.enum(['auto', 'swarm', 'process', 'none']).default('auto'),
+  WHOOSH_AGENT_RUNTIME: z.enum(['auto', 'swarm', 'process', 'none', 'compose']).default('auto'),
   /** The image of agents in a swarm. Default: whoosh-agent:<version> */
   WHOOSH_AGENT_IMAGE: z.string().min(1).optional(),
   /**
@@ -340,7 +341,7 @@ export function discoverySettings(env: Env): DiscoverySettings {
   return {
     method: env.WHOOSH_DOCKER_ENABLED ? env.DISCOVERY_METHOD : 'dns',
     service: env.WHOOSH_DISCOVERY_SERVICE,
-    ...(env.WHOOSH_AGENT_RUNTIME === 'process' &&
+    ...(['process', 'compose'].includes(env.WHOOSH_AGENT_RUNTIME) &&
       env.DISCOVERY_METHOD === 'auto' &&
       env.WHOOSH_DISCOVERY_SERVICE === DISCOVERY_SERVICE_DEFAULT && { skipsDns: true }),
     network: env.WHOOSH_DISCOVERY_NETWORK ?? env.WHOOSH_DOCKER_NETWORK,

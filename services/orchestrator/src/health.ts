@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { programProblem } from '@whoosh/agent-profiles/program';
 import { type Bus, type HealthReport } from '@whoosh/bus';
@@ -9,6 +10,7 @@ import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { type ChosenRuntime } from './choose-runtime.ts';
 import { type Env, stateDirectory, workDirectory } from './config.ts';
+import { ComposeRuntime } from './runtime/compose/compose-runtime.ts';
 
 export interface HealthOptions {
   readonly bus: Pick<Bus, 'isConnected'>;
@@ -24,11 +26,29 @@ export interface HealthOptions {
 
 /** What the report has when agents run on this machine. */
 export function localState(env: Env): Pick<HealthOptions, 'sandbox' | 'folders'> {
+  const egress = env.WHOOSH_AGENT_EGRESS ?? 'packages';
+  if (env.WHOOSH_AGENT_RUNTIME === 'compose') {
+    const limits = {
+      memory_mib_max: env.WHOOSH_AGENT_MEMORY_MAX_MIB,
+      processes_max: env.WHOOSH_AGENT_PROCESSES_MAX,
+    };
+    return {
+      sandbox: {
+        is_on: true,
+        ...limits,
+        egress,
+        ...(env.WHOOSH_DOCKER_SANDBOX === 'off' && { has_landlock: false }),
+      },
+    };
+  }
   const sandbox = {
     is_on: env.WHOOSH_SANDBOX === 'on',
     memory_mib_max: sandboxMemoryMib(env.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
     processes_max: env.WHOOSH_SANDBOX_PROCESSES_MAX,
-    egress: env.WHOOSH_AGENT_EGRESS ?? 'packages',
+    egress,
+    ...(['/.dockerenv', '/run/secrets/jwt_secret'].every((file) => existsSync(file)) && {
+      shares_container: true,
+    }),
     added: [...env.WHOOSH_SANDBOX_PATHS, ...env.WHOOSH_SANDBOX_PORTS.map((port) => `port ${port}`)],
   };
   return { sandbox, folders: [stateDirectory(env), workDirectory(env)] };
@@ -47,9 +67,12 @@ export function healthReporter({
 }: HealthOptions): () => Promise<HealthReport> {
   return async () => {
     const runtimeState = await stateOf(runtime);
-    // In a swarm, the image of the agents has the programs.
-    const programs = runtimeState === 'process' ? missingPrograms(profiles) : {};
-    const disk = runtimeState === 'process' ? await diskProblem(folders) : undefined;
+    const compose = runtime.runtime instanceof ComposeRuntime ? runtime.runtime : undefined;
+    const containers = compose && { containers: compose.containers.agent, has_landlock: compose.hasLandlock };
+    const runsHere = runtimeState === 'process' && compose === undefined;
+    // In containers, the image of the agents has the programs.
+    const programs = runsHere ? missingPrograms(profiles) : {};
+    const disk = runsHere ? await diskProblem(folders) : undefined;
     const { state, statistics } = await databaseHealth(db);
     const isConnected = bus.isConnected();
     const events = state === 'ok' ? await inbox.health() : undefined;
@@ -66,7 +89,7 @@ export function healthReporter({
         database: statistics,
         outbox_lag_seconds: relay.lagSeconds(),
         inbox: events,
-        ...(runtimeState === 'process' && { sandbox }),
+        ...(runtimeState === 'process' && { sandbox: sandbox && { ...containers, ...sandbox } }),
       },
     };
   };

@@ -72,6 +72,8 @@ await runService({
     const docker = new DockerClient(dockerAddress(env));
     const metrics = new DockerMetrics(registry);
     const runtime = await chooseRuntime(env, { docker, installation, metrics, log });
+    const isCompose = env.WHOOSH_AGENT_RUNTIME === 'compose';
+    const runsHere = runtime.runtime?.kind === 'process' && !isCompose;
     const { profiles, warnings: ofProfiles } = agentProfiles(env);
     const usage = usageSettings(env);
     for (const warning of [...ofProfiles, ...unusedPrices(usage.prices, profiles)]) warnings.add(warning);
@@ -86,11 +88,12 @@ await runService({
       runtime: runtime.runtime,
       runtimeReason: runtime.reason,
       isIsolated:
-        runtime.runtime?.kind === 'swarm' ? !env.WHOOSH_DOCKER_MOUNT_SOCKET : env.WHOOSH_SANDBOX === 'on',
-      workFolders:
-        runtime.runtime?.kind === 'process'
-          ? { directory: workDirectory(env), keptMs: env.WHOOSH_WORK_RETENTION }
-          : undefined,
+        runtime.runtime?.kind === 'swarm'
+          ? !env.WHOOSH_DOCKER_MOUNT_SOCKET
+          : isCompose || env.WHOOSH_SANDBOX === 'on',
+      workFolders: runsHere
+        ? { directory: workDirectory(env), keptMs: env.WHOOSH_WORK_RETENTION }
+        : undefined,
       poolSizes: env.WHOOSH_AGENT_POOL,
       kachingUrl: env.WHOOSH_KACHING_URL,
       docker,
@@ -102,7 +105,7 @@ await runService({
       jwtSecret,
       profiles,
       usage,
-      changeable: changeableSettings(env, context.isFixed, runtime.runtime?.kind === 'process'),
+      changeable: changeableSettings(env, context.isFixed, runsHere),
       instance,
       stopping,
       log,

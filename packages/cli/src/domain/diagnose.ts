@@ -2,6 +2,7 @@
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
 import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
+import { sandboxFinding } from './sandbox-finding.ts';
 import { setupProblemText } from './setup-problem.ts';
 import { agentName, count, limitText } from './words.ts';
 
@@ -136,7 +137,7 @@ function servicesFinding({ services, missing_services: missing }: gateway.Health
     state: 'problem',
     text: `no answer from ${missing.join(', ')}`,
     advice:
-      'Read their logs on the machine of WHOOSH: `whoosh logs NAME`, or `docker service logs`. When a process hangs, run `kill -9 PID`: it is started again. `whoosh ps` shows its pid. In a checkout, these are `make logs` and `make status`.',
+      'Read their logs on the machine of WHOOSH: `whoosh logs NAME`, `whoosh compose logs NAME`, or `docker service logs`. When a process hangs, run `kill -9 PID`: it is started again. `whoosh ps` shows its pid. In a checkout, these are `make logs` and `make status`.',
   };
 }
 
@@ -296,30 +297,10 @@ function runtimeFinding({ status, note }: gateway.ComponentHealth): Finding {
     check,
     state: 'problem',
     text: note ?? status,
-    advice: 'Set WHOOSH_AGENT_RUNTIME, or start Docker.',
+    advice: note?.includes('no container of the service')
+      ? 'Read `whoosh compose logs agent install`, and run `whoosh compose up`.'
+      : 'Set WHOOSH_AGENT_RUNTIME, or start Docker.',
   };
-}
-
-function sandboxFinding(sandbox: gateway.SandboxHealth | undefined): Finding[] {
-  if (sandbox === undefined) return [];
-  const check = 'sandbox';
-  const limits = `${sandbox.memory_mib_max} MiB of memory and ${sandbox.processes_max} processes, measured each second`;
-  const { egress = 'unknown', added = [] } = sandbox;
-  const more = added.join(', ') || 'what WHOOSH_SANDBOX_PATHS and WHOOSH_SANDBOX_PORTS add';
-  return [
-    sandbox.is_on
-      ? {
-          check,
-          state: 'ok',
-          text: `on: a task gets only its own files, programs, and ${more}. Its network is "${egress}" (WHOOSH_AGENT_EGRESS). Its sandbox ends above ${limits}. Processor time has no limit`,
-        }
-      : {
-          check,
-          state: 'warning',
-          text: 'off: the scripts of a task can read your files and tokens',
-          advice: 'Use `whoosh up --sandbox`, or set WHOOSH_SANDBOX=on.',
-        },
-  ];
 }
 
 function agentFinding(profiles: Observed['profiles']): Finding {

@@ -35,6 +35,7 @@ const UNUSED_FILES: Readonly<Record<string, string>> = {
 /** Each task starts these programs. A bundle of their own has only the code that they use. */
 const SEPARATE_BUNDLES = [
   ['services/agent-host/src/main.ts', 'services/agent-host/src/spare.ts'],
+  ['services/agent-host/src/supervisor/main.ts'],
   ['services/agent-sim/src/builtin-agent.ts'],
 ];
 /** Nothing but the use of a constant of these modules has an effect. */

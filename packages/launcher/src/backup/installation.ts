@@ -13,9 +13,11 @@ export interface Installation extends AsyncDisposable {
   readonly secretKey: string | undefined;
   /** The data folder of `make run-dev`, which can have the state of the sample Gitea server. */
   readonly dataDirectory?: string;
+  /** The folder with the secrets of containers. */
+  readonly secrets?: string;
   /** The version that a stack runs. It can be older than this source code. */
   readonly version?: string;
-  /** Only a stack can stop its services. */
+  /** Only services in containers can be stopped. */
   readonly stopServices?: () => Promise<StoppedServices>;
 }
 

@@ -20,23 +20,35 @@ import { stopServices } from './stop-services.ts';
 const NATS = { host: 'nats', port: 4222 };
 
 export async function openStackInstallation({ env, print }: LocalOptions): Promise<Installation> {
-  await using resources = new AsyncDisposableStack();
   const [docker, name] = [await dockerProgram(), stackName(env)];
-  // It runs during a restore.
-  const pulse = await containerOf(docker, `${name}_pulse`);
-  const postgres = await postgresOf(docker, name, env);
   const sizesFile = join(stateDirectory, `stopped-${name}.json`);
-  const tunnel = resources.use(await openTunnel(docker, pulse, NATS));
-  const login = { user: 'setup', password: await secret('nats_setup') };
-  const nats = await connectAsSetup(`nats://127.0.0.1:${tunnel.port}`, login);
-  resources.defer(() => nats.close());
-  const installation = {
-    postgres,
-    nats,
-    secretKey: await secret('secret_key'),
+  const findContainer = (service: string) => containerOf(docker, `${name}_${service}`);
+  return {
     version: await deployedVersion(docker, name),
     stopServices: async () => await stopServices({ docker, stack: name, sizesFile, print }),
+    ...(await openContainers({ docker, env, secrets: secretsDirectory, findContainer })),
   };
+}
+
+export interface ContainerOptions {
+  readonly docker: string;
+  readonly env: Env;
+  /** The folder with the secrets. */
+  readonly secrets: string;
+  readonly findContainer: (service: string) => Promise<string>;
+}
+
+export async function openContainers(options: ContainerOptions): Promise<Installation> {
+  await using resources = new AsyncDisposableStack();
+  const { docker, secrets, findContainer } = options;
+  // It runs during a restore.
+  const pulse = await findContainer('pulse');
+  const postgres = await postgresOf(options);
+  const tunnel = resources.use(await openTunnel(docker, pulse, NATS));
+  const login = { user: 'setup', password: await secret(secrets, 'nats_setup') };
+  const nats = await connectAsSetup(`nats://127.0.0.1:${tunnel.port}`, login);
+  resources.defer(() => nats.close());
+  const installation = { postgres, nats, secrets, secretKey: await secret(secrets, 'secret_key') };
   const owned = resources.move();
   return { ...installation, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
@@ -48,8 +60,13 @@ async function deployedVersion(docker: string, stack: string): Promise<string> {
   return image.replace(/@.*/, '').replace(/.*:/, '');
 }
 
-async function postgresOf(docker: string, name: string, env: Env): Promise<PostgresClient> {
-  const password = await secret('database_password');
+async function postgresOf({
+  docker,
+  env,
+  secrets,
+  findContainer,
+}: ContainerOptions): Promise<PostgresClient> {
+  const password = await secret(secrets, 'database_password');
   if (env['WHOOSH_DATABASE_HOST']) {
     const { sessionUrl } = databaseConfig(
       readEnv(envSchema(databaseEnv), {
@@ -60,7 +77,7 @@ async function postgresOf(docker: string, name: string, env: Env): Promise<Postg
     );
     return await localPostgresClient(sessionUrl.reveal(), { env });
   }
-  const container = await containerOf(docker, `${name}_postgres`);
+  const container = await findContainer('postgres');
   // The container has the programs of the right version. Docker passes these variables on, so no command line has the password.
   const variables = connectionVariables(`postgres://whoosh:${encodeURIComponent(password)}@127.0.0.1/whoosh`);
   const names = Object.keys(variables).flatMap((variable) => ['-e', variable]);
@@ -92,6 +109,6 @@ async function containerOf(docker: string, service: string): Promise<string> {
   throw new Error(`${service} does not run on this machine. It runs on: ${nodes.join(', ') || 'none'}`);
 }
 
-async function secret(name: string): Promise<string> {
-  return decodeValue(await readFile(join(secretsDirectory, name)));
+async function secret(folder: string, name: string): Promise<string> {
+  return decodeValue(await readFile(join(folder, name)));
 }

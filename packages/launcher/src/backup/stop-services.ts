@@ -7,7 +7,7 @@ import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
 
 const SCALE_TIMEOUT_MS = 300_000;
 /** They use the database or its events. */
-const STOPPED_SERVICES = ['gateway', 'monitor', 'composer', 'council', 'orchestrator', 'reverb'];
+export const STOPPED_SERVICES = ['gateway', 'monitor', 'composer', 'council', 'orchestrator', 'reverb'];
 
 /** The replicas of each service. */
 type Sizes = Readonly<Record<string, number>>;

@@ -24,6 +24,9 @@ Examples:
   whoosh prove
   whoosh prove 3f2a9c1 --markdown`;
 
+const composeOption = (): Option =>
+  new Option('--compose', 'use the WHOOSH of `whoosh compose up`').conflicts(['stack', 'sample']);
+
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 export function addLauncherCommands(program: Command): void {
@@ -36,6 +39,7 @@ export function addLauncherCommands(program: Command): void {
   addAccessCommands(program);
   addServiceCommands(program);
   addDataCommands(program);
+  addComposeCommands(program);
   addStackCommands(program);
 }
 
@@ -179,7 +183,12 @@ function addRunCommands(program: Command): void {
 
 function addAccessCommands(program: Command): void {
   const add = (name: string, text: string) =>
-    program.command(name).description(text).option('--sample', SAMPLE).option('--stack <name>', STACK);
+    program
+      .command(name)
+      .description(text)
+      .option('--sample', SAMPLE)
+      .option('--stack <name>', STACK)
+      .addOption(composeOption());
   run(
     add('subscribe', 'print the address of NATS, and a login that can only read beats and BarReports')
       .option('--new-password', 'change the password; the next start or deployment applies it')
@@ -202,7 +211,8 @@ function addDataCommands(program: Command): void {
     add('backup', 'save the data of a running or stopped WHOOSH in a new folder')
       .argument('[folder]', 'default: a folder in backups/ of the data folder')
       .option('--to <folder>', 'the same as the argument')
-      .option('--stack <name>', STACK),
+      .option('--stack <name>', STACK)
+      .addOption(composeOption()),
     async () => (await import('./backup.ts')).backup,
   );
   run(
@@ -211,7 +221,8 @@ function addDataCommands(program: Command): void {
       .option('--from <folder>', 'the same as the argument')
       .option('--force', 'delete the present data')
       .option('--trial', 'only check that the backup can be restored')
-      .option('--stack <name>', STACK),
+      .option('--stack <name>', STACK)
+      .addOption(composeOption()),
     async () => (await import('./restore.ts')).restore,
   );
   run(
@@ -227,6 +238,31 @@ function addDataCommands(program: Command): void {
       .argument('[version]', 'the number of a migration'),
     async () => (await import('./migrate.ts')).migrate,
   );
+}
+
+function addComposeCommands(program: Command): void {
+  const group = program
+    .command('compose')
+    .description('run WHOOSH in Docker Compose, with a container for each agent');
+  const add = (name: 'up' | 'config' | 'token' | 'ps' | 'logs' | 'down', text: string): Command => {
+    const command = group.command(name).description(text);
+    run(command, async () => (await import('./compose.ts'))[name]);
+    return command;
+  };
+  add('up', 'start or update it with the settings of settings.env, and wait until it runs').option(
+    '--build',
+    'build all images first; default: only missing ones',
+  );
+  add('config', 'only write the Compose file and the secrets, and print its path');
+  add('token', 'print a token for the page and the API')
+    .option('--user <name>', 'the name in the token', 'operator')
+    .option('--role <role>', 'admin, user or service; default: admin');
+  add('ps', 'list its containers');
+  add('logs', 'print what its containers have logged')
+    .argument('[service...]', 'such as monitor or agent; default: all')
+    .option('-f, --follow', 'keep printing new lines')
+    .option('-n, --tail <lines>', 'how many of the last lines of each container', '40');
+  add('down', 'stop and remove its containers').option('--volumes', 'also delete its data');
 }
 
 function addStackCommands(program: Command): void {

@@ -8,6 +8,7 @@ import { openInstallation } from '../backup/open-installation.ts';
 import { openBackup, restoreBackup } from '../backup/restore-backup.ts';
 import { startTrial } from '../backup/trial.ts';
 import { flagOrVariable } from '../command-line.ts';
+import { usesCompose } from '../compose/uses-compose.ts';
 import { createHome, findHome, type HomeOptions, loadSettings } from '../home/home.ts';
 import { stopSignals } from '../processes/stop-signals.ts';
 import { printOnStdout as print } from '../progress.ts';
@@ -18,6 +19,7 @@ interface Options extends HomeOptions {
   readonly force?: boolean;
   readonly trial?: boolean;
   readonly stack?: string;
+  readonly compose?: boolean;
 }
 
 export async function restore(flags: Options): Promise<void> {
@@ -39,7 +41,11 @@ export async function restore(flags: Options): Promise<void> {
   const manifest = await openBackup(options);
   if (!home.isCheckout) await createHome(home);
   await using trial = isTrial ? await startTrial(env) : undefined;
-  await using installation = await openInstallation({ env: trial?.env ?? env, mustBeStopped: true, print });
+  const isCompose = !isTrial && (await usesCompose(home, env, flags.compose));
+  await using installation = await openInstallation(
+    { env: trial?.env ?? env, mustBeStopped: true, print },
+    isCompose,
+  );
   await restoreBackup(installation, manifest, options);
   const content = await describeData(installation.postgres);
   print(`The data of ${manifest.created_at} ${isTrial ? 'can be restored' : 'is restored'}: ${content}.`);

@@ -92,7 +92,7 @@ export async function deploy(flags: Flags): Promise<void> {
 }
 
 /** These files are on this machine only. */
-async function fileContents(env: Env): Promise<Record<string, string>> {
+export async function fileContents(env: Env): Promise<Record<string, string>> {
   const { WHOOSH_AGENTS_FILE: agents, WHOOSH_ROLES_FILES: roles, WHOOSH_MODEL_PRICES: prices } = env;
   const caFile = env['WHOOSH_DATABASE_SSL_CA_FILE'];
   for (const warning of checkRoleFiles(roles ?? '').warnings) print(`  ! ${warning}`);
@@ -142,12 +142,17 @@ export async function adopt(): Promise<void> {
 }
 
 export async function token(flags: Flags): Promise<void> {
-  const env = await environment(flags);
+  await environment(flags);
   const file = join(secretsDirectory, 'jwt_secret');
   if (!existsSync(file)) throw new Error(`${file} does not exist. Deploy the stack from this machine first.`);
+  await printToken(file, flags);
+}
+
+/** @param file has the key that signs tokens */
+export async function printToken(file: string, flags: Pick<Flags, 'user' | 'role'>): Promise<void> {
   const program = join(repositoryRoot, 'services', 'gateway', 'src', 'mint-token.ts');
   const args = [program, `--user=${flags.user}`, `--role=${flags.role ?? 'admin'}`];
-  await runInherited(args, { ...env, WHOOSH_AUTH_JWT_SECRET: '', WHOOSH_AUTH_JWT_SECRET_FILE: file });
+  await runInherited(args, { ...process.env, WHOOSH_AUTH_JWT_SECRET: '', WHOOSH_AUTH_JWT_SECRET_FILE: file });
 }
 
 export async function remove(flags: Flags): Promise<void> {

@@ -17,7 +17,7 @@ import { readStackFile } from './stack-file.ts';
 import { secretsDirectory, writeSecrets } from './write-secrets.ts';
 
 /** The tokens of users are valid for a day by default. */
-const OVERLAP_MS = 24 * 60 * 60 * 1_000;
+export const OVERLAP_MS = 24 * 60 * 60 * 1_000;
 
 const STEP_MESSAGES = [
   'all services accept the new secrets',
@@ -25,7 +25,7 @@ const STEP_MESSAGES = [
   'no service accepts the old secrets',
 ];
 
-const OLD_SECRETS_REMINDER =
+export const OLD_SECRETS_REMINDER =
   '  ! Old secrets are still valid. Deploy again a day after their change to end them, or now with END_ROTATION=true.';
 
 export interface RollOutOptions extends DeployOptions {
@@ -68,7 +68,7 @@ export async function forgetDeployedSecrets(stack: string): Promise<void> {
   await rm(join(secretsDirectory, FIRST_DATABASE_PASSWORD), { force: true });
 }
 
-async function readDeployed(file: string): Promise<DeployedSecrets> {
+export async function readDeployed(file: string): Promise<DeployedSecrets> {
   try {
     return JSON.parse(await readFile(file, 'utf8')) as DeployedSecrets;
   } catch (cause) {

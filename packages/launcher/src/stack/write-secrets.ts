@@ -1,4 +1,5 @@
 /** Writes the files that become Docker secrets. */
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nkeys } from '@nats-io/nats-core';
@@ -61,13 +62,18 @@ async function writeSecret(
   directory: string,
 ): Promise<string> {
   const file = join(directory, name);
-  const given = variable === undefined ? undefined : await valueOf(env, variable);
+  const given = variable === undefined ? undefined : await valueOf(env, variable, `/run/secrets/${name}`);
   if (given !== undefined) await writePrivateFile(file, `${given}\n`);
   return (await openSecret(file, () => (bytes === undefined ? UNSET : generatedSecret(bytes)))).value;
 }
 
-async function valueOf(env: Env, name: string): Promise<string | undefined> {
+async function valueOf(env: Env, name: string, inContainer: string): Promise<string | undefined> {
   const [inline, path] = [env[name] || undefined, env[`${name}_FILE`] || undefined];
+  // With `deploy/compose.yml`, the same settings also tell the containers where this secret is.
+  if (path === inContainer && !existsSync(path)) return inline;
   if (inline !== undefined && path !== undefined) throw new Error(`${name} and ${name}_FILE are both set`);
-  return path === undefined ? inline : decodeValue(await readFile(path));
+  if (path === undefined) return inline;
+  return await readFile(path).then(decodeValue, (cause: unknown) => {
+    throw new Error(`${name}_FILE names ${path}, which cannot be read on this machine`, { cause });
+  });
 }

@@ -17,6 +17,9 @@ export async function agentName(address: string): Promise<string> {
 /** The orchestrator ends the name of a Docker service so when it only installs a default branch. No container can choose its name. */
 export const INSTALL_SUFFIX = '-install';
 
+/** Docker Compose names a container by its project, its service and a number. */
+const COMPOSE_INSTALL = /-install-\d+$/;
+
 export function isInstallService(name: string): boolean {
-  return name.startsWith('whoosh-agent-') && name.endsWith(INSTALL_SUFFIX);
+  return (name.startsWith('whoosh-agent-') && name.endsWith(INSTALL_SUFFIX)) || COMPOSE_INSTALL.test(name);
 }

@@ -1,4 +1,4 @@
-export { INSTALL_SUFFIX } from './agent-name.ts';
+export { INSTALL_SUFFIX, isInstallService } from './agent-name.ts';
 export { companyProxyOf } from './company-proxy.ts';
 export { EgressProxy } from './egress-proxy.ts';
 export { EgressMetrics } from './metrics.ts';

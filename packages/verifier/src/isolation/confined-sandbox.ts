@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
+import { deleteAbandonedSockets, SOCKET_NAME, SOCKET_PREFIX } from './abandoned-sockets.ts';
 import { isInside, type SandboxBackend, type OwnFiles } from './backend.ts';
 import { delegateOperations } from './files.ts';
 import { type Operations } from './inside/protocol.ts';
@@ -187,7 +188,8 @@ export class ConfinedSandbox implements Sandbox {
     await mkdir(temporaryFolder, FOLDER);
     // Bubblewrap creates mount points in these folders, so they must not contain the links of an earlier start.
     const folder = await create(`${temporaryFolder}/`);
-    const socket = join(await create(join(backend.socketFolder, 'whoosh-sandbox-')), 'socket');
+    await deleteAbandonedSockets(backend.socketFolder);
+    const socket = join(await create(join(backend.socketFolder, SOCKET_PREFIX)), SOCKET_NAME);
     const files = {
       ...this.#own,
       writable: this.#folders,

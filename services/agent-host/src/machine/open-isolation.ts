@@ -94,7 +94,7 @@ function onMachine(env: Readonly<StartEnv>, log: Log): SandboxBackend {
 
 async function inContainer(env: Readonly<StartEnv>, log: Log): Promise<SandboxBackend | undefined> {
   const { WHOOSH_DOCKER_SANDBOX: mode, WHOOSH_WORK_DIR: work } = env;
-  if (env.WHOOSH_AGENT_RUNTIME !== 'swarm' || mode === 'off') return undefined;
+  if (!['swarm', 'compose'].includes(env.WHOOSH_AGENT_RUNTIME ?? '') || mode === 'off') return undefined;
   const problem = await landlockProblem();
   if (problem === undefined) {
     await mkdir(work, { recursive: true, mode: 0o700 });

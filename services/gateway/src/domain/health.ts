@@ -148,6 +148,8 @@ function swarmStatus(replicas: readonly gateway.ReplicaHealth[]): gateway.Compon
   }
   if (problem !== undefined) return { status: 'unhealthy', note: problem };
   if (!isWorking(first)) return { status: 'unhealthy', note: first };
+  if (replicas.some(({ details }) => (details['sandbox'] as gateway.SandboxHealth | undefined)?.containers))
+    return { status: 'disabled', note: 'agents run in Docker Compose' };
   return {
     status: 'disabled',
     note: first === 'process' ? 'agents run as processes' : 'WHOOSH starts no agents',

@@ -119,6 +119,7 @@ export class Reconciler {
         silent,
         busy,
         agentsMax,
+        containers: runtime.containers,
         outage: relevantOutage(outages.observe(), beatMs(), clock.now()),
         now: clock.now(),
       })) {

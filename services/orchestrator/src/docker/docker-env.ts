@@ -37,7 +37,7 @@ export const dockerEnv = {
   WHOOSH_REGISTRY_ADDRESS: z.string().min(1).optional(),
   WHOOSH_REGISTRY_USERNAME: z.string().min(1).optional(),
   WHOOSH_REGISTRY_TOKEN: secret().optional(),
-  /** What one agent may use in a swarm, and what a node must have free for it. */
+  /** What one agent may use in a container, and what a node of a swarm must have free for it. In Compose, its default memory is 2048. */
   WHOOSH_AGENT_CPUS_MAX: number(1, { min: 0.01 }),
   WHOOSH_AGENT_MEMORY_MAX_MIB: integer(1_024, { min: 64 }),
   WHOOSH_AGENT_PROCESSES_MAX: integer(1_024, { min: 16 }),

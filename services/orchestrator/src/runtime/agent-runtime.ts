@@ -1,4 +1,5 @@
 import { type AgentKey } from '../credentials/agent-keys.ts';
+import { type ContainerCounts } from './domain/containers.ts';
 import { type Observed } from './domain/observed.ts';
 
 /** One agent to start. */
@@ -27,6 +28,8 @@ export interface AgentRuntime {
   readonly kind: 'process' | 'swarm';
   /** How often {@link list} should be read while agents start, in ms. */
   readonly startingPollMs: number;
+  /** As of the last {@link list}, when the runtime cannot add containers. */
+  readonly containers?: ContainerCounts;
   /** Why no agent can start here now. Undefined: agents can start. */
   unavailable(): Promise<string | undefined>;
   /** Requests one agent. Returns when the request is stored; {@link list} reports when the agent runs. */

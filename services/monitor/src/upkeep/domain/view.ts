@@ -6,7 +6,7 @@ import { type Pause, type Source, type Wait } from './source.ts';
 
 const WAITS: Readonly<Record<Wait, string>> = {
   isolation:
-    'Unattended work needs isolation. Start WHOOSH with `whoosh up --sandbox`, or allow it with WHOOSH_UPKEEP=unisolated.',
+    'Unattended work needs isolation. Start WHOOSH with `whoosh up --sandbox` or `whoosh compose up`, or allow it with WHOOSH_UPKEEP=unisolated.',
   untrusted_code:
     'A pull request from a fork or an outsider waits. Its code runs only in a sandbox: `whoosh up --sandbox`.',
   orchestrator: 'The orchestrator does not answer, or its version has no upkeep.',

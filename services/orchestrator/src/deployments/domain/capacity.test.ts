@@ -202,3 +202,22 @@ test('an install starts although tasks and setup runs hold all their places, and
     task: [{ type: 'begin' }],
   });
 });
+
+function begunIn(agent: number, deployments: readonly Deployment[]): string[] {
+  const limits = { agentsMax: new Map([[CLAUDE, 9]]), containers: { agent, install: 1 } };
+  return plan({ deployments, observed: [], ...limits, now: 10 })
+    .filter(({ steps }) => steps[0]?.type === 'begin')
+    .map(({ deploymentId }) => deploymentId);
+}
+
+test('when tasks have all containers, the next task waits, and an install still starts', () => {
+  const install = newDeployment({ ...wantedSeat, id: 'z', ownerKind: 'run', role: 'install' });
+  const tasks = [ofTeam('a', 't1', 'begun', 'seen_running'), ofTeam('b', 't2'), ofTeam('c', 't3')];
+  expect(begunIn(2, [...tasks, install])).toEqual(['b', 'z']);
+});
+
+test('a later council does not get the container that the last member of an earlier one needs', () => {
+  const first = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ofCouncil(id));
+  const later = newDeployment({ ...wantedSeat, id: 'g', ownerId: 'later' });
+  expect(begunIn(6, [...first, later])).toEqual(['a', 'b', 'c', 'd', 'e']);
+});

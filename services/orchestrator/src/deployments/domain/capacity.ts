@@ -1,3 +1,4 @@
+import { type ContainerCounts, containerService } from '../../runtime/domain/containers.ts';
 import { type Deployment, isUnderWay, wantsSlot } from './deployment.ts';
 
 /** Agents of one council that start at the same time: as many as a wave has. */
@@ -11,6 +12,7 @@ export interface CapacityLimits {
   readonly agentsMax: ReadonlyMap<string, number>;
   /** Ids of deployments whose agent may be starting or stopping now. */
   readonly busy: ReadonlySet<string>;
+  readonly containers?: ContainerCounts | undefined;
 }
 
 /**
@@ -29,13 +31,20 @@ export class Capacity {
   readonly #stopping = new Set<string>();
   /** The members of councils that run or stop. */
   readonly #members: Deployment[] = [];
+  readonly #containers: ContainerCounts | undefined;
+  /** By service. */
+  readonly #usedContainers = new Map<string, number>();
 
-  constructor(deployments: readonly Deployment[], { agentsMax, busy }: CapacityLimits) {
+  constructor(deployments: readonly Deployment[], { agentsMax, busy, containers }: CapacityLimits) {
     this.#agentsMax = agentsMax;
+    this.#containers = containers;
     for (const deployment of deployments) {
       const { id, ownerKind, ownerId, role, profileAgentId, status, turn } = deployment;
       if (ownerKind === 'team' && status === 'draining') this.#stopping.add(ownerId);
       const isRunning = status === 'draining' || isUnderWay({ status }) || busy.has(id);
+      // A busy task that waits mostly gets only a new position. Counting it would change the reasons of the others.
+      if (isRunning && (ownerKind !== 'team' || status !== 'wanted'))
+        add(this.#usedContainers, containerService(deployment));
       // A slot may be on its way to a busy member, and a failed one may have left its coding agent behind.
       const hasTurn = turn === 'working' || (busy.has(id) && (wantsSlot(deployment) || status === 'failed'));
       // The agents of a pool come in addition: without work, they use no model.
@@ -66,9 +75,19 @@ export class Capacity {
 
   /** Reserves a place for the agent. Returns the reason when it has to wait. */
   take(deployment: Deployment): string | undefined {
-    const { ownerKind, ownerId, status } = deployment;
     // An interrupted start has its place already.
-    if (status === 'creating') return undefined;
+    if (deployment.status === 'creating') return undefined;
+    const service = containerService(deployment);
+    if ((this.#usedContainers.get(service) ?? 0) >= (this.#containers?.[service] ?? Infinity))
+      return `no container of the service ${service} is free`;
+    const reason = this.#takeOfOwner(deployment);
+    // A waiting member keeps its container. Otherwise two councils could each get a part of what they need.
+    if (reason === undefined || deployment.ownerKind === 'council') add(this.#usedContainers, service);
+    return reason;
+  }
+
+  #takeOfOwner(deployment: Deployment): string | undefined {
+    const { ownerKind, ownerId } = deployment;
     if (ownerKind === 'pool') return this.#missingProfile(deployment);
     if (ownerKind === 'run') return this.#takeOfRuns(deployment);
     if (ownerKind === 'team') return this.#takeOfProfile(deployment);

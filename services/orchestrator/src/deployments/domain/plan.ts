@@ -12,6 +12,7 @@
  * P6  One pass converges: after the plan has been carried out, the next plan is empty.
  */
 import { type Instant } from '@whoosh/stdx';
+import { type ContainerCounts } from '../../runtime/domain/containers.ts';
 import { type Observed } from '../../runtime/domain/observed.ts';
 import { Capacity } from './capacity.ts';
 import { type Deployment, isBeginnable, isUnderWay, isWaiting, wantsSlot } from './deployment.ts';
@@ -46,6 +47,7 @@ export interface PlanInput {
   readonly busy?: ReadonlySet<string>;
   /** By id of the profile. */
   readonly agentsMax?: ReadonlyMap<string, number>;
+  readonly containers?: ContainerCounts | undefined;
   /** Undefined when agents can work, and could lately. */
   readonly outage?: Outage | undefined;
   readonly now: Instant;
@@ -57,13 +59,14 @@ export function plan({
   silent = new Set(),
   busy = new Set(),
   agentsMax = new Map(),
+  containers,
   outage,
   now,
 }: PlanInput): DeploymentSteps[] {
   const byDeployment = Map.groupBy(observed, ({ deploymentId }) => deploymentId);
   const known = new Set(deployments.map(({ id }) => id));
   const orphans = [...byDeployment].filter(([id]) => !known.has(id));
-  const capacity = new Capacity(deployments, { agentsMax, busy });
+  const capacity = new Capacity(deployments, { agentsMax, busy, containers });
   const queue = new Queue();
   // A busy deployment that waits may begin or stay in the queue, so the positions behind it are unknown.
   const isOrderKnown = !deployments.some(({ id, status }) => status === 'wanted' && busy.has(id));

@@ -131,7 +131,7 @@ function literal(text: string): string {
   return text.replaceAll('{{', '{{"{{"}}');
 }
 
-function containerCommand({ ownerKind, environment }: AgentSpec): 'agent-host' | 'agent-sim' {
+export function containerCommand({ ownerKind, environment }: AgentSpec): 'agent-host' | 'agent-sim' {
   const hasProfile = environment['WHOOSH_AGENT_PROFILE'] !== undefined;
   return ownerKind !== 'council' || hasProfile ? 'agent-host' : 'agent-sim';
 }
@@ -140,7 +140,10 @@ function workFolder({ isRepositoryImage }: AgentSpec): string {
   return isRepositoryImage ? REPOSITORY_IMAGE.work : '/work';
 }
 
-function containerEnvironment(spec: AgentSpec, options: AgentServiceOptions): Record<string, string> {
+export function containerEnvironment(
+  spec: AgentSpec,
+  options: Pick<AgentServiceOptions, 'environment' | 'mountsDockerSocket'>,
+): Record<string, string> {
   const { environment, agentId, key } = spec;
   return {
     ...options.environment,

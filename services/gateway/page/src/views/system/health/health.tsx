@@ -81,7 +81,11 @@ function Components({ health: { components, problems, sandbox } }: { health: Hea
           name="Sandbox"
           state="off"
           tone="wait"
-          note="The scripts of a task can read the files of the user who runs WHOOSH. Start it with --sandbox."
+          note={
+            sandbox.shares_container
+              ? 'The scripts of a task can read the secrets of WHOOSH. Start it with whoosh compose up.'
+              : 'The scripts of a task can read the files of the user who runs WHOOSH. Start it with --sandbox.'
+          }
         />
       )}
     </>

@@ -1,0 +1,132 @@
+/** `make test-compose`: follows docs/COMPOSE.md with the installed package. `DOCKER_HOST` names an engine that runs already. */
+import assert from 'node:assert/strict';
+import { connect } from '@nats-io/transport-node';
+import { isInstallService } from '@whoosh/lifecycle/egress';
+import { until } from '@whoosh/testkit';
+import { runWithResources } from '../swarm/run-with-resources.ts';
+import { BUG, commit, confinedScript, FILES, REPOSITORY, writeFiles } from './repository.ts';
+import { prepareSite, print, type Site } from './site.ts';
+
+const WAIT = { timeoutMs: 600_000, everyMs: 2_000 };
+
+const containers = ({ project }: Site, name = '') => `$(docker ps -aq --filter name=${project}-${name})`;
+
+async function untilComment({ gitea }: Site, issue: number, pattern: RegExp): Promise<string> {
+  const find = async () => (await gitea.comments(REPOSITORY, issue)).find(({ body }) => pattern.test(body));
+  return (await until(find, { ...WAIT, describe: `${pattern} on #${issue}` })).body;
+}
+
+async function start(site: Site): Promise<void> {
+  const { sh, url, project } = site;
+  print(await sh('whoosh compose up'));
+  await sh(`whoosh compose token | whoosh connect ${url}`);
+  assert.match(await sh('whoosh doctor'), /agents run in Docker Compose[^]*one of 6 containers/);
+  const rights = await sh(
+    `docker inspect -f '{{.HostConfig.Privileged}} {{range .Mounts}}{{.Source}} {{end}}' ${containers(site)}`,
+  );
+  assert.doesNotMatch(rights, /^true|\.sock/m);
+  await sh('cd compose; ! grep -Ff secrets/gitea_token -f secrets/jwt_secret compose.yml');
+  for (const service of ['agent', 'install']) {
+    const script = `dns.lookup("${service}", (_, ip) => dns.reverse(ip, (_, [name]) => console.log(name.split(".")[0])))`;
+    assert.equal(
+      isInstallService(await sh(`docker exec ${project}-egress-1 node -e '${script}'`)),
+      service === 'install',
+    );
+  }
+}
+
+async function subscribeAndScrape({ sh }: Site): Promise<void> {
+  const login = JSON.parse(await sh('whoosh subscribe --json')) as Record<
+    'url' | 'user' | 'password',
+    string
+  >;
+  await using nats = await connect({ servers: login.url, user: login.user, pass: login.password });
+  await nats.subscribe('backbeat.*.beat', { timeout: WAIT.timeoutMs })[Symbol.asyncIterator]().next();
+  const [, token, url = ''] = /credentials: (\S+)[^]*url: (\S+)/.exec(await sh('whoosh prometheus')) ?? [];
+  const targets = await (await fetch(url, { headers: { authorization: `Bearer ${token}` } })).text();
+  for (const service of ['gateway', 'orchestrator', 'egress']) assert(targets.includes(service), targets);
+  assert.doesNotMatch(targets, /docker-proxy/);
+}
+
+async function provePullRequest(site: Site): Promise<void> {
+  const { sh, gitea, registry } = site;
+  const hasLandlock = !(await sh('whoosh doctor')).includes('Landlock');
+  print(`Landlock: ${hasLandlock}`);
+  await commit(site, { ...FILES, 'confined.sh': await confinedScript(site, hasLandlock) });
+  await sh(`whoosh repos add ${REPOSITORY}`);
+  const issue = await until(() => gitea.open(REPOSITORY, BUG).catch(() => undefined), WAIT);
+  const status = await untilComment(site, issue.number, /is (?:ready|a draft, because)|failed/);
+  const [, number] = /Pull request #(\d+)\*\* is ready/.exec(status) ?? assert.fail(status);
+  const { body } = await gitea.send<{ body: string }>('GET', `/repos/${REPOSITORY}/pulls/${number}`);
+  assert.match(body, /Fails before and passes now.*an empty cart costs 0/);
+  assert.match(body, /Passed:.*`tests`.*`confined`/);
+  assert.deepEqual([...registry.paths], ['/through-the-proxy']);
+}
+
+async function leaveNothing(site: Site): Promise<void> {
+  const script = `for id in ${containers(site, 'agent')} ${containers(site, 'install')}; do
+    docker exec $id find /tmp /dev/shm /run/secrets /opt/whoosh/work -mindepth 1 -maxdepth 1; done`;
+  await until(async () => (await site.sh(script).catch(String)) === '', {
+    ...WAIT,
+    describe: 'empty containers',
+  });
+}
+
+async function restoreAfterLoss({ sh }: Site): Promise<void> {
+  print(await sh('whoosh backup saved'));
+  await assert.rejects(sh('whoosh restore saved'), /has data/);
+  await sh('whoosh compose down --volumes; whoosh compose up');
+  assert.doesNotMatch(await sh('whoosh repos'), /acme\/orders/);
+  print(await sh('whoosh restore saved'));
+  assert.match(await sh('whoosh status'), /1 of them in review/);
+}
+
+/** Changes the tag of the images, two secrets and three settings. The token of the old key stays valid. */
+async function update({ sh, project }: Site): Promise<void> {
+  await sh(`rm compose/secrets/database_password compose/secrets/jwt_secret
+    printf '%s\\n' VERSION=compose-test COMPOSE_AGENTS=1 WHOOSH_AGENT_MEMORY_MAX_MIB=1800 WHOOSH_DOCKER_SANDBOX=off >> settings.env
+    whoosh compose up --build`);
+  const agent = await sh(
+    `docker inspect -f '{{.Config.Image}} {{.HostConfig.Memory}}' $(docker ps -aqf name=${project}-agent)`,
+  );
+  assert.equal(agent, `whoosh-agent:compose-test ${1_800 * 2 ** 20}`);
+  assert.match(await sh('whoosh status'), /1 of them in review/);
+  assert.match(await sh('whoosh doctor'), /1800 MiB[^]*Landlock/);
+}
+
+async function confineForkWithoutLandlock(site: Site): Promise<void> {
+  const { gitea } = site;
+  await commit(site, { 'confined.sh': await confinedScript(site, false) });
+  await gitea.send('POST', `/repos/${REPOSITORY}/forks`, {});
+  await gitea.send('POST', '/repos/operator/orders/contents/theirs.txt', {
+    content: btoa('theirs\n'),
+    new_branch: 'theirs',
+  });
+  const pull = { title: 'From a fork', head: 'operator:theirs', base: 'main' };
+  const { number } = await gitea.send<{ number: number }>('POST', `/repos/${REPOSITORY}/pulls`, pull);
+  const body = `@whoosh fix this.\n\n${writeFiles({ 'fix.js': 'module.exports = 1;\n' })}`;
+  await gitea.send('POST', `/repos/${REPOSITORY}/issues/${number}/comments`, { body });
+  assert.match(await untilComment(site, number, /^\*\*(?:Suggestion|Not|The work)/), /Passed:.*`confined`/);
+}
+
+await runWithResources(async (resources) => {
+  const site = await prepareSite(resources);
+  resources.defer(async () => print(await site.sh('whoosh compose down --volumes')));
+  for (const step of [
+    start,
+    subscribeAndScrape,
+    provePullRequest,
+    leaveNothing,
+    restoreAfterLoss,
+    update,
+    confineForkWithoutLandlock,
+    leaveNothing,
+  ]) {
+    await step(site).catch(async (cause: unknown) => {
+      print(await site.sh('whoosh compose logs --tail 15').catch(String));
+      throw cause;
+    });
+    print(`passed: ${step.name}`);
+  }
+  return 0;
+});
