@@ -30,6 +30,14 @@ interface GlobalOptions {
   readonly json?: true;
 }
 
+/** The headings of the help. The commands of the launcher come before them. */
+const GROUPS = {
+  'Work:': 'task brief repos upkeep insights prove',
+  'Look and repair:': 'status doctor explain agents councils teams reports dead-letters',
+  'Sign in:': 'login logout connect disconnect token',
+  'Configure:': 'gitea sign-in settings receivers tempo llm complete',
+};
+
 const FOOTER = `
 An ISSUE is owner/name#7, #7, or the address of the issue or of its pull request. A repository can be its address too.
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 unavailable, 4 no permission, 5 not found.
@@ -94,6 +102,11 @@ export function createProgram(terminal: Terminal, addCommands?: (program: Comman
   program.commands
     .find((each) => each.name() === 'complete')
     ?.description('print the completion script of a shell');
+  for (const command of program.commands) {
+    const group = Object.entries(GROUPS).find(([, names]) => names.split(' ').includes(command.name()));
+    command.helpGroup(group?.[0] ?? 'Run WHOOSH:');
+  }
+  program.commandsGroup('Help:').helpCommand(true);
   return program;
 }
 

@@ -80,6 +80,7 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   create
     .argument('<title>')
     .option('--repo <owner/name>', 'the repository; not needed when there is only one');
+  create.addOption(create.createOption('--body <text>', 'the text').conflicts('bodyFile'));
   create.option('--body-file <file>', 'the text, `-` for standard input; otherwise your editor opens');
   create.option('-f, --follow', 'print what happens, until a person must act');
   if (leadsProject) create.addOption(untilOption('with --follow; the default is plan'));
@@ -183,6 +184,7 @@ function kindByLabel({ labels }: Task): Kind {
 
 interface NewOptions {
   readonly repo?: string;
+  readonly body?: string;
   readonly bodyFile?: string;
   readonly plan?: true;
   readonly follow?: true;
@@ -195,6 +197,7 @@ async function createIssue(
     kind,
     title,
     repo,
+    body: given,
     bodyFile,
     plan,
     follow,
@@ -204,7 +207,7 @@ async function createIssue(
   const { rest, terminal, isJson, print } = context;
   const repository = await findRepository(rest, repo);
   warnOfObstacle(terminal, repository);
-  const body = await readBody(terminal, bodyFile, TEMPLATES[kind]);
+  const body = given ?? (await readBody(terminal, bodyFile, TEMPLATES[kind]));
   // With the key, a repeated request creates no second issue.
   const path = `/api/v1/repositories/${repository.id}/issues`;
   const issue = await rest.send<{ number: number; url: string }>(

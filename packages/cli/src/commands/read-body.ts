@@ -21,7 +21,7 @@ export async function readBody(
   if (!terminal.isInputTerminal || terminal.width === undefined)
     throw new CliError(
       EXIT.usage,
-      'The text is missing. Use --body-file FILE, or --body-file - for standard input.',
+      'The text is missing. Use --body TEXT, --body-file FILE, or --body-file - for standard input.',
     );
   return await editText(terminal, template);
 }

@@ -7,13 +7,14 @@ import { type Context } from '../context.ts';
 import { diagnose, diagnoseLimited, type Readiness } from '../domain/diagnose.ts';
 import { diagnosisText } from '../domain/diagnosis-text.ts';
 import { fields } from '../domain/table.ts';
-import { attentionOf, countTasks, stagesOf } from '../domain/task-state.ts';
+import { attentionOf, countTasks, isInReview, stagesOf } from '../domain/task-state.ts';
 import { count, limitText } from '../domain/words.ts';
 import { findSession, isLimited, type LimitedSession } from '../rest/find-entity.ts';
 import { unfinishedTasks } from './unfinished-tasks.ts';
 import { type Run } from './command.ts';
 
 const SHOWN_MAX = 200;
+const REVIEWS_MAX = 20;
 const REPOSITORIES_MAX = 1_000;
 
 export function addStateCommands(program: Command, run: Run): void {
@@ -44,6 +45,7 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
   const plans = allTasks.filter(
     (task) => workRules(task).leadsProject && task.pull_request?.state === 'open',
   );
+  const reviews = allTasks.filter(isInReview).slice(0, REVIEWS_MAX);
   const briefs = stagesOf(allTasks);
   const attention = attentionOf(allTasks);
   const failing = Object.entries(readiness.failing ?? {}).map(([service, why]) => `${service}: ${why}`);
@@ -68,6 +70,10 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
         `${online.length} online, ${working.length} of them working${simulated === 0 ? '' : `, and ${simulated} simulated`}`,
       ],
       ['tasks', `${counts.open} open, ${counts.in_review} of them in review${notStarted}`],
+      ...reviews.map(({ pull_request: pull, title, url }): [string, string] => [
+        'review',
+        `${pull?.url ?? url} ${title}`,
+      ]),
       ...briefs.map(({ issue, text }): [string, string] => ['brief', `${issue}: ${text}`]),
       ...attention.map(({ issue, reason }): [string, string] => ['attention', `${issue}: ${reason}`]),
       ['plans', plans.map(({ pull_request: pull }) => `review ${pull?.url}`).join('; ')],

@@ -226,15 +226,15 @@ test.each([
   expect(found?.advice?.includes('new token')).toBe(isTokenRejected);
 });
 
-test('prints each finding with its advice below', () => {
+test('prints the gravest finding first, with its advice below', () => {
   const [first, second] = diagnose({ ...observed, repositories: [] }).filter(({ check }) =>
     /gate|repos/.test(check),
   );
   expect(diagnosisText([first!, second!])).toBe(
     [
-      'ok       gateway       version 1.2.3 answers at http://whoosh.example.com',
       'warning  repositories  none',
       '                       → Add one: `whoosh repos add OWNER/NAME`.',
+      'ok       gateway       version 1.2.3 answers at http://whoosh.example.com',
     ].join('\n'),
   );
 });

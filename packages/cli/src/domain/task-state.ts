@@ -125,7 +125,11 @@ export function countTasks(all: readonly Task[]): { open: number; in_review: num
   );
   return {
     open: open.length,
-    in_review: open.filter((task) => task.kind === 'work' && stateOfTask(task) === 'in_review').length,
+    in_review: open.filter(isInReview).length,
     not_started: all.filter(isRefused).length,
   };
+}
+
+export function isInReview(task: Task): boolean {
+  return task.kind === 'work' && stateOfTask(task) === 'in_review';
 }
