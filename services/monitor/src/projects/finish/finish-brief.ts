@@ -11,8 +11,9 @@ import { type BriefContext } from '../parts.ts';
 import { listRefusals } from '../progress/refusal-store.ts';
 import { addSteps } from '../steps/add-steps.ts';
 import { makeDue } from '../store.ts';
-import { builtText } from './domain/result-pull.ts';
+import { builtText, remarksText, resultBody } from './domain/result-pull.ts';
 import { followResult, type ResultDeps } from './follow-result.ts';
+import { readLastFindings } from './remark-store.ts';
 import { withOpenGaps } from './trial/domain/criteria.ts';
 import { decide, type EndFacts, type Verdict } from './trial/domain/decide.ts';
 import { basisOf, nextTrial, trialStep } from './trial/domain/trial.ts';
@@ -54,12 +55,16 @@ export async function finishBrief(
   if (branch?.state === 'open' && target.isMissing !== true) {
     const result = { criteria, open, tested_commit: tests.testedCommit };
     const starter = label?.state === 'granted' ? label.by : undefined;
+    const findings = await readLastFindings(
+      deps.db,
+      steps.steps.flatMap(({ task_id: id }) => id ?? []),
+    );
     const followed = await followResult(deps, context, {
       branch,
       commit: target.commit,
       verdict: verdict && lacksChange ? { ...verdict, isComplete: false } : verdict,
       result,
-      built: builtText(project.plan.summary, steps.steps),
+      built: resultBody(builtText(project.plan.summary, steps.steps), remarksText(steps.steps, findings)),
       starter,
     });
     if (followed === 'merged') {

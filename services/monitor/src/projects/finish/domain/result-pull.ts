@@ -1,5 +1,5 @@
 /** The pull request from the project branch into the base, and what it asks of a person. */
-import { type briefs } from '@whoosh/contracts';
+import { type briefs, type work } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { codeSpan, sanitizeLine, shortCommit, someOf } from '@whoosh/pull-request-text';
 import { spaceClosingPhrases } from '@whoosh/stdx';
@@ -11,6 +11,8 @@ import { idList } from '../trial/domain/verdict-text.ts';
 const TITLE_CHARACTERS_MAX = 150;
 const SUMMARY_CHARACTERS_MAX = 1_000;
 const NAME_CHARACTERS_MAX = 200;
+const REMARKS_MAX = 20;
+const REMARK_CHARACTERS_MAX = 300;
 
 /** It names the brief without a closing word, because a merge with open criteria must not close it. */
 export function resultHead(
@@ -44,6 +46,26 @@ export function builtText(summary: string | undefined, steps: readonly briefs.St
   );
   const about = summary === undefined ? '' : `: ${sanitizeLine(summary, SUMMARY_CHARACTERS_MAX)}`;
   return rows.length === 0 ? '' : `**What was built**${about}\n\n${rows.join('\n')}`;
+}
+
+/** WHOOSH has merged the steps, so no person has read these findings yet. */
+export function remarksText(
+  steps: readonly briefs.StepView[],
+  findings: ReadonlyMap<string, readonly work.Finding[]>,
+): string {
+  const remarks = steps.flatMap(({ status, task_id: id, pull_request: pull }) =>
+    status === 'merged' && pull !== null
+      ? (findings.get(id ?? '') ?? []).map((finding) => ({ ...finding, pull: `#${pull.number}` }))
+      : [],
+  );
+  if (remarks.length === 0) return '';
+  const rows = remarks.slice(0, REMARKS_MAX).map(({ pull, path, text }) => {
+    const place = path === null ? pull : `${pull}, ${codeSpan(path, NAME_CHARACTERS_MAX)}`;
+    return `- ${place}: ${sanitizeLine(text, REMARK_CHARACTERS_MAX)}`;
+  });
+  const rest = remarks.slice(REMARKS_MAX).map(({ pull }) => pull);
+  if (rest.length > 0) rows.push(`- ${rest.length} more in ${[...new Set(rest)].join(', ')}`);
+  return `**Remarks from the last review of each step.** A later change can have settled one.\n\n${rows.join('\n')}`;
 }
 
 export function resultBody(...parts: readonly string[]): string {
