@@ -21,6 +21,7 @@ import { type Evidence, isDone } from './evidence.ts';
 import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
+import { figures, screenshotList } from './screenshots.ts';
 import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
 import { setupOffer, setupText } from './setup-text.ts';
 
@@ -29,7 +30,6 @@ const TITLE_CHARACTERS_MAX = 200;
 const IN_PROGRESS = /^((wip:|\[wip\]:?)\s*)+/i;
 const LATER_SUMMARY_CHARACTERS_MAX = 400;
 const LATER_SUMMARIES_SHOWN_MAX = 3;
-const SCREENSHOTS_SHOWN_MAX = 2;
 
 export interface DescribedResult extends ResultText {
   readonly description?: string | undefined;
@@ -166,21 +166,7 @@ function screenshots(done: readonly DescribedResult[], { change }: Evidence): st
   if (result?.screenshots === undefined) return '';
   if (result.head === change) return screenshotList(result.screenshots);
   const title = `Screenshots of the earlier commit ${shortCommit(result.head ?? '')}`;
-  return foldedSection(title, paragraphs(...result.screenshots.map(picture)));
-}
-
-/** Empty without any. */
-export function screenshotList(all: readonly proof.Screenshot[]): string {
-  const [shown, rest] = [all.slice(0, SCREENSHOTS_SHOWN_MAX), all.slice(SCREENSHOTS_SHOWN_MAX)];
-  return paragraphs(
-    shown.length === 0 ? '' : 'Screenshots by the agent:',
-    ...shown.map(picture),
-    rest.length === 0 ? '' : foldedSection(`${rest.length} more`, paragraphs(...rest.map(picture))),
-  );
-}
-
-function picture({ name, id }: proof.Screenshot): string {
-  return `![${name.replaceAll(/[^\p{L}\p{N}.-]+/gu, ' ')}](/attachments/${id})`;
+  return foldedSection(title, paragraphs(...figures(result.screenshots)));
 }
 
 /** What the table has no room for. */

@@ -385,7 +385,7 @@ describe('title and text', () => {
     const screenshots = [{ name: 'a](http://other) @dev.png', id: '1'.repeat(36) }];
     const { body, comment } = show({ rounds: [{ screenshots }] });
     for (const text of [body, comment])
-      expect(text).toContain(`agent:\n\n![a http other dev.png](/attachments/${'1'.repeat(36)})`);
+      expect(text).toContain(`| ![a http other dev.png](/attachments/${'1'.repeat(36)})`);
     expect(comment).not.toContain('closes');
     expect(show({ rounds: [{ screenshots }, { head: B }] }).body).toContain(
       '<summary>Screenshots of the earlier commit aaaaaaaaaa',
