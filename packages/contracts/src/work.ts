@@ -12,6 +12,9 @@ import { text } from './text.ts';
 import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
 import { VerifiedSetup } from './verified-setup.ts';
+import { Consent, LinkedIssue } from './work-context.ts';
+
+export { Consent, LinkedIssue };
 
 export * from './verified-setup.ts';
 
@@ -240,6 +243,8 @@ export const TaskWork = z.object({
     .optional()
     .describe('The same comments as one text, when `comments` has not all of them completely'),
   attachments: z.array(Attachment).optional().describe('Of the issue and of these comments'),
+  linked: z.array(LinkedIssue).optional().describe('The issues and pull requests that these texts name'),
+  consents: z.array(Consent).optional().describe('For the repair of an update, which may weaken no test'),
   base_branch: z.string(),
   former_bases: z
     .array(GitObjectId)

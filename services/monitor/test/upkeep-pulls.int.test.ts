@@ -1,4 +1,4 @@
-import { upkeep, type work } from '@whoosh/contracts';
+import { upkeep, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
@@ -252,6 +252,11 @@ describe('the red update of a bot', () => {
       commit: running.heads[2]!.commit,
       notes: 'The notes.',
     });
+    await bot.comment(REPO, number + 1, '@whoosh allow b.snap');
+    await dev.comment(REPO, number + 1, 'Yes.\n\n@whoosh allow a.snap');
+    const consents = async () => (await running.on.bus.call(work.getWork, { id: told.task_id })).consents;
+    await until(async () => (await consents())?.[0]);
+    expect(await consents()).toEqual([{ by: 'dev', paths: ['a.snap'] }]);
     await dev.editIssue(REPO, number + 2, { state: 'closed' });
     await running.until(UPDATES, ({ last_run: last }) => last?.result === 'closed');
     await bot.editIssue(REPO, number, { state: 'closed' });

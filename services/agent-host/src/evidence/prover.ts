@@ -1,4 +1,4 @@
-import { type proof as proofs, type work } from '@whoosh/contracts';
+import { type proof as proofs, type upkeep, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   type CheckRun,
@@ -13,6 +13,7 @@ import {
 import { type Change, type Claim, kindOf } from '@whoosh/verifier/domain';
 import { proofPrompt } from '../prompts/proof.ts';
 import { type ExecutorAnswer } from '../results/answer.ts';
+import { consentNotices, type Unallowed } from '../results/consent.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { endOfWork, type Round } from '../round/round.ts';
@@ -53,9 +54,10 @@ export class Prover {
       const change = await this.#read(commits, after.head);
       const known =
         earlier?.head === head && earlier.proof?.verdict !== 'unknown' ? earlier.proof : undefined;
+      const failures = { ...this.#round.task.request?.upkeep, reproduction: this.#round.task.reproduction };
       const findings = known
         ? { ...known, notes: known.note === undefined ? [] : [known.note] }
-        : await this.#round.timer.measure('proof', () => this.#prove(commits, change, after));
+        : await this.#round.timer.measure('proof', () => this.#prove(commits, change, after, failures));
       this.#last = { after, change, findings };
     }
     const proof = await this.proofOf(head, task);
@@ -93,6 +95,37 @@ export class Prover {
     };
   }
 
+  /** Compares the head with a base that has the allowed files already. The proof itself goes on naming all weakened tests. */
+  async findUnallowed(task: work.TaskWork): Promise<Unallowed | undefined> {
+    const { repository } = this.#round.git;
+    const { head } = this.#prepared.branch;
+    const { consents = [] } = task;
+    let weakened: readonly string[] = (await this.proofOf(head, task)).weakened;
+    if (weakened.length === 0) return undefined;
+    let { base } = await this.#commits(head);
+    const changes = await repository.changes(base, head);
+    const allowed = changes.filter(({ path }) => consents.some(({ paths }) => paths.includes(path)));
+    if (allowed.length > 0)
+      base = await repository.line(['commit-tree', await repository.apply(base, allowed), '-p', base], {
+        input: 'With the allowed files',
+      });
+    const run = this.#roundChecks.present;
+    const change = await this.#read({ base, head }, run?.head);
+    if (allowed.length > 0) {
+      ({ weakened } = run ? await this.#prove({ base, head }, change, run, {}) : withoutRuns(change, ''));
+      this.notices.push(
+        ...consentNotices(
+          consents,
+          allowed.map(({ path }) => path),
+        ),
+      );
+    }
+    const tests = change.testFiles.filter(({ before }) => before !== undefined);
+    // Without a changed test, a setting has turned tests off.
+    const files = tests.length > 0 ? tests : changes.filter((each) => !allowed.includes(each));
+    return weakened.length === 0 ? undefined : { weakened, paths: files.map(({ path }) => path) };
+  }
+
   async #commits(head: string): Promise<Commits> {
     return { head, base: await this.#prepared.branch.origin(head) };
   }
@@ -106,8 +139,13 @@ export class Prover {
     return this.#roundChecks.plan !== this.#prepared.read.plan;
   }
 
-  async #prove(commits: Commits, change: Change, { head, results, needed }: CheckRun): Promise<Findings> {
-    const { task, git, log } = this.#round;
+  async #prove(
+    commits: Commits,
+    change: Change,
+    { head, results, needed }: CheckRun,
+    known: Partial<upkeep.UpkeepRequest> & Pick<work.TaskWork, 'reproduction'>,
+  ): Promise<Findings> {
+    const { git, log } = this.#round;
     const { workspace } = this.#prepared;
     const background = {
       countBackground: () => workspace.countBackground(),
@@ -126,7 +164,6 @@ export class Prover {
     };
     const { plan } = this.#roundChecks;
     try {
-      const known = { ...task.request?.upkeep, reproduction: task.reproduction };
       if (known.update) await fetchUpdate(git.repository, known.update);
       return await this.#roundChecks.withChecks(plan, (checks) =>
         runProof({ ...options, checks, all: needed }, results, known),

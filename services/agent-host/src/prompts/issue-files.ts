@@ -1,7 +1,9 @@
 import { type work } from '@whoosh/contracts';
 
 /** A file of the issue, saved for the agent, or the reason why it is missing. */
-export type IssueFile = { readonly path: string } | { readonly name: string; readonly problem: string };
+export type IssueFile =
+  | { readonly path: string; readonly about?: string }
+  | { readonly name: string; readonly problem: string };
 
 const NAME_CHARACTERS_MAX = 100;
 /** Has the comments from before the work completely, when they do not fit into the prompt. */
@@ -24,5 +26,6 @@ ${files.map(fileLine).join('\n')}`;
 }
 
 export function fileLine(file: IssueFile): string {
-  return 'path' in file ? `- ${file.path}` : `- missing: ${JSON.stringify(file.name)}. ${file.problem}`;
+  if (!('path' in file)) return `- missing: ${JSON.stringify(file.name)}. ${file.problem}`;
+  return `- ${file.path}${file.about === undefined ? '' : ` (${file.about})`}`;
 }

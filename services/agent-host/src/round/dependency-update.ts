@@ -1,5 +1,4 @@
 /** What a round does differently when it repairs the failed update of a bot. It never pushes to the branch of the bot. */
-import { type proof } from '@whoosh/contracts';
 import { pathList } from '@whoosh/stdx';
 import { isUndone } from './domain/undone-update.ts';
 import { type Round, RoundFailure } from './round.ts';
@@ -28,7 +27,6 @@ export async function fetchUpdate(
 export async function updateProblems(
   { task, git: { repository } }: Round,
   { branch, start }: { readonly branch: Readonly<Record<'head' | 'base', string>>; readonly start: string },
-  { weakened }: Pick<proof.Proof, 'weakened'>,
 ): Promise<string[]> {
   const update = task.request?.upkeep?.update;
   if (update === undefined) return [];
@@ -41,8 +39,5 @@ export async function updateProblems(
     const [before, updated, base, begun, head] = texts;
     if (isUndone(path, { before, updated, base, begun, head })) undone.push(path);
   }
-  return [
-    ...(undone.length === 0 ? [] : [`it undoes the update in ${pathList(undone)}`]),
-    ...weakened.map((test) => `it removes or weakens a test: ${test.replace(/\.$/, '')}`),
-  ];
+  return undone.length === 0 ? [] : [`it undoes the update in ${pathList(undone)}`];
 }

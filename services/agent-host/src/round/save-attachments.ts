@@ -13,6 +13,11 @@ export async function saveAttachments(round: Round): Promise<readonly IssueFile[
   const saved: IssueFile[] = [];
   if (task.all_comments !== undefined)
     saved.push({ path: await saveFile(round, ALL_COMMENTS_FILE, task.all_comments) });
+  for (const { number, text } of task.linked ?? [])
+    saved.push({
+      path: await saveFile(round, `linked-${number}.md`, text),
+      about: `#${number}, which the task names`,
+    });
   for (const attachment of task.attachments ?? []) saved.push(await saveAttachment(round, attachment));
   return saved;
 }

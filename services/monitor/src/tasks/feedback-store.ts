@@ -75,6 +75,23 @@ export async function feedbackAfter(
   return page;
 }
 
+/** The comments and reviews from Gitea whose newest version has this word. Replies through the REST API are not among them. */
+export async function listCommentsWith(
+  db: Connection,
+  { taskId, attempt }: AttemptKey,
+  word: string,
+): Promise<{ author: string; body: string }[]> {
+  const { rows } = await sql<{ author: string; body: string }>`
+    select author, body from (
+      select distinct on (kind, split_part(source_id, ':', 1)) number, author, coalesce(whole_body, body) as body
+      from task_feedback
+      where (task_id, attempt) = (${taskId}, ${attempt}) and kind in ('comment', 'review', 'line_comment')
+        and author is not null and source_id ~ '^[0-9]+(:[0-9]+)?$'
+      order by kind, split_part(source_id, ':', 1), number desc
+    ) newest where body ilike ${`%${word}%`} order by number desc limit ${work.WORK_ITEMS_MAX}`.execute(db);
+  return rows.toReversed();
+}
+
 async function wholeBody(db: Connection, key: AttemptKey, number: number): Promise<string> {
   const query = rowsOf(db, key).select('whole_body').where('number', '=', number);
   const row = await query.executeTakeFirstOrThrow();

@@ -19,6 +19,7 @@ import { reproducedPrompt } from '../../prompts/plan.ts';
 import { failedStepsPrompt } from '../../prompts/steps.ts';
 import { reviewItemsToAnswer } from '../../prompts/task.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
+import { askForConsent, type Unallowed } from '../../results/consent.ts';
 import { findingReviewItems } from '../../results/finding-review-items.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
 import { updateProblems } from '../../round/dependency-update.ts';
@@ -76,6 +77,8 @@ class Executor {
   #hasOwnChange: boolean;
   /** Set when the agent has ended with "cannot_reproduce". */
   #unreproduced: reproduction.Reproduction | undefined;
+  /** Set when the round ends with the question whether tests may change. */
+  #unallowed: Unallowed | undefined;
 
   constructor(round: Round, prepared: Prepared, roundChecks: RoundChecks) {
     this.#round = round;
@@ -117,7 +120,8 @@ class Executor {
       if (signal.aborted) throw cause;
       const result = await this.#result(head);
       const checks = head === this.#prepared.branch.head ? result.checks : [];
-      return { ...result, outcome: 'failed', checks, ...failureOf(cause, log) };
+      const answers = result.answers.filter(({ answer }) => answer !== 'fixed');
+      return { ...result, outcome: 'failed', checks, answers, ...failureOf(cause, log) };
     }
   }
 
@@ -142,6 +146,7 @@ class Executor {
     assert(this.#conversation, 'the agent has started');
     const { branch, checkout } = this.#prepared;
     const before = branch.head;
+    this.#unallowed = undefined;
     const failures = await this.#setUpAgain();
     await this.#saveProgress();
     const beside = await this.#roundChecks.besideTurn();
@@ -186,7 +191,9 @@ class Executor {
       }
       await publisher.cleanHistory();
       await this.#roundChecks.readOrder();
-      if ((await this.#mergeOthers()) || (await this.#check()) || (await this.#prove())) continue;
+      if (await this.#mergeOthers()) continue;
+      // A question reaches people at once. The round after their answer checks the work.
+      if (this.#answer.outcome !== 'question' && ((await this.#check()) || (await this.#prove()))) continue;
       if ((await this.#keepUpdate()) || (await this.#hasOtherBase()) || (await this.#takeFeedback()))
         continue;
       if (this.#task.request?.pull !== undefined && !this.#isSound) return;
@@ -250,11 +257,14 @@ class Executor {
   /** Returns whether the agent had a further turn. */
   async #keepUpdate(): Promise<boolean> {
     if (!workRules(this.#task).evidence.keepsUpdate) return false;
-    const proof = await this.#prover.proofOf(this.#prepared.branch.head, this.#task);
-    const problems = await updateProblems(this.#round, this.#prepared, proof);
-    if (problems.length === 0) return false;
+    const problems = await updateProblems(this.#round, this.#prepared);
+    if (problems.length === 0) {
+      // A consent can have arrived during this round.
+      this.#unallowed ??= await this.#prover.findUnallowed(await this.#round.readTask());
+      return false;
+    }
     if (!this.#turns.take('update')) throw new RoundFailure(notPushed(problems));
-    await this.#take(problemsPrompt(problems, 'Keep the update, and restore the tests.'));
+    await this.#take(problemsPrompt(problems, 'Keep the update.'));
     return true;
   }
 
@@ -308,13 +318,10 @@ class Executor {
   }
 
   get #answer(): ExecutorAnswer {
-    return (
-      this.#conversation?.answer ?? {
-        outcome: 'no_change',
-        summary: 'The agent has not answered.',
-        answers: [],
-      }
-    );
+    const answer = this.#conversation?.answer;
+    if (answer === undefined)
+      return { outcome: 'no_change', summary: 'The agent has not answered.', answers: [] };
+    return this.#unallowed ? askForConsent(answer, this.#unallowed) : answer;
   }
 
   get #givesUp(): boolean {

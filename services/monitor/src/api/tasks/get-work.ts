@@ -1,31 +1,24 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
-import { saysCut } from '@whoosh/contracts/sentences';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
 import { Memo } from '../../base/memo.ts';
 import { findStepBase } from '../../projects/branch/step-base.ts';
 import { readProjectWork } from '../../projects/steps/project-work.ts';
-import { withConversation } from '../../conversation/read-conversation.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
 import * as repositoryStore from '../../repositories/store.ts';
 import { shortenEarlier } from '../../tasks/domain/earlier-rounds.ts';
-import { leftOutComment } from '../../tasks/domain/issue-context.ts';
 import { awaitedCandidate } from '../../tasks/domain/work.ts';
-import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
+import { readConsents } from '../../conversation/read-consents.ts';
+import { readFirstContext } from './first-context.ts';
 import { readBase } from './read-base.ts';
 import { readFollowed } from '../../tasks/earlier-results.ts';
-import {
-  hiddenOrderComment,
-  hiddenTextComment,
-  visibleOrder,
-  visibleStep,
-} from '../../tasks/domain/hidden-text.ts';
+import { visibleOrder, visibleStep } from '../../tasks/domain/hidden-text.ts';
 
 /** Tasks that begin together share one reading of the author and the addresses, which takes three requests. */
 const GIT_FACTS_MS = 60_000;
@@ -35,7 +28,7 @@ const TAKES = { takes_cause: true, takes_reproduction: true, takes_base: true, t
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Shared) {
-  const { bus, db, forge, access, comments: statusComments, filesMax } = deps;
+  const { bus, db, forge, filesMax } = deps;
   const readRecentGit = recentGitFacts(deps);
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
     const seat = principal?.kind === 'agent' ? await seatIn(bus, principal, id) : undefined;
@@ -63,24 +56,10 @@ export function getWork(deps: Shared) {
     const readGit = () => readGitFacts(remote, home, number);
     let { context } = stored;
     if (context === null) {
-      // A review takes no feedback, so its context has all comments until now.
-      const entry = workRules(current).takesFeedback ? task.triggerEntry : Number.MAX_SAFE_INTEGER;
-      const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
-      const issue = { giteaId: home.giteaId, number, files: current.files, border };
-      const reading = readIssueContext({ remote, access }, issue);
-      const facts = readRecentGit(home.id, readGit);
-      const [{ context: read, leftOut, hasHidden }, git] = await Promise.all([reading, facts]);
-      const pull = current.request?.pull && issue;
-      const sources = { db, forge: forge.within(signal), access };
-      const { comments, hasHiddenReviews } = await withConversation(sources, key, pull, read.comments);
-      const notice = leftOutComment(
-        instructions.body === task.body ? task.bodyTruncated : saysCut(instructions.body),
-        leftOut,
-      );
-      const earlier = (hasHidden || hasHiddenReviews) && hiddenTextComment('earlier', 'an earlier comment');
-      for (const each of [notice, hiddenOrderComment(instructions), earlier])
-        if (each) await statusComments.ensure(key, each);
-      context = { ...read, comments, git };
+      const first = { task: { ...task, work: current, number }, home, instructions, beganAt: stored.beganAt };
+      const reading = readFirstContext({ ...deps, forge: forge.within(signal), remote }, first);
+      const [read, git] = await Promise.all([reading, readRecentGit(home.id, readGit)]);
+      context = { ...read, git };
       await workStore.saveContext(db, key, context);
     } else if (context.git?.author === undefined && forge.state === 'ok') {
       // Some tokens learn their user only from their first comment.
@@ -112,6 +91,8 @@ export function getWork(deps: Shared) {
       comments: [...context.comments],
       ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
+      ...(context.linked && { linked: [...context.linked] }),
+      ...(workRules(current).evidence.keepsUpdate && { consents: await readConsents(deps, key) }),
       base_branch: planned,
       ...base,
       branch: current.branch,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandsIn } from './commands.ts';
+import { allowedPaths, commandsIn } from './commands.ts';
 
 test.each([
   ['@whoosh plan', [{ name: 'plan' }]],
@@ -17,4 +17,20 @@ test.each([
   ['Write `@whoosh go`', []],
 ])('%j', (body, commands) => {
   expect(commandsIn(body, ['whoosh', 'bot'])).toEqual(commands);
+});
+
+test.each([
+  [
+    'Yes.\r\n\r\n@Whoosh allow test/__snapshots__/a.snap, ./b.snap.\r\n',
+    ['test/__snapshots__/a.snap', 'b.snap'],
+  ],
+  ['@whoosh allow `my tests/a.js` "b c.js"\n@whoosh: allow d', ['my tests/a.js', 'b c.js', 'd']],
+  ['Yes, I allow a.snap', []],
+  ['Do not write @whoosh allow a.snap', []],
+  ['> @whoosh allow a.snap\n\nNo.', []],
+  ['```\n@whoosh allow a.snap\n```', []],
+  ['<!--\n@whoosh allow a.snap\n-->', []],
+  ['@ada allow a.snap', []],
+])('%j allows %j', (body, paths) => {
+  expect(allowedPaths(body, ['whoosh'])).toEqual(paths);
 });

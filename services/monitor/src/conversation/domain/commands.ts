@@ -1,4 +1,4 @@
-/** The commands `@whoosh plan`, `go`, `reproduce`, `brief` and `setup`. */
+/** The commands `@whoosh plan`, `go`, `reproduce`, `brief`, `setup` and `allow`. */
 import { type tasks } from '@whoosh/contracts';
 import { WORK_KINDS, type WorkKind } from '@whoosh/contracts/work-kinds';
 import { mentions, ownWords } from './own-words.ts';
@@ -49,6 +49,18 @@ export function withoutSetupCommand(body: string, names: readonly string[]): str
     .filter((line) => !isSetupLine(line, names))
     .join('\n')
     .trim();
+}
+
+const ALLOW_LINE = /^ {0,3}(@[\w.-]*\w)[,:]?[ \t]+allow[ \t]+(.{1,4000})$/gim;
+
+/** The paths of the lines `@whoosh allow PATH…`, outside of quotes and code. A path with spaces stands in backticks or double quotes. */
+export function allowedPaths(body: string, names: readonly string[]): string[] {
+  const words = ownWords(body.replaceAll(ALLOW_LINE, (line) => line.replaceAll(/`([^`]+)`/g, '"$1"')));
+  return [...words.matchAll(ALLOW_LINE)]
+    .filter(([, to = '']) => mentions(to, names))
+    .flatMap(([, , paths = '']) => [...paths.matchAll(/"([^"]+)"|[^\s,"]+/g)])
+    .map(([word, quoted]) => (quoted ?? word.replace(/[.!]$/, '')).replace(/^\.?\//, ''))
+    .filter((path) => path !== '');
 }
 
 export const KIND_OF_COMMAND: Readonly<Record<tasks.CommandName, WorkKind>> = {

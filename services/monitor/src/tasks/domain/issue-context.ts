@@ -19,12 +19,13 @@ export interface IssueContext {
   /** The comments as one text, when `comments` does not have all of them completely. */
   readonly allComments?: string;
   readonly attachments: readonly work.Attachment[];
+  readonly linked?: readonly work.LinkedIssue[];
   /** Stored with them, so that every commit of an attempt has the same author. An earlier version has not stored it. */
   readonly git?: work.GitFacts;
 }
 
 /** Of more authors, only those of the newest comments are checked, because each check can need a request. */
-const CHECKED_AUTHORS_MAX = 100;
+export const CHECKED_AUTHORS_MAX = 100;
 
 const ALL_COMMENTS_BYTES_MAX = 512 * 1024;
 

@@ -1,0 +1,14 @@
+/** What an agent gets beside the text of its task. */
+import * as z from 'zod';
+
+export const LinkedIssue = z.object({
+  number: z.int().min(1),
+  text: z.string().describe('In Markdown: what users with write access had written there at the trigger'),
+});
+export type LinkedIssue = z.infer<typeof LinkedIssue>;
+
+export const Consent = z.object({
+  by: z.string().describe('The user with write access who wrote `@whoosh allow`'),
+  paths: z.array(z.string()).describe('The files whose tests may be changed or removed'),
+});
+export type Consent = z.infer<typeof Consent>;
