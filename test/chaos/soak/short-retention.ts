@@ -4,7 +4,7 @@
  */
 import { jetstreamManager } from '@nats-io/jetstream';
 import { nanos } from '@nats-io/transport-node';
-import { STREAMS } from '@whoosh/contracts';
+import { STREAMS, SUBSCRIBERS } from '@whoosh/contracts';
 import { connectAs, type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 
 /** The settings that keep rows, checkouts and logs for this many seconds. */
@@ -31,7 +31,9 @@ export async function shortenStreams({ run }: RunningWhoosh, seconds: number): P
   try {
     const { streams } = await jetstreamManager(connection, { checkAPI: false });
     const age = nanos(seconds * 1_000);
-    for (const name of Object.keys(STREAMS).filter((stream) => !EMPTIED_BY_SERVICES.has(stream))) {
+    for (const name of [...Object.keys(STREAMS), SUBSCRIBERS.copy].filter(
+      (stream) => !EMPTIED_BY_SERVICES.has(stream),
+    )) {
       const { config } = await streams.info(name);
       await streams.update(name, {
         max_age: Math.min(config.max_age, age),
