@@ -54,8 +54,8 @@ export class StatusClaims {
 
   #send(): void {
     if (this.#agent?.currentBeat() === undefined) return;
-    // A claim that waits for its moment in the beat could arrive after one with newer files, and is lost when the host ends.
-    const immediately = this.#activity.files !== undefined || this.#activity.isNewResult === true;
+    // A claim that waits for its moment in the beat could arrive after the result or newer files, and is lost when the host ends.
+    const immediately = this.#activity.state !== 'idle';
     this.#agent
       .emitStatusClaim(this.claim(), { immediately })
       .catch((cause: unknown) => this.#log.warn({ err: cause }, 'StatusClaim lost'));
