@@ -113,6 +113,17 @@ async function moveToStack(shell: Shell, rest: Rest, script: string): Promise<vo
   assert.equal(await stored(), before);
 }
 
+/** Stops the process of a service. The returned function waits until its health check has made Docker replace it. */
+async function freeze(shell: Shell, machine: SwarmMachine, service: string): Promise<() => Promise<unknown>> {
+  const healthy = async () =>
+    await machine.docker('ps', '-q', '-f', `name=whoosh_${service}`, '-f', 'health=healthy');
+  const frozen = await healthy();
+  const init = await machine.docker('inspect', '-f', '{{.State.Pid}}', frozen);
+  await shell(`kill -STOP $(cat /proc/${init}/task/${init}/children)`);
+  return () =>
+    until(async () => !['', frozen].includes(await healthy()), { ...WAIT, describe: `a new ${service}` });
+}
+
 await runWithResources(async (resources) => {
   const page = await readFile(join(repositoryRoot, 'docs/GROW.md'), 'utf8');
   const [adopt, move, addWorker = ''] = fencedBlocks(page).map(({ content }) => content);
@@ -130,11 +141,13 @@ await runWithResources(async (resources) => {
   await runTask(rest, async () => await answerOn(first));
   print('A worker without the image has not stopped the work.');
 
+  const untilReplaced = await freeze(shell, first, 'egress');
   // Docker prefers the empty worker for each new container. A new orchestrator tries that worker at once.
   await shell(`${ssh}; ${copyImage}
     for service in postgres nats orchestrator; do docker service update --force --quiet whoosh_$service; done`);
+  await untilReplaced();
   assert.ok(!(await first.docker('stack', 'ps', '--format', '{{.Node}}', 'whoosh')).includes(worker.name));
-  print('Restarted services have stayed with their volumes.');
+  print('A frozen service is replaced, and restarted services have stayed with their volumes.');
 
   await runTask(rest, async () => {
     await nextCall();
@@ -152,5 +165,9 @@ await runWithResources(async (resources) => {
   await runTask(rest, async () => await answerOn(worker));
   assert.deepEqual(calls, []);
   print('The worker is back, has done the next task, and has not repeated the old one.');
+
+  await shell('whoosh stack rm; whoosh up --detach');
+  assert.match(await shell('whoosh --json settings list'), /"value": "17"/);
+  print('`whoosh up` still opens its old data.');
   return 0;
 });
