@@ -18,7 +18,9 @@ async function untilComment({ gitea }: Site, issue: number, pattern: RegExp): Pr
 
 async function start(site: Site): Promise<void> {
   const { sh, url, project } = site;
-  print(await sh('whoosh compose up'));
+  assert.match(await sh('WHOOSH_GITEA_TOKEN=0123456789abcdef whoosh compose up'), /! .*401[^]*settings\.env/);
+  assert.doesNotMatch(await sh('whoosh compose up'), /Gitea's address and token/);
+  await assert.rejects(sh('whoosh ps'), /whoosh compose ps/);
   await sh(`whoosh compose token | whoosh connect ${url}`);
   assert.match(await sh('whoosh doctor'), /agents run in Docker Compose[^]*one of 6 containers/);
   const rights = await sh(
@@ -91,7 +93,7 @@ async function update({ sh, project }: Site): Promise<void> {
   );
   assert.equal(agent, `whoosh-agent:compose-test ${1_800 * 2 ** 20}`);
   assert.match(await sh('whoosh status'), /1 of them in review/);
-  assert.match(await sh('whoosh doctor'), /1800 MiB[^]*Landlock/);
+  assert.match(await sh('whoosh doctor'), /^(?=[^]*1800 MiB)[^]*Landlock/);
 }
 
 async function confineForkWithoutLandlock(site: Site): Promise<void> {

@@ -1,6 +1,6 @@
 /** `whoosh compose`: WHOOSH in Docker Compose. */
 import { existsSync, realpathSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ComposeProgram, findCompose } from '../compose/compose-program.ts';
 import { listContainers, untilReady } from '../compose/containers.ts';
@@ -14,6 +14,8 @@ import {
 import { COMPOSE_FILE, DEPLOYED_FILE, readProject, writeProject } from '../compose/write-project.ts';
 import { createHome, findHome, type HomeOptions, loadSettings } from '../home/home.ts';
 import { printOnStdout as print } from '../progress.ts';
+import { giteaProblems } from '../run/gitea-problems.ts';
+import { signJwt } from '../run/sign-jwt.ts';
 import { buildImages } from '../stack/build-images.ts';
 import { dockerCommand } from '../stack/docker-command.ts';
 import { dockerProgram } from '../stack/docker-program.ts';
@@ -21,6 +23,8 @@ import { imageReference, IMAGES } from '../stack/images.ts';
 import { FIRST_DATABASE_PASSWORD } from '../stack/secrets.ts';
 import { sourceVersion } from '../stack/source-version.ts';
 import { fileContents, printToken } from './stack.ts';
+
+const CHECK_TOKEN_SECONDS = 60;
 
 interface Flags extends HomeOptions {
   readonly args: readonly string[];
@@ -63,7 +67,21 @@ export async function up(flags: Flags): Promise<void> {
   print(`WHOOSH ${settings.images.version} runs at ${url}, from ${join(folder, COMPOSE_FILE)}`);
   if (!env['WHOOSH_GITEA_BASE_URL'])
     print(`${home.settingsFile} names no Gitea. You can also connect one on the page.`);
+  else await checkGitea(url, folder, home.settingsFile);
   print(`Connect this command to it: whoosh compose token | whoosh connect ${url}`);
+}
+
+/** The containers also run with a wrong address or token. */
+async function checkGitea(gateway: string, folder: string, settingsFile: string): Promise<void> {
+  const secret = (await readFile(join(folder, 'secrets', 'jwt_secret'), 'utf8')).trim();
+  const times = { issuedAt: Math.floor(Date.now() / 1_000), lifetime: CHECK_TOKEN_SECONDS };
+  const admin = signJwt(secret, { user_id: 'operator', role: 'admin' }, times);
+  const problems = await giteaProblems({ gateway, tokens: { admin } });
+  for (const problem of problems) print(`  ! ${problem}`);
+  if (problems.length > 0)
+    print(
+      `  Gitea's address and token are in ${settingsFile}. After a change, run \`whoosh compose up\` again.`,
+    );
 }
 
 /** Compose would replace or remove the containers of another project with this name. */

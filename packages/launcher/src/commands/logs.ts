@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { readSwitch } from '@whoosh/lifecycle/config';
 import { commandLine } from '../command-line.ts';
+import { composeAdvice } from '../compose/uses-compose.ts';
 import { findRunningHome, type HomeOptions } from '../home/home.ts';
 
 interface Options extends HomeOptions {
@@ -20,7 +21,10 @@ export async function logs(options: Options): Promise<void> {
   const follows = home.isCheckout ? readSwitch(process.env, 'FOLLOW', true) : options.follow;
   const directory = join(home.directory, 'logs');
   const all = (await readdir(directory).catch(() => [])).filter((name) => name.endsWith('.log'));
-  if (all.length === 0) throw new Error(`There are no logs yet. ${commandLine('up')} writes them.`);
+  if (all.length === 0)
+    throw new Error(
+      composeAdvice(home, 'logs') ?? `There are no logs yet. ${commandLine('up')} writes them.`,
+    );
   const unknown = wanted.find((service) => !all.some((name) => name.startsWith(service)));
   if (unknown !== undefined) {
     const names = all.map((name) => name.replace('.log', '')).join(', ');

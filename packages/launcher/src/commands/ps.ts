@@ -1,6 +1,7 @@
 /** `whoosh ps` and `whoosh link`: what runs on this machine, and how to open it. */
 import { diskProblem } from '@whoosh/lifecycle';
 import { commandLine } from '../command-line.ts';
+import { composeAdvice } from '../compose/uses-compose.ts';
 import { findRunningHome, type Home, type HomeOptions, isAtWork } from '../home/home.ts';
 import { isRunning } from '../system/process-identity.ts';
 import { readRunState, runStateFile } from '../processes/run-state.ts';
@@ -13,7 +14,7 @@ type Options = HomeOptions & { readonly json?: boolean };
 const probeTimeoutMs = 2_000;
 
 export async function ps(options: Options): Promise<void> {
-  const { directory, isCheckout } = await requireRunning(options);
+  const { directory, isCheckout } = await requireRunning(options, 'ps');
   const [state, file] = [await readRunState(runStateFile(directory)), await readRunningDevFile(directory)];
   const entries = (state?.processes ?? []).flatMap((entry) =>
     (entry.services ?? [entry.name]).map((name) => ({ ...entry, name })),
@@ -54,15 +55,17 @@ function pageLine(
 }
 
 export async function link(options: Options): Promise<void> {
-  const file = await readRunningDevFile((await requireRunning(options)).directory);
+  const file = await readRunningDevFile((await requireRunning(options, 'token')).directory);
   if (file === undefined) throw new Error('WHOOSH is starting. Try again when it is ready.');
   print(options.json === true ? JSON.stringify({ url: adminLink(file) }) : adminLink(file));
 }
 
-async function requireRunning(options: HomeOptions): Promise<Home> {
+async function requireRunning(options: HomeOptions, inCompose: 'ps' | 'token'): Promise<Home> {
   const home = await findRunningHome(options);
   if (await isAtWork(home)) return home;
-  const problem = new Error(`WHOOSH does not run. Start it with ${commandLine('up')}.`);
+  const problem = new Error(
+    composeAdvice(home, inCompose) ?? `WHOOSH does not run. Start it with ${commandLine('up')}.`,
+  );
   if (home.isCheckout) failOnStdout(problem);
   throw problem;
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { commandLine } from '../command-line.ts';
 import { type Home } from '../home/home.ts';
 import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
 import { type Env } from '../run/dev-settings.ts';
@@ -13,4 +14,10 @@ export async function usesCompose(home: Home, env: Env, flag: boolean | undefine
   if ((await readGiteaServer(await lastDataDirectory(home.directory))) === undefined) return true;
   process.stderr.write('  ! This uses the data of `whoosh up`. For the WHOOSH in Compose, add --compose.\n');
   return false;
+}
+
+/** For a command that has found nothing of `whoosh up`. Undefined when the data folder has no Compose project either. */
+export function composeAdvice(home: Home, command: 'ps' | 'token' | 'logs' | 'down'): string | undefined {
+  if (!existsSync(join(composeFolder(home), COMPOSE_FILE))) return undefined;
+  return `Nothing of ${commandLine('up')} runs. For the WHOOSH in Docker Compose, use \`whoosh compose ${command}\`.`;
 }

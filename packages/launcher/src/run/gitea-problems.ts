@@ -7,7 +7,7 @@ import { Rest } from './rest.ts';
 export async function giteaProblems({
   gateway,
   tokens,
-}: Pick<DevFile, 'gateway' | 'tokens'>): Promise<string[]> {
+}: Pick<DevFile, 'gateway'> & { readonly tokens: Pick<DevFile['tokens'], 'admin'> }): Promise<string[]> {
   try {
     const view = await new Rest(gateway, tokens.admin).get<gitea.GiteaConnectionView>('/api/v1/gitea');
     const required = view.checks.filter(({ is_optional: isOptional }) => isOptional !== true);

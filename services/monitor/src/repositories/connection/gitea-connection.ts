@@ -56,7 +56,7 @@ export class GiteaConnection {
   /** Why an administrator cannot change the connection on the page. */
   get changeProblem(): string | undefined {
     if (this.#isFixed) {
-      return 'The environment of WHOOSH sets this connection. To change it, set WHOOSH_GITEA_BASE_URL and WHOOSH_GITEA_TOKEN there, and restart WHOOSH.';
+      return 'The environment of WHOOSH sets this connection. To change it, set WHOOSH_GITEA_BASE_URL and WHOOSH_GITEA_TOKEN there or in settings.env, and start or deploy WHOOSH again.';
     }
     if (this.#options.secretKeys.length > 0) return undefined;
     return 'WHOOSH has no key to encrypt the token. Set WHOOSH_SECRET_KEY_FILE for the monitor, with at least 32 random characters in this file.';
