@@ -6,6 +6,7 @@ import { until } from '@whoosh/testkit';
 import { runWithResources } from '../swarm/run-with-resources.ts';
 import { BUG, commit, confinedScript, FILES, REPOSITORY, writeFiles } from './repository.ts';
 import { prepareSite, print, type Site } from './site.ts';
+import { missThreeTasks } from './subscriber.ts';
 
 const WAIT = { timeoutMs: 600_000, everyMs: 2_000 };
 
@@ -65,6 +66,8 @@ async function provePullRequest(site: Site): Promise<void> {
   assert.deepEqual([...registry.paths], ['/through-the-proxy']);
 }
 
+const proveWithoutSubscriber = (site: Site): Promise<void> => missThreeTasks(site, provePullRequest);
+
 async function leaveNothing(site: Site): Promise<void> {
   const script = `for id in ${containers(site, 'agent')} ${containers(site, 'install')}; do
     docker exec $id find /tmp /dev/shm /run/secrets /opt/whoosh/work -mindepth 1 -maxdepth 1; done`;
@@ -117,7 +120,7 @@ await runWithResources(async (resources) => {
   for (const step of [
     start,
     subscribeAndScrape,
-    provePullRequest,
+    proveWithoutSubscriber,
     leaveNothing,
     restoreAfterLoss,
     update,
