@@ -10,7 +10,7 @@ export async function down(options: HomeOptions): Promise<void> {
   print(
     ran
       ? `${name} is stopped. Its data stays in ${home.directory}.`
-      : (composeAdvice(home, 'down') ?? `${name} does not run.`),
+      : (composeAdvice(home, '`whoosh compose down`') ?? `${name} does not run.`),
   );
   if (!home.isCheckout && (await isAtWork(await findHome({ sample: true }))))
     print('The sample still runs. `whoosh down --sample` stops it.');

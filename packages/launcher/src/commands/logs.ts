@@ -23,7 +23,8 @@ export async function logs(options: Options): Promise<void> {
   const all = (await readdir(directory).catch(() => [])).filter((name) => name.endsWith('.log'));
   if (all.length === 0)
     throw new Error(
-      composeAdvice(home, 'logs') ?? `There are no logs yet. ${commandLine('up')} writes them.`,
+      composeAdvice(home, '`whoosh compose logs`') ??
+        `There are no logs yet. ${commandLine('up')} writes them.`,
     );
   const unknown = wanted.find((service) => !all.some((name) => name.startsWith(service)));
   if (unknown !== undefined) {

@@ -14,7 +14,7 @@ type Options = HomeOptions & { readonly json?: boolean };
 const probeTimeoutMs = 2_000;
 
 export async function ps(options: Options): Promise<void> {
-  const { directory, isCheckout } = await requireRunning(options, 'ps');
+  const { directory, isCheckout } = await requireRunning(options, '`whoosh compose ps`');
   const [state, file] = [await readRunState(runStateFile(directory)), await readRunningDevFile(directory)];
   const entries = (state?.processes ?? []).flatMap((entry) =>
     (entry.services ?? [entry.name]).map((name) => ({ ...entry, name })),
@@ -55,12 +55,12 @@ function pageLine(
 }
 
 export async function link(options: Options): Promise<void> {
-  const file = await readRunningDevFile((await requireRunning(options, 'token')).directory);
+  const file = await readRunningDevFile((await requireRunning(options, '`whoosh compose token`')).directory);
   if (file === undefined) throw new Error('WHOOSH is starting. Try again when it is ready.');
   print(options.json === true ? JSON.stringify({ url: adminLink(file) }) : adminLink(file));
 }
 
-async function requireRunning(options: HomeOptions, inCompose: 'ps' | 'token'): Promise<Home> {
+async function requireRunning(options: HomeOptions, inCompose: string): Promise<Home> {
   const home = await findRunningHome(options);
   if (await isAtWork(home)) return home;
   const problem = new Error(

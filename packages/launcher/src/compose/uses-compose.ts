@@ -17,7 +17,7 @@ export async function usesCompose(home: Home, env: Env, flag: boolean | undefine
 }
 
 /** For a command that has found nothing of `whoosh up`. Undefined when the data folder has no Compose project either. */
-export function composeAdvice(home: Home, command: 'ps' | 'token' | 'logs' | 'down'): string | undefined {
+export function composeAdvice(home: Home, command: string): string | undefined {
   if (!existsSync(join(composeFolder(home), COMPOSE_FILE))) return undefined;
-  return `Nothing of ${commandLine('up')} runs. For the WHOOSH in Docker Compose, use \`whoosh compose ${command}\`.`;
+  return `Nothing of ${commandLine('up')} runs. For the WHOOSH in Docker Compose, use ${command}.`;
 }
