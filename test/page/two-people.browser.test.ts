@@ -91,7 +91,9 @@ async function expectNothingPrivate(person: Person): Promise<void> {
       if (found.length > 0) problem(`reveals ${found.join(' ')}`);
       if (operation.security !== undefined) continue;
       if (status === 400 || status >= 500) problem(`the test cannot fill it: ${text}`);
-      if ((status === 403) !== isRefused(operation) || !(status in operation.responses))
+      // The routes for Prometheus know only its token.
+      const refusal = operation.description?.includes('whoosh prometheus') ? 401 : 403;
+      if ((status === refusal) !== isRefused(operation) || !(status in operation.responses))
         problem('the document says otherwise');
       const other = unknownAddresses[index] ?? '';
       if (other === address) continue;

@@ -80,6 +80,9 @@ function valuesByName(ids: Ids): Readonly<Record<string, readonly string[]>> {
     version: ['1'],
     consumer: ['monitor'],
     pattern: ['acme/*'],
+    service: ['monitor'],
+    replica: ['1'],
+    via: ['orchestrator'],
   };
 }
 
