@@ -56,6 +56,7 @@ export * as needs from './needs.ts';
 export * as organisations from './organisations.ts';
 export * as settings from './settings.ts';
 export * as tokens from './tokens.ts';
+export * as untested from './untested.ts';
 export * as upkeep from './upkeep.ts';
 export * as usage from './usage.ts';
 export * as insights from './insights.ts';

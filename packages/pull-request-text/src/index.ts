@@ -3,4 +3,5 @@ export * from './find-code.ts';
 export * from './inline-text.ts';
 export * from './run-report.ts';
 export * from './sanitize.ts';
+export * from './untested-text.ts';
 export * from './verdicts.ts';

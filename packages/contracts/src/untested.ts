@@ -1,0 +1,30 @@
+/** The parts of a change that no test needs. The verifier takes each part back and runs the tests. No model is involved. */
+import * as z from 'zod';
+import { text } from './text.ts';
+
+export const PLACES_MAX = 50;
+export const PATH_CHARACTERS_MAX = 1_000;
+export const CODE_CHARACTERS_MAX = 80;
+
+export const MODES = ['show', 'off', 'fix'] as const;
+export type Mode = (typeof MODES)[number];
+
+export const Place = z.object({
+  path: text(PATH_CHARACTERS_MAX),
+  line: z.int().min(1).describe('In the changed file. For a deletion, the line that follows it'),
+  end_line: z.int().min(1),
+  kind: z.enum(['hunk', 'deletion', 'function', 'branch']),
+  code: text(CODE_CHARACTERS_MAX).describe('The beginning of its first line'),
+});
+export type Place = z.infer<typeof Place>;
+
+const Count = z.int().min(0);
+
+export const UntestedChanges = z.object({
+  needed: Count.describe('The parts without which a test fails'),
+  not_needed: Count.describe('The parts without which the whole suite passes'),
+  unknown: Count.describe('The parts whose removal breaks the build, or gives a flaky or timed-out run'),
+  not_tried: Count.describe('The parts for which the time limit has left no time'),
+  places: z.array(Place).max(PLACES_MAX).describe('The parts that are not needed, largest first'),
+});
+export type UntestedChanges = z.infer<typeof UntestedChanges>;
