@@ -11,6 +11,7 @@ const FLOORS: Floors = {
     'verify.ts',
     'find-proof.ts',
     'reproduction',
+    'untested',
     'choice',
     'proof',
     'checks',

@@ -1,7 +1,8 @@
-import { type proof, type work } from '@whoosh/contracts';
+import { type proof, type untested, type work } from '@whoosh/contracts';
 import { checkDetails } from './checks-text.ts';
 import { CELL, type Style } from './inline-text.ts';
 import { sanitizeLine } from './sanitize.ts';
+import { describeUntested, UNTESTED_ROW } from './untested-text.ts';
 import { judgeChecks, judgeProof, judgeWeakened, type Verdict } from './verdicts.ts';
 
 const NOTICES_SHOWN_MAX = 10;
@@ -10,6 +11,9 @@ export interface RunResults {
   readonly checks: readonly work.CheckResult[];
   /** Null when there is no change to prove. */
   readonly proof?: proof.Proof | null | undefined;
+  readonly untested?: untested.UntestedChanges | undefined;
+  /** See `describeUntested`. */
+  readonly filesUrl?: string | undefined;
   readonly notices: readonly string[];
 }
 
@@ -32,6 +36,9 @@ export function runReport(subject: string, results: RunResults): string {
     `| ${subject} | Found by running the tests, without a model |`,
     '|:--|:--|',
     ...runRows(results, CELL).map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
+    ...(results.untested
+      ? [`| ${UNTESTED_ROW} | ${describeUntested(results.untested, CELL, results.filesUrl).join('<br>')} |`]
+      : []),
   ];
   return [table.join('\n'), warningList(results.notices), checkDetails(results.checks)]
     .filter(Boolean)

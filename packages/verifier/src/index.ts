@@ -46,3 +46,5 @@ export { reproduce } from './reproduction/reproduce.ts';
 export { InvalidInput, VerifierError } from './verifier-error.ts';
 export { findBrokenTests, openVerifier, verifyChange } from './verify.ts';
 export { examineSetup, verifySetup } from './setup/verify-setup.ts';
+export { planUntested } from './untested/domain/parts.ts';
+export { findUntested } from './untested/find-untested.ts';

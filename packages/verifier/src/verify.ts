@@ -15,6 +15,7 @@ import { type Kind, type Purpose, kindOf } from './proof/domain/kind.ts';
 import { type Commits, readChange } from './proof/read-change.ts';
 import { startEarly } from './proof/start-early.ts';
 import { newFailures } from './reproduction/domain/failures.ts';
+import { planUntested } from './untested/domain/parts.ts';
 
 export const NO_BACKGROUND: BackgroundProcesses = {
   countBackground: () => Promise.resolve(0),
@@ -39,6 +40,8 @@ export interface Evidence {
   readonly notices: readonly string[];
   /** The run on the head. It is undefined when there are neither checks nor acceptance tests. */
   readonly run: CommitRun | undefined;
+  /** With a proof: whether `findUntested` has anything to do. */
+  readonly untested?: ReturnType<typeof planUntested>;
 }
 
 /** Opens a verifier for commits on which nobody works. It runs nothing yet. Dispose ends all of its processes. */
@@ -80,7 +83,13 @@ export async function verifyChange(verifier: Verifier, request: VerifyRequest): 
     isFirst: hasNoCode(await repository.paths(commits.base)),
     isRepair: wanted.failing !== undefined,
   });
-  return { checks: [...results, ...unrunTests(proof)], proof, notices, run: head };
+  return {
+    checks: [...results, ...unrunTests(proof)],
+    proof,
+    notices,
+    run: head,
+    untested: planUntested(change, proof),
+  };
 }
 
 /** Returns the tests of the first check that the change breaks. */

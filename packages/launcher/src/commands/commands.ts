@@ -141,6 +141,8 @@ function addProve(program: Command): void {
     .option('--plan', 'print the steps as a .whoosh.yaml with their sources, and run nothing')
     .option('--sandbox', 'run nothing unless the sandbox works')
     .option('--no-sandbox', 'run the code of the repository as your user')
+    .option('--untested', 'name the changed places that no test needs, whatever .whoosh.yaml says')
+    .option('--no-untested', 'leave that search out')
     .addHelpText('after', PROVE_HELP);
   run(prove, async () => (await import('./prove.ts')).prove);
 }

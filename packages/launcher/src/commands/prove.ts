@@ -30,6 +30,7 @@ interface Options {
   readonly markdown?: boolean;
   readonly plan?: boolean;
   readonly sandbox?: boolean;
+  readonly untested?: boolean;
 }
 
 const EXIT_UNKNOWN = EXIT.unavailable;
@@ -78,7 +79,7 @@ async function printPlan({ args: [commit], base }: Options, signal: AbortSignal)
 }
 
 async function verify(
-  { args: [commit], base, sandbox }: Options,
+  { args: [commit], base, sandbox, untested }: Options,
   signal: AbortSignal,
 ): Promise<{ evidence: CheckoutEvidence; isConfined: boolean }> {
   const say = (text: string): void => printOnStderr(plainText(text));
@@ -89,6 +90,7 @@ async function verify(
     ...machine,
     commit,
     base,
+    untested,
     signal,
     transcript: resources.use(showCommands(say, machine.isolation)),
     onStart: (subject) => say(`${describeSubject(subject)}\n`),

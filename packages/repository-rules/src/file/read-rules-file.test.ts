@@ -4,7 +4,14 @@ import { misnamedRulesFiles } from './misnamed-files.ts';
 import { readRulesFile, rulesFileNotices } from './read-rules-file.ts';
 import { rulesJsonSchema } from './rules-file.ts';
 
-const EMPTY = { services: {}, env: {}, secrets: [], limits: {}, paths: { protected: [], allowed: [] } };
+const EMPTY = {
+  untested_changes: 'show',
+  services: {},
+  env: {},
+  secrets: [],
+  limits: {},
+  paths: { protected: [], allowed: [] },
+};
 
 const ENVIRONMENT = `
 tools: [python=3.12, postgresql=17]     # installed without root

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { text, work } from '@whoosh/contracts';
+import { text, untested, work } from '@whoosh/contracts';
 import { chooseServer, SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { UpkeepRules } from '../upkeep/upkeep-rules.ts';
 
@@ -199,6 +199,12 @@ export const RulesFile = z
       .enum(work.REVIEW_RULES)
       .optional()
       .describe('Which changes get a review by a second agent. The default is `always`'),
+    untested_changes: z
+      .enum(untested.MODES)
+      .default('show')
+      .describe(
+        '`show` names the changed places that no test needs. With `fix`, the agent gets one round for them',
+      ),
     plan: z
       .enum(['on_request', 'always'])
       .optional()

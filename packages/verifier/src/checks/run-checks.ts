@@ -88,6 +88,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
     if (paths.length > 0) changed.set(check, paths);
   }
   const tested = hasConflict ? undefined : await runTests?.();
+  const durationMs = performance.now() - preparedMs;
   if (backgroundCount > 0 && !hasConflict && steps.some(({ name }) => name === 'setup')) {
     await sleep(Math.max(0, preparedMs + SERVER_START_MS - performance.now()), undefined, { signal });
     hasConflict = (await workspace.countBackground()) < backgroundCount;
@@ -95,6 +96,7 @@ async function runOnce(options: RunOptions, request: RunRequest, backgroundCount
   const missing = [...absent, ...failedSteps.map(describeStepWithOutput)];
   if (outcomes.size > 0) await workspace.saveBuilds();
   const run: CommitRun = {
+    durationMs,
     steps,
     failedSteps,
     missing,

@@ -1,5 +1,5 @@
 /** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
-import { type proof, type work } from '@whoosh/contracts';
+import { type proof, type untested, type work } from '@whoosh/contracts';
 import {
   chooseWithoutRuns,
   type ChosenPlan,
@@ -22,6 +22,7 @@ import {
   withChoice,
 } from '../environment/read-plan.ts';
 import { type Repository } from '../git/repository.ts';
+import { findUntested } from '../untested/find-untested.ts';
 import { InvalidInput, VerifierError } from '../verifier-error.ts';
 import { openVerifier, type VerifierOptions, verifyChange } from '../verify.ts';
 import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
@@ -37,6 +38,7 @@ export interface CheckoutEvidence extends Subject {
   readonly checks: readonly work.CheckResult[];
   /** Null without a change. */
   readonly proof: proof.Proof | null | undefined;
+  readonly untested?: untested.UntestedChanges | undefined;
 }
 
 export interface CheckoutOptions
@@ -46,6 +48,8 @@ export interface CheckoutOptions
       VerifierOptions,
       'isolation' | 'cache' | 'slots' | 'folder' | 'run' | 'timeoutMs' | 'transcript' | 'signal' | 'log'
     > {
+  /** Whether to search for changes that no test needs. The default is in `.whoosh.yaml`. */
+  readonly untested?: boolean | undefined;
   /** Is called before any code of the repository runs, and again before a fallback to the guess. */
   readonly onStart: (subject: Subject) => void;
 }
@@ -140,14 +144,25 @@ async function verifyWith(
     report: () => undefined,
   });
   const found = base
-    ? await verifyChange(verifier, {
-        base: base.commit,
-        head,
-        areNew,
-        proof: { title: await readTitle(repository, base.commit, head) },
-      })
+    ? await checkChange(
+        verifier,
+        { base: base.commit, head, areNew },
+        options.untested ?? rules.file.untested_changes !== 'off',
+      )
     : { ...(await checkAlone(verifier, subject)), proof: null };
-  return { ...subject, checks: found.checks, proof: found.proof, notices: [...notices, ...found.notices] };
+  return { ...subject, ...found, notices: [...notices, ...found.notices] };
+}
+
+async function checkChange(
+  verifier: Verifier,
+  change: { readonly base: string; readonly head: string; readonly areNew: boolean },
+  wantsUntested: boolean,
+): Promise<Pick<CheckoutEvidence, 'checks' | 'proof' | 'untested' | 'notices'>> {
+  const title = await readTitle(verifier.repository, change.base, change.head);
+  const { run, untested: planned, ...found } = await verifyChange(verifier, { ...change, proof: { title } });
+  if (!wantsUntested || found.checks.some(({ status }) => status === 'failed')) return found;
+  const request = { ...change, run, suiteMs: run?.durationMs };
+  return { ...found, untested: planned === 'needs_runs' ? await findUntested(verifier, request) : planned };
 }
 
 /** The subject of the first commit stands for the title of a pull request. It tells whether the change is a bug fix. */

@@ -3,11 +3,13 @@ import { type work } from '@whoosh/contracts';
 import { planText } from '@whoosh/contracts/plan-words';
 import { CHECK_CAUSES, isBlocking } from '@whoosh/contracts/check-verdicts';
 import {
+  describeUntested,
   notCheckedLead,
   PLAIN,
   runReport,
   runRows,
   shortCommit,
+  UNTESTED_ROW,
   type Verdict,
 } from '@whoosh/pull-request-text';
 import { planView } from '@whoosh/repository-rules';
@@ -59,9 +61,12 @@ export function describeSubject(subject: Subject): string {
 
 /** The table is last, where a terminal shows it without scrolling. */
 export function terminalReport(evidence: CheckoutEvidence): string {
-  const table = columns(
-    judgeRows(evidence).map(({ name, result, lines }) => [`${MARKS[result]} ${name}`, lines]),
-  );
+  const table = columns([
+    ...judgeRows(evidence).map(({ name, result, lines }) => [`${MARKS[result]} ${name}`, lines] as const),
+    ...(evidence.untested
+      ? [[`  ${UNTESTED_ROW}`, describeUntested(evidence.untested, PLAIN)] as const]
+      : []),
+  ]);
   const warnings = evidence.notices.map((notice) => `Warning: ${notice}`);
   return [...evidence.checks.filter(isBlocking).map(describeCheck), ...warnings, table.join('\n')].join(
     '\n\n',
@@ -115,6 +120,7 @@ export function jsonReport(evidence: CheckoutEvidence, isConfined: boolean): str
     },
     checks,
     proof,
+    untested: evidence.untested ?? null,
     notices,
   };
   return JSON.stringify(

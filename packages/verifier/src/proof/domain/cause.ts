@@ -8,10 +8,10 @@ import { isStaticCheck } from '../../checks/domain/static-checks.ts';
 import { type Change } from './change/change.ts';
 
 /** Examples: `cart.css`, `logo.svg` and `locales/de.json`. */
-const PRESENTATION =
+export const PRESENTATION =
   /\.(?:css|pcss|s[ac]ss|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|[ot]tf|eot|mp[34]|webm|pot?|xlf|xliff)$|(?:^|\/)(?:locales?|i18n|translations)\/.*\.(?:json|ya?ml|properties)$/i;
 /** Examples: `.gitignore`, `.ci/run`, `Dockerfile` and `compose.yaml`. */
-const CONFIGURATION =
+export const CONFIGURATION =
   /^\.|(?:^|\/)(?:\.[^/]+|(?:Docker|Container)file[^/]*|(?:docker-)?compose[^/]*\.ya?ml|CODEOWNERS|renovate\.json5?)$/;
 
 export interface ProofFacts {

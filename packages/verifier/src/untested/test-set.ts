@@ -1,0 +1,113 @@
+/** Runs one set of tests without a part of the change. Each run has a fresh checkout, so no build or database of another one reaches it. */
+import { type Check } from '@whoosh/repository-rules';
+import { isPass } from '../checks/domain/judge-run.ts';
+import { countTests } from '../checks/domain/outcome.ts';
+import { neededFor } from '../checks/domain/static-checks.ts';
+import { hasPassed } from '../checks/early-runs.ts';
+import { type CommitRun, type RunRequest, type Verifier } from '../checks/types.ts';
+import { runOf } from '../proof/runs.ts';
+import { type Effect, joinChecks, joinRepeats, judgeRemoval } from './domain/judge-removal.ts';
+import { type Part } from './domain/parts.ts';
+
+/** Without a part, a loop can be endless. A run may take this many times its usual duration, and this much more. */
+const SLOWDOWN_MAX = 3;
+const EXTRA_MS = 5_000;
+
+export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order'> {
+  readonly head: string;
+  readonly checks: readonly Check[];
+  readonly leftMs: () => number;
+  readonly knownMs?: number | undefined;
+  readonly whole?: CommitRun | undefined;
+}
+
+export class TestSet {
+  /** The shortest duration of a complete run, with its checkout. */
+  usualMs: number | undefined;
+  readonly #verifier: Verifier;
+  readonly #options: TestSetOptions;
+  #whole: CommitRun | undefined;
+
+  constructor(verifier: Verifier, options: TestSetOptions) {
+    this.#verifier = verifier;
+    this.#options = options;
+    this.usualMs = options.knownMs;
+    this.#whole = options.whole;
+  }
+
+  /** Whether any of these tests passes with the whole change. */
+  async works(): Promise<boolean> {
+    const { outcomes } = await this.#runWhole();
+    return this.#options.checks.some((check) => {
+      const outcome = outcomes.get(check);
+      return outcome !== undefined && (isPass(outcome) || Boolean(countTests(outcome)?.passed));
+    });
+  }
+
+  /** @param commit the change without this part */
+  async try(commit: string, part: Part): Promise<Effect | 'not_tried'> {
+    const first = await this.#observe(commit, part);
+    if (typeof first === 'string') return first;
+    const second = await this.#observe(commit, part);
+    return second === 'not_tried' ? second : joinRepeats(first, second);
+  }
+
+  async #observe(commit: string, part: Part): Promise<Effect | 'not_tried'> {
+    const { checks, only } = this.#options;
+    if (!this.#fits) return 'not_tried';
+    const run = await this.#run(
+      commit,
+      `${only ? 'with the new tests, ' : ''}without ${part.place.path}:${part.place.line}`,
+    );
+    const unmet = run.acceptance?.filter(({ status }) => status !== 'passed') ?? [];
+    const hasRunTests = checks.some((check) =>
+      [run.outcomes.get(check)].some((each) => each && isPass(each)),
+    );
+    if (hasRunTests && hasPassed(run) && unmet.length === 0) return 'none';
+    if (this.#whole === undefined && !this.#fits) return 'not_tried';
+    const whole = await this.#runWhole();
+    const breaksBuild = run.outcomes
+      .entries()
+      .some(
+        ([check, { exitCode }]) =>
+          !checks.includes(check) && exitCode !== whole.outcomes.get(check)?.exitCode,
+      );
+    if (breaksBuild || run.missing.length > whole.missing.length) return 'broken';
+    if (!(await this.works())) return 'unknown';
+    const effect = joinChecks(
+      checks.map((check) => {
+        const [now, before] = [runOf(run, check), runOf(whole, check)];
+        return now && before ? judgeRemoval(now, before, part) : 'unknown';
+      }),
+    );
+    const met = whole.acceptance
+      ?.filter(({ status }) => status === 'passed')
+      .map(({ criterion }) => criterion);
+    const lost = unmet.filter(({ criterion }) => met?.includes(criterion));
+    return effect === 'none'
+      ? joinChecks(lost.map(({ criterion, status }) => (status === 'failed' ? [criterion] : 'unknown')))
+      : effect;
+  }
+
+  get #fits(): boolean {
+    return this.#options.leftMs() > (this.usualMs ?? 0);
+  }
+
+  async #runWhole(): Promise<CommitRun> {
+    return (this.#whole ??= await this.#run(this.#options.head, 'with the whole change'));
+  }
+
+  async #run(commit: string, label: string): Promise<CommitRun> {
+    const { checks, all, background } = this.#verifier;
+    const { head, only, order, leftMs, checks: wanted } = this.#options;
+    const timeoutMs = Math.ceil(Math.min(leftMs(), SLOWDOWN_MAX * (this.usualMs ?? Infinity) + EXTRA_MS));
+    const startMs = performance.now();
+    const run = await checks.runOn(
+      { commit, checks: neededFor(all, wanted), only, order, label, timeoutMs },
+      background,
+    );
+    if (commit === head || hasPassed(run))
+      this.usualMs = Math.min(this.usualMs ?? Infinity, performance.now() - startMs);
+    return run;
+  }
+}

@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { findUntested, type UntestedRequest } from '../src/untested/find-untested.ts';
+import { checksOf, TestRepository } from './test-repository.ts';
+
+type Files = Record<string, string>;
+
+const testOf = (name: string, condition: string) =>
+  `import test from 'node:test';\nimport assert from 'node:assert';\nimport * as shop from './shop.mjs';\ntest('${name}', () => {\n  assert.ok(${condition});\n});\n`;
+
+async function find(check: string, base: Files, change: Files, more: Partial<UntestedRequest> = {}) {
+  await using origin = await TestRepository.create({ checks: checksOf([check]) }, base);
+  const found = await findUntested(origin.openVerifier(), {
+    base: origin.main,
+    head: origin.commit(change),
+    ...more,
+  });
+  const runs = origin.transcript.filter(({ status }) => status === 'running').map(({ title }) => title);
+  return { ...found, places: found?.places.map(({ path, line }) => `${path}:${line}`), runs };
+}
+
+test('names the guard that no test needs, but not the one that only an old test needs, beside a known failure', async () => {
+  const found = await find(
+    'node --test',
+    {
+      'shop.mjs': 'export function price(n) {\n  return n;\n}\n',
+      'old.test.mjs': testOf('is free', 'shop.price(0) === 0'),
+      'red.test.mjs': testOf('always fails', 'false'),
+    },
+    {
+      'shop.mjs':
+        'export function price(n) {\n  if (n === 0) return 0;\n  if (n > 500) return -1;\n  return n + 1;\n}\n',
+      'new.test.mjs': testOf('adds the fee', 'shop.price(1) === 2'),
+    },
+    { suiteMs: 30_000 },
+  );
+  expect(found).toMatchObject({ needed: 2, not_needed: 1, unknown: 0, not_tried: 0, places: ['shop.mjs:3'] });
+  expect(found.runs).toContain('node --test with the new tests, without shop.mjs:2');
+});
+
+test.each([
+  ['a broken build', '{ echo "shop.c:1:1: error: no such type"; exit 1; }'],
+  ['a run that does not end', 'sleep 600'],
+  ['a flaky failure', '! mkdir ../../once'],
+])('%s decides nothing', async (_, failure) => {
+  const found = await find(
+    'sh test.sh',
+    { 'shop.c': 'f(1);\n', 'test.sh': `grep -q 2 shop.c || ${failure}\n` },
+    { 'shop.c': 'f(2);\n' },
+  );
+  expect(found).toMatchObject({ needed: 0, not_needed: 0, unknown: 1 });
+});
+
+test('the exit code of an unknown runner decides, and parts beyond the time limit are counted', async () => {
+  const base = { 'shop.c': 'f(1);\ng();\nh(3);\n', 'test.sh': 'grep -q 2 shop.c\n' };
+  const change = { 'shop.c': 'f(2);\ng();\nh(4);\n' };
+  expect(await find('sh test.sh', base, change)).toMatchObject({ needed: 1, places: ['shop.c:3'] });
+  expect(await find('sh test.sh', base, change, { limitMs: 0 })).toMatchObject({
+    needed: 0,
+    not_tried: 2,
+    places: [],
+  });
+});
+
+test('a suite in which nothing passes names nothing', async () => {
+  const found = await find(
+    'sh test.sh',
+    { 'shop.c': 'f(1);\n', 'test.sh': 'exit 1\n' },
+    { 'shop.c': 'f(2);\n' },
+    { suiteMs: 100 },
+  );
+  expect(found).toMatchObject({ needed: 0, unknown: 1, places: [] });
+});
