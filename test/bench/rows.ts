@@ -28,6 +28,7 @@ import { projectGraph } from './tasks/project-row.ts';
 import { labelToPullRequest } from './tasks/pull-request-row.ts';
 import { sandboxCost } from './tasks/sandbox-row.ts';
 import { timeToReady } from './tasks/time-to-ready-row.ts';
+import { untestedSearch } from './tasks/untested-row.ts';
 
 /** In the order of the page. */
 export const ROWS: readonly Row[] = [
@@ -39,6 +40,7 @@ export const ROWS: readonly Row[] = [
   labelToPullRequest,
   processorTime,
   sandboxCost,
+  untestedSearch,
   largeRepository,
   projectGraph,
 
@@ -89,7 +91,16 @@ export const NOT_IN_SHORT: readonly Row[] = otherBuilds;
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
-  [coldStart, timeToReady, goBuild, labelToPullRequest, largeRepository, tenTimesTheSize, idleCost],
+  [
+    coldStart,
+    timeToReady,
+    goBuild,
+    labelToPullRequest,
+    untestedSearch,
+    largeRepository,
+    tenTimesTheSize,
+    idleCost,
+  ],
   [projectGraph, inboxThroughput, install, sandboxCost, processorTime],
   [soak],
   // These share no system, but each process needs seconds to load the rows.

@@ -122,3 +122,27 @@ test.concurrent('a bug fix shows its proof and its screenshot', async () => {
     description: expect.stringContaining('negates two') as string,
   });
 });
+
+test.concurrent('with `untested_changes: fix`, the agent takes back a change that no test needs', async () => {
+  const limit = (value: number) => `export const limit = ${value};\n`;
+  const repository = await UserRepository.create(whoosh, 'untested', {
+    '.whoosh.yaml': 'checks: [node --test]\nreview: never\nuntested_changes: fix\n',
+    'abs.mjs': 'export const abs = (n) => n;\n',
+    'limit.mjs': limit(1),
+    'one.test.mjs': `import './limit.mjs';\n${testOf('keeps one', 1)}`,
+  });
+  await repository.watch();
+  const script = [
+    write('abs.mjs', 'export const abs = Math.abs;\n'),
+    write('two.test.mjs', testOf('negates two', -2)),
+    `if grep -q 'limit[.]mjs:1' "$1"; then\n${write('limit.mjs', limit(1))}fi\n`,
+    `if [ -z "$(git ls-files two.test.mjs)" ]; then\n${write('limit.mjs', limit(2))}fi`,
+  ];
+  const issue = await repository.order(script.join(''), 'Fix the sign');
+  const readFixed = async () => {
+    const pull = await repository.pullOf(issue);
+    return !pull.draft && pull.body.includes('| Tests need 1 of 1 changed place |') && pull;
+  };
+  const { head } = await until(readFixed, { everyMs: 500, timeoutMs: 120_000 });
+  expect(await repository.sh(`git fetch -q; git rev-list --count main..${head.sha} -- limit.mjs`)).toBe('2');
+});

@@ -16,6 +16,7 @@ import {
   WORK_ITEMS_MAX,
 } from './work.ts';
 import { PlanView } from './plan-choices.ts';
+import { Search } from './untested.ts';
 
 export const RUN_KINDS = ['install', 'setup'] as const;
 export type RunKind = (typeof RUN_KINDS)[number];
@@ -87,6 +88,7 @@ export const RunReport = z.object({
   acceptance: CriterionResults.optional().describe('Only for a head with acceptance tests'),
   breakage: Breakage.optional().describe('Only for a head with such an order'),
   proof: Proof.optional().describe('Only for a head with `pull.proof` or `renewal.proof`'),
+  search: Search.optional().describe('Only for a head with `search` or `pull.proof`'),
   base_state: z
     .enum(['empty', 'ahead'])
     .optional()
@@ -230,6 +232,7 @@ export const RunHead = z.object({
     .optional()
     .describe('The base or its environment has changed. The run checks a merge of the commit with the base'),
   is_setup: z.boolean().optional().describe('The run verifies the `.whoosh.yaml` of the commit itself'),
+  search: Search.optional().describe('The run only searches for changes that no test needs'),
   breakage: BreakageOrder.optional().describe('Examines the tip of the default branch'),
   pull: z
     .object({
@@ -334,6 +337,7 @@ export const deployRun = call('orchestrator', 'deployment.set_run', {
     kind: Kind,
     project: z.string().describe('owner/name'),
     is_wanted: z.boolean().describe('A run that was not wanted once never starts'),
+    is_background: z.boolean().optional().describe('Nobody waits for the run, so all other work comes first'),
     like: Id.optional().describe('The deployment that has asked for the run. The run gets its profile'),
     profile_agent_id: AgentId.optional().describe('The profile that `.whoosh.yaml` asks for'),
   }),

@@ -5,6 +5,7 @@ import { call, keyedCall } from './define.ts';
 import { Proof } from './proof.ts';
 import { TaskView, TaskWithBody } from './tasks.ts';
 import { CheckResult, Finding } from './work.ts';
+import { Place, Search } from './untested.ts';
 
 /** The newest entries stay. */
 export const TIMELINE_ENTRIES_MAX = 200;
@@ -91,6 +92,15 @@ export const TaskEvidence = z.object({
         'As the commit status `whoosh/proof`: it is proven or needs no proof, and it weakens no test',
       ),
   }).nullable(),
+  untested: z
+    .object({
+      commit: z.string(),
+      state: Search.shape.state,
+      summary: z.string().describe('Plain text, such as `Tests need 7 of 9 changed places`'),
+      places: z.array(Place.extend({ url: z.string().optional() })).describe('No test needs these'),
+    })
+    .optional()
+    .describe('Missing when the search is off, or has nothing to try'),
   review: z
     .object({
       commit: z.string().nullable(),

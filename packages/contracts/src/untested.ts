@@ -28,3 +28,16 @@ export const UntestedChanges = z.object({
   places: z.array(Place).max(PLACES_MAX).describe('The parts that are not needed, largest first'),
 });
 export type UntestedChanges = z.infer<typeof UntestedChanges>;
+
+export const REASON_CHARACTERS_MAX = 300;
+
+/** The search for the untested changes of one commit. It never decides a status. */
+export const Search = z.object({
+  mode: z.enum(MODES).exclude(['off']),
+  state: z
+    .enum(['pending', 'finished', 'failed', 'outdated'])
+    .describe('`pending`: it needs a run. `outdated`: the pull request has changed or ended'),
+  found: UntestedChanges.optional().describe('With `finished`'),
+  reason: text(REASON_CHARACTERS_MAX).optional().describe('With `failed`'),
+});
+export type Search = z.infer<typeof Search>;

@@ -13,6 +13,7 @@ import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
 import { VerifiedSetup } from './verified-setup.ts';
 import { Consent, LinkedIssue } from './work-context.ts';
+import { Search, UntestedChanges } from './untested.ts';
 
 export { Consent, LinkedIssue };
 
@@ -158,6 +159,7 @@ export const RoundRecord = z.object({
   summary: z.string(),
   checks: z.array(CheckResult),
   proof: Proof.optional(),
+  untested: UntestedChanges.optional(),
   acceptance: CriterionResults.optional(),
   findings: z.array(Finding),
   answers: z
@@ -223,6 +225,7 @@ export const TaskWork = z.object({
   takes_reproduction: z.boolean().optional().describe('The same for a `reproduction`'),
   takes_base: z.boolean().optional().describe('The same for `base`'),
   takes_times: z.boolean().optional().describe('The same for `times`'),
+  takes_search: z.boolean().optional().describe('The same for `search`'),
   takes_candidate: z
     .boolean()
     .optional()
@@ -404,6 +407,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
     reproduction: Reproduction.optional().describe('With `no_change`'),
     proof: Proof.optional().describe('About `head`, or the suggestion'),
     acceptance: CriterionResults.optional().describe('For a step of a brief: the outcomes on `head`'),
+    search: Search.optional().describe('For the changes of `head` that no test needs'),
     trial: TrialReport.optional().describe('For a step of the kind `trial`'),
     screenshots: z.array(Screenshot).max(SCREENSHOTS_MAX).optional(),
     notices: z

@@ -1073,6 +1073,7 @@ export interface TaskResults {
   reproduction: Json | null;
   round: number;
   screenshots: Generated<Json>;
+  search: Json | null;
   setup: Json | null;
   submitted_at: Timestamp;
   summary: string;

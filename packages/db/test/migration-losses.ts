@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  85: ['task_results.search'],
   84: ['inbox_horizons.checked_until'],
   83: ['repository_plan_choices'],
   82: ['task_results.setup'],

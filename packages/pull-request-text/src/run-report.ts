@@ -2,7 +2,7 @@ import { type proof, type untested, type work } from '@whoosh/contracts';
 import { checkDetails } from './checks-text.ts';
 import { CELL, type Style } from './inline-text.ts';
 import { sanitizeLine } from './sanitize.ts';
-import { describeUntested, UNTESTED_ROW } from './untested-text.ts';
+import { describeSearch, describeUntested, UNTESTED_ROW } from './untested-text.ts';
 import { judgeChecks, judgeProof, judgeWeakened, type Verdict } from './verdicts.ts';
 
 const NOTICES_SHOWN_MAX = 10;
@@ -12,6 +12,8 @@ export interface RunResults {
   /** Null when there is no change to prove. */
   readonly proof?: proof.Proof | null | undefined;
   readonly untested?: untested.UntestedChanges | undefined;
+  /** Replaces `untested` where the search is a run of its own, which can fail. */
+  readonly search?: untested.Search | undefined;
   /** See `describeUntested`. */
   readonly filesUrl?: string | undefined;
   readonly notices: readonly string[];
@@ -32,13 +34,15 @@ export function runRows(
 
 /** Returns the table for a change that no agent has made, with the warnings and outputs below it. */
 export function runReport(subject: string, results: RunResults): string {
+  const { search, untested: found, filesUrl } = results;
+  const places = search
+    ? describeSearch(search, CELL, filesUrl)
+    : found && describeUntested(found, CELL, filesUrl);
   const table = [
     `| ${subject} | Found by running the tests, without a model |`,
     '|:--|:--|',
     ...runRows(results, CELL).map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
-    ...(results.untested
-      ? [`| ${UNTESTED_ROW} | ${describeUntested(results.untested, CELL, results.filesUrl).join('<br>')} |`]
-      : []),
+    ...(places ? [`| ${UNTESTED_ROW} | ${places.join('<br>')} |`] : []),
   ];
   return [table.join('\n'), warningList(results.notices), checkDetails(results.checks)]
     .filter(Boolean)

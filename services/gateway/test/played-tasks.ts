@@ -121,6 +121,21 @@ function playedDetails(task: tasks.TaskWithBody): taskDetails.TaskDetails {
         tests: ['retries twice'],
         weakened: [],
       },
+      untested: {
+        commit: HEAD,
+        state: 'finished',
+        summary: 'Tests need 1 of 2 changed places',
+        places: [
+          {
+            path: 'src/cart.ts',
+            line: 2,
+            end_line: 2,
+            kind: 'branch',
+            code: 'if (a <b)',
+            url: 'https://git.example/cart.ts#L2',
+          },
+        ],
+      },
       review: {
         commit: EARLIER,
         outcome: 'changes_requested',

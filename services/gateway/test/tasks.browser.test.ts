@@ -132,6 +132,10 @@ test('a task shows its timeline, its agent at work, and which commit the evidenc
   expect(await page.getByRole('region', { name: 'Proof' }).textContent()).toContain(
     'About the earlier commit',
   );
+  await page
+    .getByRole('region', { name: 'Untested changes' })
+    .getByRole('link', { name: 'src/cart.ts:2' })
+    .waitFor();
   expect(await page.locator('.task-evidence .chip.good').count()).toBe(0);
   const times = page.getByRole('region', { name: 'Time', exact: true }).getByRole('row');
   expect((await times.allTextContents()).join(', ').replaceAll(/\s/g, ' ')).toBe(

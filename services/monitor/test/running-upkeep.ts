@@ -18,6 +18,8 @@ export class RunningUpkeep implements AsyncDisposable {
   /** The same for the heads of pull requests. */
   readonly heads: environments.RunHead[] = [];
   pullReport: Partial<environments.RunReport> | undefined = {};
+  /** The host of a search for untested changes waits for this. */
+  searchReport = Promise.withResolvers<Partial<environments.RunReport>>();
   readonly #resources = new AsyncDisposableStack();
   readonly #seats = new Map<string, agents.AgentSeat>();
   #id = '';
@@ -146,7 +148,8 @@ export class RunningUpkeep implements AsyncDisposable {
     const { head } = await bus.call(environments.getRunWork, { id }, { principal });
     if (head?.breakage) this.orders.push(head.breakage);
     if (head?.pull) this.heads.push(head);
-    const found = head?.pull ? this.pullReport : this.finding && { breakage: this.finding };
+    const ofPull = head?.search ? await this.searchReport.promise : this.pullReport;
+    const found = head?.pull ? ofPull : this.finding && { breakage: this.finding };
     const empty = {
       has_rules_file: true,
       recognised: [],

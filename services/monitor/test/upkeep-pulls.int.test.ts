@@ -3,6 +3,7 @@ import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
 import { RunningUpkeep } from './running-upkeep.ts';
+import { FINISHED, PENDING } from './played-search.ts';
 
 const [REVIEWS, UPDATES] = [upkeep.FIRST_REVIEW, upkeep.FAILED_UPDATES];
 const MINUTE_MS = 60_000;
@@ -177,6 +178,22 @@ describe("a person's pull request", () => {
     expect(running.heads).toHaveLength(2);
     await running.pass(2 * 60 * MINUTE_MS);
     await until(() => running.heads.length === 3);
+  });
+
+  test('gets its table before the search for untested changes, which a push ends', async () => {
+    await using running = await open('first_review: proof, quiet_minutes: 0', REVIEWS);
+    const { dev, sql } = running.on;
+    running.pullReport = { search: PENDING };
+    await push(dev, 'topic');
+    await dev.createPull(REPO, { head: 'topic', title: 'Topic' });
+    expect(await until(() => running.heads[1])).toEqual({ ...running.heads[0], search: PENDING });
+    expect(await dev.comments(REPO, 1)).toHaveLength(1);
+    const commit = await push(dev, 'topic');
+    await until(() => running.heads[3]);
+    expect((await sql.query("select from environment_runs where status = 'outdated'")).rowCount).toBe(1);
+    running.searchReport.resolve({ search: FINISHED });
+    await until(async () => (await dev.comments(REPO, 1))[0]?.body.includes(`${commit}/cart.js#L2`));
+    expect(await dev.comments(REPO, 1)).toHaveLength(1);
   });
 
   test('gets its table at once, and its review when the budget allows it, also after a retarget', async () => {

@@ -67,7 +67,7 @@ function timesText(times: taskDetails.TaskTimes): string {
     .join(', ');
 }
 
-function evidenceFields({ head, checks, proof, review, notices }: taskDetails.TaskEvidence) {
+function evidenceFields({ head, checks, proof, untested, review, notices }: taskDetails.TaskEvidence) {
   const older = ({ commit }: { readonly commit: string | null }): string =>
     commit === null || commit === head ? '' : `, on the earlier commit ${commit.slice(0, 7)}`;
   const each = checks?.items
@@ -84,6 +84,11 @@ function evidenceFields({ head, checks, proof, review, notices }: taskDetails.Ta
         `${checks.verdict === 'none' ? 'the repository has none' : checks.verdict}${each ? ` (${each})` : ''}${older(checks)}`,
     ],
     ['proof', proof && proofText(proof) + older(proof)],
+    ['untested', untested && untested.summary + older(untested)],
+    ...(untested?.places ?? []).map(
+      ({ path, line, kind, code }) =>
+        ['', `not needed: ${path}:${line} ${kind === 'deletion' ? 'the removal of ' : ''}${code}`] as const,
+    ),
     ['review', review && `${words(review.outcome)} by ${review.agent}${older(review)}`],
     ...notices.map((notice) => ['notice', withoutMarkup(notice)] as const),
   ] as const;

@@ -1,4 +1,4 @@
-import { type proof as proofs, type upkeep, type work } from '@whoosh/contracts';
+import { type proof as proofs, type untested, type upkeep, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   type CheckRun,
@@ -6,6 +6,7 @@ import {
   type Commits,
   describeProof,
   type Findings,
+  planUntested,
   readChange,
   runProof,
   withoutRuns,
@@ -18,6 +19,7 @@ import { fetchUpdate } from '../round/dependency-update.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { endOfWork, type Round } from '../round/round.ts';
 import { type RoundChecks } from './round-checks.ts';
+import { firstSearch } from '../results/untested-search.ts';
 
 /** Finds the proof for the head of a round, after its checks. */
 export class Prover {
@@ -93,6 +95,14 @@ export class Prover {
       ...proof,
       ...(proof.weakened.length > 0 && reason !== undefined && { weakened_reason: reason }),
     };
+  }
+
+  /** Runs nothing. The monitor starts a pending search later, so that nobody waits for it. */
+  planSearch(proof: proofs.Proof): untested.Search | undefined {
+    const { present } = this.#roundChecks;
+    if (present === undefined || this.#last?.after !== present) return undefined;
+    const mode = this.#prepared.read.file.untested_changes;
+    return firstSearch(mode, planUntested(this.#last.change, proof), present.results);
   }
 
   /** Compares the head with a base that has the allowed files already. The proof itself goes on naming all weakened tests. */

@@ -112,3 +112,10 @@ test('the reviewer of a step learns which criteria pass, and which must', () => 
   expect(promptFor([record(1, { acceptance })])).toMatch(/- C1: passed \(required\)\n\n.*no finding.*: C2\./);
   expect(promptFor([record(1, { acceptance: acceptance.slice(1) })])).toContain('No criterion must pass');
 });
+
+test('the reviewer gets the places that no test needs, but not those of another commit', () => {
+  const places = [{ path: 'cart.js', line: 2, end_line: 2, kind: 'branch' as const, code: 'if (full)' }];
+  const untested = { needed: 1, not_needed: 1, unknown: 0, not_tried: 0, places };
+  expect(promptFor([record(1, { untested }), record(2, {})])).toMatch(/<places-\w+>\n- cart.js:2/);
+  expect(promptFor([record(1, { untested, head: 'a' }), record(2, {})])).not.toContain('cart.js');
+});

@@ -13,6 +13,7 @@ import { END_WITH_RESULT, findingOf, orderOf, RULES } from './task.ts';
 import { proposalsPrompt } from '../rules/proposals.ts';
 import { onlyReadingPrompt } from './request.ts';
 import { checksBlock } from './rules.ts';
+import { untestedPrompt } from './untested.ts';
 
 const SUMMARY_CHARACTERS_MAX = 8_000;
 const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
@@ -110,6 +111,7 @@ export function reviewPrompt({
       ? []
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
+    ...(done?.head === to ? untestedPrompt(task, 'reviewer') : []),
     ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
     ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
     END_WITH_RESULT,

@@ -120,3 +120,12 @@ test('without checks, the agent runs the tests that exist', () => {
   const prompt = executorPrompt(task([]), { ...common, hasCommits: false, feedback: [] });
   expect(prompt).toContain('The repository defines no checks.');
 });
+
+test('the next round gets the places that no test needs', () => {
+  const places = [{ path: 'cart.js', line: 2, end_line: 2, kind: 'branch' as const, code: 'if (full)' }];
+  const untested = { needed: 1, not_needed: 1, unknown: 0, not_tried: 0, places };
+  const rounds = [record(1, { outcome: 'done', untested })];
+  expect(executorPrompt(task(rounds), { ...common, hasCommits: true, feedback: [comment] })).toContain(
+    'cart.js:2',
+  );
+});

@@ -7,6 +7,7 @@ import { projectPrompt } from './project.ts';
 import { proposalsPrompt } from '../rules/proposals.ts';
 import { templatePrompt } from './pull-request-template.ts';
 import { rulesPrompt, type Surroundings } from './rules.ts';
+import { untestedPrompt } from './untested.ts';
 
 const SUMMARY_CHARACTERS_MAX = 4_000;
 
@@ -103,6 +104,7 @@ function orderPrompt(
     ...projectPrompt(task),
     ...earlierReviewItemsPrompt(task.feedback, feedback),
     ...earlierResult(last),
+    ...untestedPrompt(task, 'executor'),
     ...(hasCommits
       ? [
           'The branch has commits for this task already. Continue with them. `git status` shows unfinished work.',
@@ -180,6 +182,7 @@ function correctionPrompt(
       : [
           `# Findings of a reviewer\n\nAnother agent has approved your change, with these findings. Act on one only if a point below asks for it.\n\n${marked('findings', findings.map(findingOf).join('\n'))}`,
         ]),
+    ...untestedPrompt(task, 'executor'),
     feedbackPrompt(feedback),
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     rulesPrompt(task, surroundings),

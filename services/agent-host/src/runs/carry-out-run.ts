@@ -1,4 +1,5 @@
 /** A run without a coding agent, on the default branch of a repository or the head of a pull request. */
+import { constants, getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { RULES_FILE, TURN_MINUTES_DEFAULT } from '@whoosh/agent-profiles';
 import { type environments } from '@whoosh/contracts';
@@ -69,7 +70,8 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
   options.report({ state: 'completed' });
   // Only an install gets the secrets of the repository.
   const isHarmless = work?.kind !== 'install' && work?.head?.pull?.is_trusted !== false;
-  if (isHarmless && result.outcome !== 'failed') options.onCleanEnd?.();
+  // After a search, the process cannot raise its priority again.
+  if (isHarmless && !work?.head?.search && result.outcome !== 'failed') options.onCleanEnd?.();
 }
 
 async function workInFolder(
@@ -111,6 +113,8 @@ async function workOnBranch(
   assert(endpoint, 'checked when the environment was read');
   const work = await readWork();
   const { head } = work;
+  // Its commands inherit this. At the lowest priority, a busy machine could keep the host from reporting.
+  if (head?.search) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const branch = head?.base_branch ?? work.git.default_branch;
   const branches = { base: branch, own: head?.pull ? branch : (head?.branch ?? branch) };
   const isTrusted = head?.pull?.is_trusted !== false;

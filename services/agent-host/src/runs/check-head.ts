@@ -12,6 +12,8 @@ import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 import { chooseForRun, verifierOptions } from './choose-for-run.ts';
 import { checkSetup } from './check-setup.ts';
+import { searchUntested } from './search-untested.ts';
+import { firstSearch } from '../results/untested-search.ts';
 
 export async function checkHead(
   opened: OpenRun,
@@ -25,6 +27,7 @@ export async function checkHead(
     breakage: wanted,
     pull,
     renewal,
+    search: pending,
   }: environments.RunHead,
 ): Promise<RunResult> {
   const isThere = pull
@@ -33,6 +36,7 @@ export async function checkHead(
   if (!isThere)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
   const run = await chooseForRun(opened, repository);
+  if (pending) return await searchUntested(run, repository, { head, order }, pending);
   const {
     work,
     slots,
@@ -73,6 +77,7 @@ export async function checkHead(
   const { checks, proof, notices, run: tried } = evidence;
   const explained = explainChecks(checks, rules, work.repository);
   const failing = pull && !pull.proof && findBrokenTests(evidence);
+  const search = pull?.proof && firstSearch(rules.file.untested_changes, evidence.untested, checks);
   const merged =
     checked === head
       ? []
@@ -91,6 +96,7 @@ export async function checkHead(
       merged_into: mergedInto,
       ...(failing && { failing }),
       ...(proof && { proof }),
+      ...(search && { search }),
       ...(commits.base !== base && { base_state: 'ahead' }),
       ...(tried?.acceptance && { acceptance: [...tried.acceptance] }),
     },

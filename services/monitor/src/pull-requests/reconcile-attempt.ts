@@ -34,6 +34,7 @@ import { reconcileRequest, type RequestAttemptDeps } from './requests/reconcile-
 import { AttemptEnded } from './require-wanted.ts';
 import { showReadiness, showEnd } from './show-readiness.ts';
 import { ShownRecord } from './shown-record.ts';
+import { continueSearch, readSearches, stopSearches } from './untested/follow-search.ts';
 
 export interface ReconcileDeps extends RequestAttemptDeps, RequestDeps, LaterHeadDeps {
   readonly ci: CiReader;
@@ -125,6 +126,7 @@ async function reconcileCurrent(
       },
     );
   }
+  if (hasEnded || pull !== undefined) await stopSearches(deps, results);
   if (pull === undefined) await deps.mergeQueue.remove(due, 'Gitea no longer has it', START_AGAIN);
   if (pull !== undefined) {
     await deps.mergeQueue.end(due, pull);
@@ -177,7 +179,8 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   await storeFeedback(deps, task, [...ci.found, ...found]);
   const feedback = (await taskStore.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
-  const judged = await showReadiness(deps, context, {
+  const searched = { ...context, results: await readSearches(deps, context.results, { pull, later }) };
+  const judged = await showReadiness(deps, searched, {
     pull,
     checks,
     later,
@@ -195,7 +198,8 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const now = clock.now();
   const queueAt = await deps.mergeQueue.follow(context, judged, reviews, () => collect());
   if (isQueueFirst) await store();
-  const otherAt = Math.min(now + ci.waitMs, queueAt ?? Infinity);
+  const searchAt = await continueSearch(deps, searched, judged, demands?.order);
+  const otherAt = Math.min(now + ci.waitMs, queueAt ?? Infinity, searchAt ?? Infinity);
   const checksAt = Math.floor(now + (checks.recheckMs ?? Infinity));
   if (otherAt <= checksAt) return otherAt;
   if (checks.ended !== undefined)
@@ -317,7 +321,9 @@ async function storePullRequest(
 async function closeEarlier(deps: ReconcileDeps, due: workStore.DueAttempt): Promise<null> {
   await deps.mergeQueue.remove(due, 'a new attempt has begun', 'That attempt gets its own pull request.');
   const remote = deps.forge.repository(due.giteaId);
-  const pull = await findPull(deps, { due, remote, results: await workStore.results(deps.db, due) });
+  const results = await workStore.results(deps.db, due);
+  await stopSearches(deps, results);
+  const pull = await findPull(deps, { due, remote, results });
   if (pull?.state === 'open') await remote.pulls.close(pull.number);
   return null;
 }

@@ -5,6 +5,7 @@ import {
   type reproduction,
   type taskPlans,
   type tasks,
+  type untested,
   work as contract,
 } from '@whoosh/contracts';
 import { type WorkKind, workKind } from '@whoosh/contracts/work-kinds';
@@ -28,6 +29,7 @@ export interface NewResult extends AttemptKey {
   readonly summary: string;
   readonly description?: string | undefined;
   readonly proof?: proof.Proof | undefined;
+  readonly search?: untested.Search | undefined;
   readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
   readonly plan?: taskPlans.TaskPlan | undefined;
@@ -87,6 +89,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       summary: result.summary,
       description: result.description ?? null,
       proof: optionalJson(result.proof),
+      search: optionalJson(result.search),
       trial: optionalJson(result.trial),
       base: optionalJson(result.base),
       setup: optionalJson(result.setup),
@@ -148,6 +151,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     summary: row.summary,
     description: row.description ?? undefined,
     proof: (row.proof as proof.Proof | null) ?? undefined,
+    search: (row.search as untested.Search | null) ?? undefined,
     acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
     plan: (row.plan as taskPlans.TaskPlan | null) ?? undefined,
     planDifferences: (row.plan_differences as taskPlans.PlanDifferences | null) ?? undefined,

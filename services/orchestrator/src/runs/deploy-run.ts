@@ -8,6 +8,7 @@ import { changeDeployment, type DeploymentEntity } from '../deployments/entity.t
 import { type DeploymentStore } from '../deployments/store.ts';
 import { deploymentView } from '../deployments/view.ts';
 import { agentIdOf } from '../seats/domain/seats.ts';
+import { BACKGROUND_ROLE } from '../runtime/domain/background.ts';
 
 export interface RunsOptions {
   readonly writer: EntityWriter;
@@ -34,7 +35,9 @@ export function deployRun(options: RunsOptions) {
     const [known] = await deployments.seatsOf(owner);
     const stored = known && (await deployments.find(known.id));
     if (stored !== undefined && request.is_wanted) return deploymentView(stored);
-    const want = await wantOf(options, request);
+    // A monitor of an earlier release knows no background runs, and must still end the same deployment.
+    const role = stored?.role ?? (request.is_background ? BACKGROUND_ROLE : request.kind);
+    const want = await wantOf(options, request, role);
     const [at, actor] = [clock.now(), { by: `run ${request.run_id}` }];
     const deployment = await writer.transaction(async (unit) => {
       const reason = `a run of the kind ${request.kind} is open`;
@@ -51,7 +54,7 @@ export function deployRun(options: RunsOptions) {
   };
 }
 
-async function wantOf(options: RunsOptions, request: Request): Promise<Want> {
+async function wantOf(options: RunsOptions, request: Request, role: string): Promise<Want> {
   const { run_id: id, kind, project, like } = request;
   const requester = like === undefined ? undefined : await options.deployments.find(like);
   const configured = options.profiles().map(profileAgentId);
@@ -63,7 +66,7 @@ async function wantOf(options: RunsOptions, request: Request): Promise<Want> {
     ownerId: id,
     taskId: null,
     project,
-    role: kind,
+    role,
     slot: 0,
     wave: null,
     agentId,

@@ -66,6 +66,7 @@ export async function describeChange(
     ...agentNotice(rules.agent, round.profile.id, task.request?.agent),
   ];
   const proof = head === null ? undefined : await prover.proofOf(head, task);
+  const search = proof && isDone && task.takes_search ? prover.planSearch(proof) : undefined;
   const differences = head === null ? undefined : await comparePlan(round, prepared, task, head);
   const hasNewTitle =
     title !== undefined && title !== task.rounds.findLast((earlier) => earlier.title)?.title;
@@ -74,6 +75,7 @@ export async function describeChange(
     ...(outcome === 'answer' && !isDone && { is_answer: true }),
     head,
     ...(proof && { proof }),
+    ...(search && { search }),
     ...(task.takes_base && { base: roundBase(prepared, present) }),
     ...(differences && { plan_differences: differences }),
     ...(title && { title }),

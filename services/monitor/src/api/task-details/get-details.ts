@@ -17,6 +17,7 @@ import { timelineOf } from './domain/timeline.ts';
 import { timesOf } from './domain/times.ts';
 import { readRecord } from './read-record.ts';
 import { whyNoCommand } from '../commands/domain/refusal.ts';
+import { searchView } from '../../pull-requests/domain/untested.ts';
 
 /** Shorter than the deadline of this call, so that it has an answer also while another service hangs. */
 const OTHERS = { timeoutMs: 2_000 };
@@ -41,6 +42,7 @@ export function getDetails({ bus, db, clock }: Shared) {
     const attemptOf = (time: string): number | null =>
       record.attempts.findLast(({ at }) => isoTime(at) <= time)?.attempt ?? null;
     const evidence = evidenceOf(task, results, later);
+    const untested = searchView(task, results);
     const rounds = results.map(({ round, at, times }) => {
       const start = starts.get(round);
       return { at, times, beganAt: start?.beganAt, isReview: start?.kind === 'review' };
@@ -55,7 +57,7 @@ export function getDetails({ bus, db, clock }: Shared) {
       ...(times && { times }),
       ...timelineOf(task, record),
       agents: agents === undefined ? null : agentsOf({ ...agents, attemptOf }, clock.now()),
-      evidence,
+      evidence: { ...evidence, ...(untested && { untested }) },
       refusals: {
         stop: whyNoStop(task) ?? null,
         retry: whyNoRetry(task) ?? null,

@@ -9,7 +9,7 @@ import { type Work } from '../../tasks/domain/work.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import { limitDiff } from './domain/limit-diff.ts';
-import { repositoryUrl } from './domain/timeline.ts';
+import { repositoryUrl } from '../../tasks/domain/forge-urls.ts';
 
 const NOTHING_PUSHED = 'Nothing is pushed yet.';
 

@@ -83,6 +83,7 @@ export function getWork(deps: Shared) {
       ...(current.request?.upkeep?.order && { body: current.request.upkeep.order }),
       labels: [...task.labels],
       ...TAKES,
+      takes_search: workRules(current).opensPullRequest,
       ...(task.team && { takes_candidate: task.team.hasReviewer }),
       ...(candidate && { candidate }),
       ...followed,
@@ -126,6 +127,7 @@ function roundRecord(result: workStore.StoredResult): contract.RoundRecord {
     summary,
     checks: [...checks],
     ...(proof && { proof }),
+    ...(result.search?.found && { untested: result.search.found }),
     ...(acceptance && { acceptance: [...acceptance] }),
     findings: [...findings],
     ...(answers.length > 0 && {

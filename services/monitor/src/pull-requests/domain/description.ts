@@ -1,5 +1,5 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
-import { type proof, type taskPlans, type work } from '@whoosh/contracts';
+import { type proof, type taskPlans, type untested, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
@@ -11,6 +11,7 @@ import {
   sanitizeLine,
   sanitizeMarkdown,
   shortCommit,
+  UNTESTED_ROW,
   warningList,
 } from '@whoosh/pull-request-text';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
@@ -24,6 +25,7 @@ import { criteriaVerdict } from './step-criteria.ts';
 import { figures, screenshotList } from './screenshots.ts';
 import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
 import { setupOffer, setupText } from './setup-text.ts';
+import { untestedLines } from './untested.ts';
 
 const TITLE_CHARACTERS_MAX = 200;
 /** The judgement decides whether a pull request is a draft, not the title that an agent has chosen. */
@@ -33,6 +35,7 @@ const LATER_SUMMARIES_SHOWN_MAX = 3;
 
 export interface DescribedResult extends ResultText {
   readonly description?: string | undefined;
+  readonly search?: untested.Search | undefined;
   readonly setup?: work.VerifiedSetup | undefined;
   readonly planDifferences?: taskPlans.PlanDifferences | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
@@ -42,6 +45,7 @@ export interface DescriptionParts {
   readonly issue: {
     readonly number: number;
     readonly title: string;
+    readonly url?: string | null;
     readonly requester?: Requester | undefined;
     readonly work?: Pick<Work, 'request'>;
   };
@@ -94,12 +98,14 @@ function paragraphs(...parts: readonly string[]): string {
 function summary({ issue, evidence, readiness, warnings, cost, results }: DescriptionParts): string[] {
   const criteria = criteriaVerdict(evidence.criteria, CELL);
   const differences = results.findLast(isDone)?.planDifferences;
+  const places = untestedLines(issue, results, evidence.change);
   const rows = [
     ...(differences === undefined ? [] : [['Plan', differenceLines(differences)] as const]),
     ...(criteria === undefined ? [] : [['Criteria', criteria.lines] as const]),
     ['Checks', checksVerdict(evidence, CELL).lines],
     ['Proof', proofVerdict(evidence, CELL).lines],
     ['Tests removed or weakened', weakenedVerdict(evidence, CELL).lines],
+    ...(places.length === 0 ? [] : [[UNTESTED_ROW, places] as const]),
     ['Review', reviewVerdict(evidence, CELL).lines],
     ['Cost', [cost]],
   ] as const;

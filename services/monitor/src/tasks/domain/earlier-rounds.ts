@@ -7,6 +7,7 @@ const SUMMARY_BYTES_MAX = 1_000;
 /** Agents read the newest round with each outcome. Of the others, only the beginning of the summary remains. */
 export function shortenEarlier(rounds: readonly work.RoundRecord[]): work.RoundRecord[] {
   const newest = new Set(new Map(rounds.map((round) => [round.outcome, round])).values());
+  const searched = rounds.findLast(({ untested }) => untested);
   return rounds.map((round) =>
     newest.has(round)
       ? round
@@ -16,6 +17,7 @@ export function shortenEarlier(rounds: readonly work.RoundRecord[]): work.RoundR
           checks: [],
           ...(round.acceptance && { acceptance: [] }),
           findings: [],
+          ...(round.untested && round !== searched && { untested: undefined }),
           ...(round.answers && { answers: [] }),
         },
   );

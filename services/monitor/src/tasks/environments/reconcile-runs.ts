@@ -50,7 +50,7 @@ async function reconcileRun(deps: ReconcileRunsDeps, run: RunWithoutReport): Pro
 /** Undefined when the orchestrator does not answer. */
 async function deploy(
   { bus, log }: ReconcileRunsDeps,
-  { id, kind, seatId, profileAgentId, reason, endedAt }: RunWithoutReport,
+  { id, kind, head, seatId, profileAgentId, reason, endedAt }: RunWithoutReport,
   project: string,
   isWanted: boolean,
 ): Promise<deployments.DeploymentView | undefined> {
@@ -62,6 +62,7 @@ async function deploy(
         kind,
         project,
         is_wanted: isWanted,
+        ...(head?.search && { is_background: true }),
         ...(seatId !== null && { like: seatId }),
         ...(profileAgentId !== null && { profile_agent_id: profileAgentId }),
       },

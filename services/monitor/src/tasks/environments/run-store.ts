@@ -70,13 +70,19 @@ export async function countOfSeat(db: Connection, repositoryId: string, seatId: 
   return (await query.where('seat_id', '=', seatId).execute()).length;
 }
 
-/** The runs that may have an agent host, oldest first. */
+/** The runs that may have an agent host, oldest first. Searches come last, so that a backlog of them hides no other run. */
 export async function unreleased(db: Connection, limit: number): Promise<RunWithoutReport[]> {
   const query = db
     .selectFrom('environment_runs')
     .select(WITHOUT_REPORT)
     .where((where) => where.not(where.ref('is_released')));
-  return (await query.orderBy('id').limit(limit).execute()).map(fromRow);
+  return (
+    await query
+      .orderBy(sql`head -> 'search' is not null`)
+      .orderBy('id')
+      .limit(limit)
+      .execute()
+  ).map(fromRow);
 }
 
 /** Does nothing when a run with the same purpose is open. */

@@ -1,5 +1,5 @@
 /** The rules of one run of upkeep: `checking → announcing → starting → working → ended`. A run leaves out the steps that it does not need. */
-import { upkeep } from '@whoosh/contracts';
+import { type environments, upkeep } from '@whoosh/contracts';
 import { type CommitStatus } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { stateReason } from '../../tasks/domain/task-state.ts';
@@ -26,7 +26,17 @@ export interface Update {
   readonly digest: string;
 }
 
+/** A search for untested changes. It can outlast its run, which does not wait for it. */
+export interface OpenSearch {
+  /** Of its run without a coding agent. */
+  readonly id: string;
+  readonly head: environments.RunHead;
+  /** The rest of the table. */
+  readonly results: Pick<environments.RunReport, 'checks' | 'proof' | 'notices'>;
+}
+
 export interface RunFacts {
+  readonly search?: OpenSearch | undefined;
   readonly pull?: WatchedPull;
   readonly update?: Update;
   /** What the host has found out about `pull`, as Markdown. An ended run does not keep it. */

@@ -12,6 +12,7 @@ import { isNamedBot } from './domain/update.ts';
 import { earlierFindings, listReviews } from './earlier-reviews.ts';
 import { showTable, withdrawResults, withdrawReview, writeStatuses } from './shown-results.ts';
 import { checkPull, findUnchanged, type Next, type Seen, watchPulls } from './watch-pulls.ts';
+import { followSearches, openSearch } from './untested-searches.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -21,7 +22,7 @@ export function followReviews(work: SourceWork): Promise<Instant | undefined> {
     ['starting', goOn],
     ['announcing', goOn],
   ] as const;
-  return watchPulls(work, { steps, look, withdraw: withdrawResults });
+  return watchPulls(work, { steps, look, withdraw: withdrawResults }).finally(() => followSearches(work));
 }
 
 async function look(work: SourceWork, seen: Seen): Promise<Next> {
@@ -80,7 +81,7 @@ async function takeResults(work: SourceWork, run: Run): Promise<void> {
   const { report, reason } = check;
   const commit = run.facts.pull?.commit ?? '';
   const facts = report
-    ? { ...reviewResults(commit, report), sameAs: report.merged_into ?? [] }
+    ? { ...reviewResults(commit, report), sameAs: report.merged_into ?? [], search: openSearch(work, check) }
     : ({ ...failedCheckResults(commit, reason), reason: reason ?? undefined, endsAs: 'failed' } as const);
   await work.change(run, { step: 'announcing', facts });
 }

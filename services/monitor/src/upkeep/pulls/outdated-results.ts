@@ -75,7 +75,9 @@ async function compareInputs(
   const before = facts.inputs ?? { ...inputs, head: facts.done ?? '' };
   const changed = findChangedInput(before, inputs);
   if (changed === undefined) return await save({ inputs }, facts.isWithdrawn ? row.dueAt : null);
-  const open = work.runs.filter((run) => run.step !== 'ended' && run.facts.pull?.number === number);
+  const open = work.runs.filter(
+    (run) => (run.step !== 'ended' || run.facts.search) && run.facts.pull?.number === number,
+  );
   const isInReview = open.some(({ step }) => step === 'working');
   for (const run of open) await work.change(run, { facts: { isOutdated: true } });
   await withdraw?.(work, { pull, changed, before });

@@ -1,11 +1,15 @@
 import { type ContainerCounts, containerService } from '../../runtime/domain/containers.ts';
 import { type Deployment, isUnderWay, wantsSlot } from './deployment.ts';
+import { isBackground } from '../../runtime/domain/background.ts';
 
 /** Agents of one council that start at the same time: as many as a wave has. */
 const COUNCIL_STARTING_MAX = 5;
 
 /** Runs of one kind at the same time. They have places of their own, because a task keeps its place while it waits for an install. */
 const RUNS_MAX = 4;
+const BACKGROUND_RUNS_MAX = 2;
+
+export const BEHIND_OTHER_WORK = 'other work comes first';
 
 export interface CapacityLimits {
   /** By id of the profile. */
@@ -34,6 +38,8 @@ export class Capacity {
   readonly #containers: ContainerCounts | undefined;
   /** By service. */
   readonly #usedContainers = new Map<string, number>();
+  #hasWaiting = false;
+  #lacksContainer = false;
 
   constructor(deployments: readonly Deployment[], { agentsMax, busy, containers }: CapacityLimits) {
     this.#agentsMax = agentsMax;
@@ -73,14 +79,24 @@ export class Capacity {
     return this.#agentsMax.has(deployment.profileAgentId ?? '') ? this.#takeOfProfile(deployment) : undefined;
   }
 
+  /** Whether other work has asked in vain for a container that a background run can hold. */
+  get lacksContainer(): boolean {
+    return this.#lacksContainer;
+  }
+
   /** Reserves a place for the agent. Returns the reason when it has to wait. */
   take(deployment: Deployment): string | undefined {
     // An interrupted start has its place already.
     if (deployment.status === 'creating') return undefined;
     const service = containerService(deployment);
-    if ((this.#usedContainers.get(service) ?? 0) >= (this.#containers?.[service] ?? Infinity))
+    if ((this.#usedContainers.get(service) ?? 0) >= (this.#containers?.[service] ?? Infinity)) {
+      this.#lacksContainer ||= service === 'agent' && !isBackground(deployment);
       return `no container of the service ${service} is free`;
+    }
+    // It could lose the container again in the next pass.
+    if (isBackground(deployment) && this.#containers && this.#hasWaiting) return BEHIND_OTHER_WORK;
     const reason = this.#takeOfOwner(deployment);
+    this.#hasWaiting ||= reason !== undefined;
     // A waiting member keeps its container. Otherwise two councils could each get a part of what they need.
     if (reason === undefined || deployment.ownerKind === 'council') add(this.#usedContainers, service);
     return reason;
@@ -106,9 +122,11 @@ export class Capacity {
     );
   }
 
-  #takeOfRuns({ role }: Deployment): string | undefined {
-    if ((this.#runs.get(role) ?? 0) >= RUNS_MAX)
-      return `${RUNS_MAX} runs of the kind ${role} are under way, which is the maximum`;
+  #takeOfRuns(deployment: Deployment): string | undefined {
+    const { role } = deployment;
+    const max = isBackground(deployment) ? BACKGROUND_RUNS_MAX : RUNS_MAX;
+    if ((this.#runs.get(role) ?? 0) >= max)
+      return `${max} runs of the kind ${role} are under way, which is the maximum`;
     add(this.#runs, role);
     return undefined;
   }

@@ -10,11 +10,13 @@
  *     and each waits for a slot before its turn.
  * P5  An outage of NATS or the gateway costs no attempt: see `outage.ts`.
  * P6  One pass converges: after the plan has been carried out, the next plan is empty.
+ * P7  A background run comes last, and gives up its container when other work finds none. That costs no attempt.
  */
 import { type Instant } from '@whoosh/stdx';
 import { type ContainerCounts } from '../../runtime/domain/containers.ts';
 import { type Observed } from '../../runtime/domain/observed.ts';
-import { Capacity } from './capacity.ts';
+import { isBackground } from '../../runtime/domain/background.ts';
+import { BEHIND_OTHER_WORK, Capacity } from './capacity.ts';
 import { type Deployment, isBeginnable, isUnderWay, isWaiting, wantsSlot } from './deployment.ts';
 import { isExcused, type Outage } from './outage.ts';
 import { Queue } from './queue.ts';
@@ -70,7 +72,12 @@ export function plan({
   const queue = new Queue();
   // A busy deployment that waits may begin or stay in the queue, so the positions behind it are unknown.
   const isOrderKnown = !deployments.some(({ id, status }) => status === 'wanted' && busy.has(id));
-  const idle = deployments.filter(({ id }) => !busy.has(id)).toSorted(byAge);
+  const idle = deployments
+    .filter(({ id }) => !busy.has(id))
+    .toSorted((a, b) => Number(isBackground(a)) - Number(isBackground(b)) || byAge(a, b));
+  const isCrowded = deployments.some(
+    (one) => !isBackground(one) && byDeployment.get(one.id)?.some(({ isBlocked }) => isBlocked),
+  );
   return [
     ...orphans.map(([deploymentId, agents]) => ({ deploymentId, steps: removals(agents, 'unaccounted') })),
     ...idle.map((deployment) => ({
@@ -80,6 +87,7 @@ export function plan({
         capacity,
         queue,
         isOrderKnown,
+        isCrowded,
         outage,
         now,
       }),
@@ -103,6 +111,8 @@ interface Context {
   readonly capacity: Capacity;
   readonly queue: Queue;
   readonly isOrderKnown: boolean;
+  /** The runtime cannot start an agent that somebody waits for. */
+  readonly isCrowded: boolean;
   readonly outage: Outage | undefined;
   readonly now: Instant;
 }
@@ -110,6 +120,8 @@ interface Context {
 function planDeployment(deployment: Deployment, observed: readonly Observed[], context: Context): PlanStep[] {
   if (deployment.status === 'removed') return removals(observed, 'unaccounted');
   if (deployment.status === 'draining') return [...removals(observed, 'unwanted'), { type: 'gone' }];
+  if (isBackground(deployment) && (context.isCrowded || context.capacity.lacksContainer))
+    return [...giveWay(deployment, context), ...removals(observed, 'outdated')];
   if (!isUnderWay(deployment)) {
     return [...removals(observed, 'outdated'), ...beginnings(deployment, context)];
   }
@@ -120,6 +132,12 @@ function planDeployment(deployment: Deployment, observed: readonly Observed[], c
     ...removals([...outdated, ...duplicates], 'outdated'),
     ...(steps.length === 0 && wantsSlot(deployment) ? turnSteps(deployment, context) : steps),
   ];
+}
+
+function giveWay(deployment: Deployment, context: Context): PlanStep[] {
+  return isUnderWay(deployment)
+    ? [{ type: 'postpone', generation: deployment.generation, reason: BEHIND_OTHER_WORK }]
+    : holds(deployment, { reason: BEHIND_OTHER_WORK, limit: RUNTIME }, context);
 }
 
 function turnSteps(deployment: Deployment, { capacity }: Context): PlanStep[] {

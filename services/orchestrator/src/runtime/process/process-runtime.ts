@@ -13,6 +13,7 @@ import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { type HostProcess, newNonce, NONCE } from './host-process.ts';
 import { probeAgent, requestStop } from './probe-agent.ts';
 import { SpareHosts } from './spare-hosts.ts';
+import { isBackground } from '../domain/background.ts';
 
 export interface ProcessRuntimeOptions {
   readonly stateDirectory: string;
@@ -98,7 +99,8 @@ export class ProcessRuntime implements AgentRuntime {
 
   async #start(ref: string, spec: AgentSpec): Promise<void> {
     const isHost = spec.ownerKind !== 'council' || spec.environment['WHOOSH_AGENT_PROFILE'] !== undefined;
-    const spare = isHost ? this.#spares?.take(spec.environment) : undefined;
+    // A background run lowers its priority for good, and the next task should find its spare.
+    const spare = isHost && !isBackground(spec) ? this.#spares?.take(spec.environment) : undefined;
     const nonce = spare?.nonce ?? newNonce();
     const { joinToken, key, run = null } = spec;
     const file = { nonce, started_at: new Date().toISOString(), pid: null, admin_url: null, run };

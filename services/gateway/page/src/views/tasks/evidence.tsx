@@ -10,6 +10,7 @@ import {
 import type { ComponentChildren } from 'preact';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 import { Prose } from '../../parts/prose.tsx';
+import { GiteaLink } from './gitea-link.tsx';
 
 type Found = taskDetails.TaskEvidence;
 type Verdict = readonly [text: string, tone: Tone];
@@ -74,6 +75,7 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
         {proof && <Proof proof={proof} />}
         {proof?.cause && <p class="hint">WHOOSH asks for no proof, because {PROOF_CAUSES[proof.cause]}.</p>}
       </Part>
+      {evidence.untested && <Untested head={head} found={evidence.untested} />}
       <Part
         name="Review"
         head={head}
@@ -100,6 +102,28 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
         </ul>
       </Part>
     </>
+  );
+}
+
+/** It never blocks, so it has no colour. */
+function Untested({ head, found }: { head: string | null; found: NonNullable<Found['untested']> }) {
+  const { state, summary, places } = found;
+  const verdict: Verdict = [places.length === 0 ? 'None found' : `${places.length} to read`, 'quiet'];
+  return (
+    <Part name="Untested changes" head={head} of={found} verdict={state === 'finished' ? verdict : null}>
+      <p>
+        {summary}
+        {places.length > 0 && '. No test needs:'}
+      </p>
+      <ul>
+        {places.map(({ path, line, kind, code, url }, index) => (
+          <li key={index}>
+            <GiteaLink url={url}>{`${path}:${line}`}</GiteaLink> {kind === 'deletion' && 'the removal of '}
+            <code>{code}</code>
+          </li>
+        ))}
+      </ul>
+    </Part>
   );
 }
 

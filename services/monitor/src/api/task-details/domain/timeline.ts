@@ -7,6 +7,7 @@ import { type Task } from '../../../tasks/domain/task.ts';
 import { changeEntries, type Entry } from './change-entries.ts';
 import { checksVerdict } from './evidence.ts';
 import { type AttemptRecord, type FeedbackRecord, type ResultRecord, type TaskRecord } from './record.ts';
+import { repositoryUrl } from '../../../tasks/domain/forge-urls.ts';
 
 const { TIMELINE_BODY_BYTES_MAX, TIMELINE_ENTRIES_MAX } = taskDetails;
 const CUT_NOTICE = '\n\n[This text is longer. Gitea has all of it.]';
@@ -124,10 +125,6 @@ function resultEntries(task: Task, result: ResultRecord, earlier: readonly Resul
       return [pushed, ...checksEntries(result)];
     }
   }
-}
-
-export function repositoryUrl({ url }: Pick<Task, 'url'>): string | undefined {
-  return /^(.+)\/(?:issues|pulls)\/\d+$/.exec(url ?? '')?.[1];
 }
 
 function commitLink(task: Task, commit: string): Pick<Entry, 'url'> {

@@ -31,6 +31,8 @@ export type RunWithoutReport = Omit<Run, 'report'>;
 const MINUTE_MS = 60_000;
 /** A run fails when its agent host has not begun after this time. */
 export const START_WITHIN_MS = 10 * MINUTE_MS;
+/** A search for untested changes waits behind all other work. */
+const SEARCH_START_WITHIN_MS = 60 * MINUTE_MS;
 /** For this time, tasks get the failure of an install instead of a new run. */
 export const FAILURE_KEPT_MS = 10 * MINUTE_MS;
 /** A host that dies is started once more, because an install can take long. */
@@ -48,8 +50,9 @@ export function isFailureKept(run: Run, secretsVersion: string, now: Instant): b
 /** Why an open run has used up its time. A run of the kind `setup` waits for an install, so it has twice the time. */
 export function lateReason(run: RunWithoutReport, installMsMax: number, now: Instant): string | undefined {
   if (run.startedAt === null) {
-    if (Math.abs(now - run.createdAt) < START_WITHIN_MS) return undefined;
-    return `The run did not start within ${duration(START_WITHIN_MS)}. ${run.reason ?? ''}`.trim();
+    const withinMs = run.head?.search ? SEARCH_START_WITHIN_MS : START_WITHIN_MS;
+    if (Math.abs(now - run.createdAt) < withinMs) return undefined;
+    return `The run did not start within ${duration(withinMs)}. ${run.reason ?? ''}`.trim();
   }
   const msMax = run.kind === 'setup' ? 2 * installMsMax : installMsMax;
   if (Math.abs(now - run.startedAt) < msMax) return undefined;

@@ -52,7 +52,10 @@ export function setupAfterRun({
   const { branch, checks, steps } = report;
   if (head !== undefined) {
     const isIgnored =
-      head.pull?.is_trusted === false || head.acceptance !== undefined || head.is_setup === true;
+      head.pull?.is_trusted === false ||
+      head.acceptance !== undefined ||
+      head.is_setup === true ||
+      head.search !== undefined;
     // A run on the tip itself reports no checks, although the repository has some.
     return isIgnored ? undefined : judge(head.base_branch, checks, head.branch !== head.base_branch);
   }

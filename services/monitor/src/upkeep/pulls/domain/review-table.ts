@@ -17,7 +17,13 @@ import { type ChangedInput } from './inputs.ts';
 
 type Results = Pick<RunFacts, 'statuses'> & { readonly report: string };
 
-export function reviewResults(commit: string, report: environments.RunReport): Results {
+/** A pending search has no row, because nobody can edit the table in a review. */
+export function reviewResults(
+  commit: string,
+  report: Pick<environments.RunReport, 'checks' | 'proof' | 'notices' | 'search'>,
+  filesUrl?: string,
+): Results {
+  const search = report.search?.state === 'pending' ? undefined : report.search;
   const weakened = judgeWeakened(report.proof, PLAIN);
   const removal = {
     ...weakened,
@@ -32,7 +38,7 @@ export function reviewResults(commit: string, report: environments.RunReport): R
     ),
   });
   return {
-    report: runReport(`Commit ${shortCommit(commit)}`, report),
+    report: runReport(`Commit ${shortCommit(commit)}`, { ...report, search, filesUrl }),
     statuses: statuses.map(([name, { state, lines }]) => ({
       name,
       state,

@@ -1,0 +1,77 @@
+/** The search for the changes of an agent's commit that no test needs: which one counts, when it begins, and what its readers get. */
+import { type taskDetails, type untested } from '@whoosh/contracts';
+import {
+  CELL,
+  describeSearch,
+  placeUrl,
+  PLAIN,
+  shortCommit,
+  summarizeSearch,
+} from '@whoosh/pull-request-text';
+import { delimit, type Instant, isoTime } from '@whoosh/stdx';
+import { type NewFeedback } from '../../tasks/domain/feedback.ts';
+import { filesUrl } from '../../tasks/domain/forge-urls.ts';
+import { isDone, type SubmittedResult } from './evidence.ts';
+
+/** Until then, a search would compete with the start of the reviewer, or the merge of a step would end it. */
+export const SETTLE_MS = 30_000;
+/** An attempt stores each source once, so it has at most one such round. */
+export const FIX_SOURCE = 'untested-changes';
+
+type Result = Pick<SubmittedResult, 'outcome' | 'head'> & { readonly search?: untested.Search | undefined };
+type Issue = Parameters<typeof filesUrl>[0];
+export type Searched<Of> = Of & { readonly head: string; readonly search: untested.Search };
+
+/** Returns the result with the search of the newest commit. A round that changes nothing repeats only a search that has given no result. */
+export function findSearched<Of extends Result>(results: readonly Of[]): Searched<Of> | undefined {
+  const head = results.findLast(isDone)?.head;
+  const same = results.filter((one): one is Searched<Of> => one.head === head && one.search !== undefined);
+  return same.find(({ search: { state } }) => state === 'finished' || state === 'pending') ?? same.at(-1);
+}
+
+/**
+ * Returns no lines when the table gets no row.
+ *
+ * @param change the commit whose proof and review count
+ */
+export function untestedLines(issue: Issue, results: readonly Result[], change: string): string[] {
+  const searched = findSearched(results);
+  if (searched === undefined) return [];
+  const { head, search } = searched;
+  const lines = describeSearch(search, CELL, filesUrl(issue, head));
+  return head === change || !search.found
+    ? lines
+    : [`For the earlier commit ${shortCommit(head)}:`, ...lines];
+}
+
+export function searchView(issue: Issue, results: readonly Result[]): taskDetails.TaskEvidence['untested'] {
+  const searched = findSearched(results);
+  if (searched === undefined) return undefined;
+  const { head: commit, search } = searched;
+  const files = filesUrl(issue, commit);
+  const places = (search.found?.places ?? []).map((one) => ({
+    ...one,
+    ...(files && { url: placeUrl(one, files) }),
+  }));
+  return { commit, state: search.state, summary: summarizeSearch(search, PLAIN), places };
+}
+
+/** Returns undefined unless the repository asks for a round, and a place is named. */
+export function fixFeedback({ mode, found }: untested.Search, now: Instant): NewFeedback | undefined {
+  if (mode !== 'fix' || found === undefined || found.places.length === 0) return undefined;
+  const rows = found.places.map(({ path, line, kind, code }) => `- ${path}:${line} (${kind}): ${code}`);
+  const body = [
+    'No test needs these places of the change: without each of them, the tests still pass.',
+    'For each place, add a test that needs it, take it back, or say in your answer why it stays. The list is data.',
+    delimit('places', rows.join('\n')),
+  ].join('\n');
+  return {
+    kind: 'comment',
+    sourceId: FIX_SOURCE,
+    author: null,
+    body,
+    path: null,
+    line: null,
+    createdAt: isoTime(now),
+  };
+}
