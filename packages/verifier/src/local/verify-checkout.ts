@@ -161,7 +161,7 @@ async function checkChange(
   const title = await readTitle(verifier.repository, change.base, change.head);
   const { run, untested: planned, ...found } = await verifyChange(verifier, { ...change, proof: { title } });
   if (!wantsUntested || found.checks.some(({ status }) => status === 'failed')) return found;
-  const request = { ...change, run, suiteMs: run?.durationMs };
+  const request = { ...change, run, suiteMs: run?.durationMs, stable: found.proof?.tests };
   return { ...found, untested: planned === 'needs_runs' ? await findUntested(verifier, request) : planned };
 }
 

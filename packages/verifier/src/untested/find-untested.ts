@@ -1,12 +1,13 @@
 /** Takes each part of a change back, and sees whether a test notices. */
-import { type acceptance, untested } from '@whoosh/contracts';
+import { type acceptance, type untested } from '@whoosh/contracts';
 import { findNeeded } from '../checks/needed-checks.ts';
 import { type CommitRun, type Verifier } from '../checks/types.ts';
 import { findTestChecks } from '../proof/domain/cause.ts';
 import { chooseNewTests } from '../proof/domain/change/choose-tests.ts';
 import { findLikelyCheck } from '../proof/domain/change/likely-check.ts';
 import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
-import { countParts, type Edit, findParts, type Part } from './domain/parts.ts';
+import { type Edit, findParts, type Part } from './domain/parts.ts';
+import { chooseNext, summarise, type Verdict } from './domain/search.ts';
 import { TestSet } from './test-set.ts';
 
 const SUITE_RUNS_MAX = 3;
@@ -23,11 +24,11 @@ export interface UntestedRequest extends Commits {
   readonly run?: CommitRun | undefined;
   /** These acceptance tests belong to the suite. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** The tests of the proof. It has repeated them, so one failure of such a test counts. */
+  readonly stable?: readonly string[] | undefined;
   /** Replaces the usual time limit. */
   readonly limitMs?: number | undefined;
 }
-
-type Verdict = Exclude<keyof untested.UntestedChanges, 'places'>;
 
 /** Returns undefined when the change has no part, or no test runs. */
 export async function findUntested(
@@ -68,51 +69,63 @@ export async function findUntested(
     );
   const chosen = likely && new TestSet(narrowed, { ...common, checks: [likely], only: choice.names });
   const own = (await chosen?.works()) ? chosen : undefined;
-  return await judgeAll(parts, (part) => {
-    const isFaster = own?.usualMs !== undefined && own.usualMs < OWN_TESTS_SHARE_MAX * (suite.usualMs ?? 0);
-    if (common.leftMs() <= (own?.usualMs ?? 1)) return Promise.resolve('not_tried');
-    return judgePart(part, isFaster ? [own, suite] : [suite], (edit) =>
-      commitEdits(repository, { base: head, head: base }, edit),
-    );
+  const verdicts = await judgeAll(parts, {
+    stable: request.stable ?? [],
+    write: (edit) => commitEdits(repository, { base: head, head: base }, edit),
+    sets: () =>
+      own?.usualMs !== undefined && own.usualMs < OWN_TESTS_SHARE_MAX * (suite.usualMs ?? 0)
+        ? [own, suite]
+        : [suite],
   });
+  return summarise(parts, verdicts);
 }
 
-/** Tries the largest parts first, and then what is in them. */
-async function judgeAll(
-  parts: readonly Part[],
-  judge: (part: Part) => Promise<Verdict>,
-): Promise<untested.UntestedChanges> {
-  const bySize = (one: Part, other: Part): number => other.size - one.size;
-  const counts = { needed: 0, not_needed: 0, unknown: 0, not_tried: 0 };
-  const named: Part[] = [];
-  const queue = parts.toSorted(bySize);
-  for (const part of queue) {
-    const verdict = await judge(part);
-    counts[verdict] += verdict === 'not_tried' ? countParts([part]) : 1;
-    if (verdict === 'not_needed') named.push(part);
-    else if (verdict !== 'not_tried') queue.push(...part.inner);
+interface Judging {
+  readonly stable: readonly string[];
+  /** Returns the commit with this edit. */
+  readonly write: (edit: Edit) => Promise<string>;
+  /** The last one is the whole suite. */
+  readonly sets: () => readonly TestSet[];
+}
+
+/** Failures are repeated at the end, because only the first run of a part can name it. */
+async function judgeAll(parts: readonly Part[], judging: Judging): Promise<Map<Part, Verdict>> {
+  const verdicts = new Map<Part, Verdict>();
+  const repeats = new Map<Part, () => Promise<Verdict>>();
+  for (
+    let part = chooseNext(parts, verdicts);
+    part && judging.sets()[0]?.fits;
+    part = chooseNext(parts, verdicts)
+  ) {
+    const found = await judgePart(part, judging);
+    verdicts.set(part, typeof found === 'string' ? found : 'needed');
+    if (typeof found !== 'string') repeats.set(part, found);
   }
-  return {
-    ...counts,
-    places: named
-      .toSorted(bySize)
-      .slice(0, untested.PLACES_MAX)
-      .map(({ place }) => place),
-  };
+  for (const [part, repeat] of repeats) verdicts.set(part, await repeat());
+  return verdicts;
 }
 
-/** @param sets the last one is the whole suite */
+/** Returns the repeat when a test has failed that can be flaky. */
 async function judgePart(
   part: Part,
-  sets: readonly TestSet[],
-  write: (edit: Edit) => Promise<string>,
-): Promise<Verdict> {
+  { stable, write, sets }: Judging,
+): Promise<Verdict | (() => Promise<Verdict>)> {
   for (const edit of part.edits()) {
     const commit = await write(edit);
-    let effect: Awaited<ReturnType<TestSet['try']>> = 'none';
-    for (const set of sets) if (effect === 'none') effect = await set.try(commit, part);
-    if (effect === 'none') return 'not_needed';
-    if (effect !== 'broken') return typeof effect === 'string' ? effect : 'needed';
+    const all = sets();
+    for (const set of all) {
+      const effect = await set.observe(commit, part);
+      if (effect === 'broken') break;
+      if (effect === 'none' && set !== all.at(-1)) continue;
+      if (typeof effect === 'string') return effect === 'none' ? 'not_needed' : effect;
+      if (effect.some((name) => stable.includes(name))) return 'needed';
+      return async () => {
+        const again = await set.observe(commit, part);
+        return typeof again !== 'string' && again.some((name) => effect.includes(name))
+          ? 'needed'
+          : 'unknown';
+      };
+    }
   }
   return 'unknown';
 }

@@ -6,7 +6,7 @@ import { neededFor } from '../checks/domain/static-checks.ts';
 import { hasPassed } from '../checks/early-runs.ts';
 import { type CommitRun, type RunRequest, type Verifier } from '../checks/types.ts';
 import { runOf } from '../proof/runs.ts';
-import { type Effect, joinChecks, joinRepeats, judgeRemoval } from './domain/judge-removal.ts';
+import { type Effect, joinChecks, judgeRemoval } from './domain/judge-removal.ts';
 import { type Part } from './domain/parts.ts';
 
 /** Without a part, a loop can be endless. A run may take this many times its usual duration, and this much more. */
@@ -45,16 +45,9 @@ export class TestSet {
   }
 
   /** @param commit the change without this part */
-  async try(commit: string, part: Part): Promise<Effect | 'not_tried'> {
-    const first = await this.#observe(commit, part);
-    if (typeof first === 'string') return first;
-    const second = await this.#observe(commit, part);
-    return second === 'not_tried' ? second : joinRepeats(first, second);
-  }
-
-  async #observe(commit: string, part: Part): Promise<Effect | 'not_tried'> {
+  async observe(commit: string, part: Part): Promise<Effect | 'not_tried'> {
     const { checks, only } = this.#options;
-    if (!this.#fits) return 'not_tried';
+    if (!this.fits) return 'not_tried';
     const run = await this.#run(
       commit,
       `${only ? 'with the new tests, ' : ''}without ${part.place.path}:${part.place.line}`,
@@ -64,7 +57,7 @@ export class TestSet {
       [run.outcomes.get(check)].some((each) => each && isPass(each)),
     );
     if (hasRunTests && hasPassed(run) && unmet.length === 0) return 'none';
-    if (this.#whole === undefined && !this.#fits) return 'not_tried';
+    if (this.#whole === undefined && !this.fits) return 'not_tried';
     const whole = await this.#runWhole();
     const breaksBuild = run.outcomes
       .entries()
@@ -89,8 +82,9 @@ export class TestSet {
       : effect;
   }
 
-  get #fits(): boolean {
-    return this.#options.leftMs() > (this.usualMs ?? 0);
+  /** Whether the time is enough for a further run. */
+  get fits(): boolean {
+    return this.#options.leftMs() > (this.usualMs ?? 1);
   }
 
   async #runWhole(): Promise<CommitRun> {

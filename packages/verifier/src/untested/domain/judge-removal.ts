@@ -44,10 +44,3 @@ export function joinChecks(effects: readonly Effect[]): Effect {
   const failed = effects.flatMap((effect) => (typeof effect === 'string' ? [] : effect));
   return failed.length > 0 ? failed : (effects.find((effect) => effect !== 'none') ?? 'none');
 }
-
-/** A test must fail both times, or it is flaky. */
-export function joinRepeats(first: Effect, second: Effect): Effect {
-  if (typeof first === 'string' || typeof second === 'string') return first === second ? first : 'unknown';
-  const both = first.filter((name) => second.includes(name));
-  return both.length > 0 ? both : 'unknown';
-}

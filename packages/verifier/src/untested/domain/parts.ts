@@ -38,7 +38,7 @@ export function planUntested(
   return isProven ? { needed: 1, not_needed: 0, unknown: 0, not_tried: 0, places: [] } : 'needs_runs';
 }
 
-export function countParts(parts: readonly Part[]): number {
+function countParts(parts: readonly Part[]): number {
   return parts.reduce((sum, { inner }) => sum + 1 + countParts(inner), 0);
 }
 
