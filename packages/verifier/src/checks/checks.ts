@@ -138,10 +138,7 @@ class RepositoryChecks implements Checks {
   ) {
     const { log } = this.#options;
     if (this.#hasFixedPort) await background.stopBackground();
-    const fillBuilds = async (filling: string): Promise<void> => {
-      if (meanwhile && this.#early.isSeparate && filling === base) await this.#base.runFirst(base);
-    };
-    const request = { commit, checks, order, fillBuilds };
+    const request = { commit, checks, order, fillBuilds: meanwhile && this.fillBuildsFrom(base) };
     const endedBefore = this.#early.counts.ended;
     const startMs = performance.now();
     const ended = new AbortController();
@@ -236,6 +233,12 @@ class RepositoryChecks implements Checks {
         checks.filter((check) => certain.includes(check)),
         certain,
       );
+  }
+
+  fillBuildsFrom(base: string): RunRequest['fillBuilds'] {
+    return async (filling) => {
+      if (this.#early.isSeparate && filling === base) await this.#base.runFirst(base);
+    };
   }
 
   expect(request: RunRequest): void {

@@ -97,6 +97,8 @@ export interface Checks extends AsyncDisposable {
   runOn(request: RunRequest, background: BackgroundProcesses): Promise<CommitRun>;
   /** Starts these checks on a base commit while the author works, if they cannot get in its way. */
   prepareBase(commit: string, checks: readonly Check[]): void;
+  /** Lets the checks run on this base first, when that fills an empty build cache. */
+  fillBuildsFrom(base: string): RunRequest['fillBuilds'];
   /** Starts a run that `runOn` will probably get, if a slot is free and runs cannot disturb each other. */
   expect(request: RunRequest): void;
   /** Ends the early runs on a change, because the author goes on with it. */

@@ -13,7 +13,7 @@ import { TestSet } from './test-set.ts';
 const SUITE_RUNS_MAX = 3;
 const LIMIT_MS_MIN = 60_000;
 /** Beside the checkout, single tests save nothing of such a suite. */
-const SHORT_SUITE_MS = 2_000;
+const SHORT_SUITE_MS = 5_000;
 /** The tests of the change run first only if they need less than this share of the suite's time. */
 const OWN_TESTS_SHARE_MAX = 0.75;
 
@@ -54,13 +54,17 @@ export async function findUntested(
   if (parts.length === 0 || checks.length === 0) return undefined;
 
   let limitMs = Infinity;
-  const common = { head, leftMs: () => Math.max(1, startMs + limitMs - performance.now()) };
+  const common = {
+    head,
+    fillBuilds: verifier.checks.fillBuildsFrom(base),
+    leftMs: () => Math.max(1, startMs + limitMs - performance.now()),
+  };
   const narrowed = { ...verifier, all: needed };
   const suite = new TestSet(narrowed, { ...common, checks, order, knownMs: suiteMs, whole: run });
   if ((suiteMs === undefined || run) && !(await suite.works())) return undefined;
   limitMs = request.limitMs ?? Math.max(LIMIT_MS_MIN, SUITE_RUNS_MAX * (suite.usualMs ?? 0));
 
-  const choice = (suite.usualMs ?? 0) > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
+  const choice = suite.testMs > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
   const likely =
     choice &&
     findLikelyCheck(

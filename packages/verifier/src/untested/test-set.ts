@@ -13,7 +13,7 @@ import { type Part } from './domain/parts.ts';
 const SLOWDOWN_MAX = 3;
 const EXTRA_MS = 5_000;
 
-export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order'> {
+export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'fillBuilds'> {
   readonly head: string;
   readonly checks: readonly Check[];
   readonly leftMs: () => number;
@@ -82,6 +82,11 @@ export class TestSet {
       : effect;
   }
 
+  /** How long the tests take without their checkout. */
+  get testMs(): number {
+    return this.#options.knownMs ?? this.#whole?.durationMs ?? 0;
+  }
+
   /** Whether the time is enough for a further run. */
   get fits(): boolean {
     return this.#options.leftMs() > (this.usualMs ?? 1);
@@ -93,11 +98,11 @@ export class TestSet {
 
   async #run(commit: string, label: string): Promise<CommitRun> {
     const { checks, all, background } = this.#verifier;
-    const { head, only, order, leftMs, checks: wanted } = this.#options;
+    const { head, only, order, fillBuilds, leftMs, checks: wanted } = this.#options;
     const timeoutMs = Math.ceil(Math.min(leftMs(), SLOWDOWN_MAX * (this.usualMs ?? Infinity) + EXTRA_MS));
     const startMs = performance.now();
     const run = await checks.runOn(
-      { commit, checks: neededFor(all, wanted), only, order, label, timeoutMs },
+      { commit, checks: neededFor(all, wanted), only, order, fillBuilds, label, timeoutMs },
       background,
     );
     if (commit === head || hasPassed(run))
