@@ -13,7 +13,16 @@ export const BriefSummary = z.object({
   text: z.string().describe('One line of plain text, such as "3 of 6 steps merged, 4 of 9 criteria pass"'),
   needs: z.array(z.string()).describe('What a person must do, as Markdown. Other work can go on meanwhile'),
   need_codes: z
-    .array(z.object({ key: z.string(), issues: z.array(z.int()).describe('Of the steps that it is about') }))
+    .array(
+      z.object({
+        key: z.string(),
+        issues: z.array(z.int()).describe('Of the steps that it is about'),
+        review: z
+          .object({ number: z.int(), url: z.string() })
+          .optional()
+          .describe('The pull request of the finished result, when the need is its review'),
+      }),
+    )
     .optional()
     .describe('One for each of `needs`'),
 });

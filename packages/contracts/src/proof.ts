@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { Id } from './common.ts';
 import { call } from './define.ts';
 import { text } from './text.ts';
+import { Consent, ConsentFiles } from './work-context.ts';
 
 export const PROOF_ITEMS_MAX = 50;
 export const PROOF_ITEM_CHARACTERS_MAX = 300;
@@ -48,6 +49,10 @@ export const Proof = z.object({
     .optional()
     .describe('The error of the first of `tests` on the base, as one line of plain text'),
   weakened: Items.describe('One line of plain text for each test that is removed, skipped or loosened'),
+  weakened_files: ConsentFiles.optional().describe(
+    'Once maintainers have allowed all these files, `weakened` is no failure',
+  ),
+  consents: z.array(Consent).optional().describe('Who allows which of them now. Only the monitor sets it'),
   weakened_reason: text(PROOF_NOTE_CHARACTERS_MAX)
     .optional()
     .describe('Why the agent has changed these tests, in its own words'),

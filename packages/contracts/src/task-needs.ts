@@ -13,6 +13,7 @@ const HEADINGS = {
   task_plan: 'Plan to review',
   held_draft: 'Not ready',
   no_change: 'Nothing to change',
+  reproduction: 'Reproduced',
   pull_request: 'Ready for review',
   plan: 'Plan to review',
   council_failed: 'Council failed',
@@ -39,6 +40,8 @@ export interface ProjectNeed {
   readonly text: string;
   /** The numbers of the steps that the need is about. */
   readonly issues: readonly number[];
+  /** The finished result, when the need is its review. */
+  readonly review?: { readonly number: number; readonly url: string } | undefined;
 }
 
 export interface TaskNeeds {
@@ -54,7 +57,11 @@ export function findNeeds(task: TaskView, brief?: Pick<TaskView, 'labels'>): Tas
   const ofProject = projectNeeds(task);
   if (!isNeedReason(reason) || isLeftToProject(reason, task, brief)) return { ofProject };
   if (reason === 'plan' && task.pull_request?.state !== 'open') return { ofProject };
-  const isUnreproduced = reason === 'no_change' && task.result?.reproduction !== undefined;
+  const verdict = task.result?.reproduction;
+  if (reason === 'reproduction' && verdict === 'unknown')
+    return { own: { reason, heading: 'Reproduction is unclear' }, ofProject };
+  const isUnreproduced =
+    reason === 'reproduction' ? verdict !== 'reproduced' : reason === 'no_change' && verdict !== undefined;
   return { own: { reason, heading: isUnreproduced ? 'Not reproduced' : HEADINGS[reason] }, ofProject };
 }
 
@@ -76,8 +83,8 @@ function projectNeeds({ brief }: TaskView): ProjectNeed[] {
   if (brief.stage === 'needs_you' && brief.needs.length === 0)
     return [{ key: 'held', text: `The project is held: ${brief.text}.`, issues: [] }];
   return brief.needs.map((text, index) => {
-    const { key = text, issues = [] } = brief.need_codes?.[index] ?? {};
-    return { key, text, issues };
+    const { key = text, issues = [], review } = brief.need_codes?.[index] ?? {};
+    return { key, text, issues, ...(review && { review }) };
   });
 }
 

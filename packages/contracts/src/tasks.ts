@@ -16,33 +16,9 @@ import { text } from './text.ts';
 import { UpkeepRequest } from './upkeep.ts';
 import { ASKS_FOR, GOALS, workRules } from './work-kinds.ts';
 import { Reproduction } from './reproduction.ts';
+import { DRAFT_CAUSES, TASK_STATUSES, TaskState } from './task-states.ts';
 
-export const TASK_STATUSES = [
-  'open',
-  'forming',
-  'waiting',
-  'assigned',
-  'in_progress',
-  'in_review',
-  'completed',
-  'cancelled',
-] as const;
-/** The state of a task in a person's terms. */
-export const TASK_STATES = [
-  'waiting',
-  'working',
-  'needs_you',
-  'in_review',
-  'failed',
-  'stopped',
-  'done',
-] as const;
-export const TaskState = z
-  .enum(TASK_STATES)
-  .describe(
-    '`waiting`: for a slot, an agent, a provider or another issue. `needs_you`: a question, or work that is stuck or cannot start. `in_review`: its pull request or plan waits for people or CI',
-  );
-export type TaskState = z.infer<typeof TaskState>;
+export * from './task-states.ts';
 
 /** Why a task is in its state. Each reason belongs to one state. */
 export const STATE_OF_REASON = {
@@ -74,28 +50,11 @@ export const STATE_OF_REASON = {
   round_lost: 'failed',
   cancelled: 'stopped',
   pull_request_closed: 'stopped',
+  reproduction: 'done',
   merged: 'done',
   completed: 'done',
 } as const satisfies Record<string, TaskState>;
 export type StateReason = keyof typeof STATE_OF_REASON;
-
-/** What keeps a pull request a draft until a person acts. */
-export const DRAFT_CAUSES = [
-  'round',
-  'review_blocking',
-  'review_missing',
-  'checks_failed',
-  'checks_unknown',
-  'criteria_failed',
-  'criteria_unknown',
-  'plan_changed',
-  'ci_failed',
-  'ci_stalled',
-  'conflict',
-  'warning',
-  'title',
-] as const;
-export type DraftCause = (typeof DRAFT_CAUSES)[number];
 
 /** A code is any text in a message, so that a later release can add one. */
 const describeCodes = (codes: readonly string[]): string =>
@@ -184,6 +143,10 @@ export const RoundResult = z.object({
     .describe(`Of a failure, for programs. ${describeCodes(FAILURE_CAUSES)}`),
   feedback: z.int().min(0).describe('The number of the newest feedback that the agent has read'),
   is_answer: z.boolean().optional().describe('With `no_change`: the agent has answered a question'),
+  allow: z
+    .array(z.string())
+    .optional()
+    .describe('With `question`: it asks for consent to change these files'),
   has_plan: z
     .boolean()
     .optional()
@@ -411,7 +374,7 @@ export const listTasks = call('monitor', 'task.list', {
       .boolean()
       .optional()
       .describe(
-        'Whether its work or the project of its brief has not ended, or it has a reason in `not_started`',
+        'Whether its work or the project of its brief has not ended, it has a reason in `not_started`, or its reproduction waits for a person',
       ),
   }),
   reply: pageOf(TaskView),

@@ -1,5 +1,6 @@
 /** What an agent gets beside the text of its task. */
 import * as z from 'zod';
+import { text } from './text.ts';
 
 export const LinkedIssue = z.object({
   number: z.int().min(1),
@@ -12,3 +13,6 @@ export const Consent = z.object({
   paths: z.array(z.string()).describe('The files whose tests may be changed or removed'),
 });
 export type Consent = z.infer<typeof Consent>;
+
+export const CONSENT_FILES_MAX = 200;
+export const ConsentFiles = z.array(text(500).min(1)).max(CONSENT_FILES_MAX);

@@ -12,10 +12,10 @@ import { text } from './text.ts';
 import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
 import { VerifiedSetup } from './verified-setup.ts';
-import { Consent, LinkedIssue } from './work-context.ts';
 import { Search, UntestedChanges } from './untested.ts';
+import { Consent, ConsentFiles, LinkedIssue } from './work-context.ts';
 
-export { Consent, LinkedIssue };
+export * from './work-context.ts';
 
 export * from './base-results.ts';
 export * from './verified-setup.ts';
@@ -225,6 +225,7 @@ export const TaskWork = z.object({
     .describe('Whether a result may have a `cause`. Earlier releases reject it'),
   takes_reproduction: z.boolean().optional().describe('The same for a `reproduction`'),
   takes_base: z.boolean().optional().describe('The same for `base`'),
+  takes_allow: z.boolean().optional().describe('The same for `allow`'),
   takes_times: z.boolean().optional().describe('The same for `times`'),
   takes_search: z.boolean().optional().describe('The same for `search`'),
   takes_candidate: z
@@ -248,7 +249,7 @@ export const TaskWork = z.object({
     .describe('The same comments as one text, when `comments` has not all of them completely'),
   attachments: z.array(Attachment).optional().describe('Of the issue and of these comments'),
   linked: z.array(LinkedIssue).optional().describe('The issues and pull requests that these texts name'),
-  consents: z.array(Consent).optional().describe('For the repair of an update, which may weaken no test'),
+  consents: z.array(Consent).optional().describe('What maintainers allow in this attempt now'),
   base_branch: z.string(),
   former_bases: z
     .array(GitObjectId)
@@ -375,6 +376,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .optional()
       .describe('In a later round: the whole change as it is now, for the text of the pull request'),
     is_answer: z.boolean().optional().describe('With `no_change`: the summary answers a question'),
+    allow: ConsentFiles.optional().describe('With `question`: it asks for consent to change these files'),
     suggestion: Suggestion.optional(),
     plan: TaskPlan.optional().describe('With `is_answer`, when the request asks for a plan'),
     plan_differences: PlanDifferences.optional().describe('For work with a `plan`: about `head`'),

@@ -798,6 +798,8 @@ export interface ProviderWaits {
 
 export interface PullOutcomes {
   attempt: number;
+  brief_attempt: number | null;
+  brief_id: string | null;
   ended_at: Timestamp | null;
   has_requested_changes: boolean;
   is_changed: boolean | null;
@@ -987,6 +989,7 @@ export interface TaskAttempts {
   body: string;
   branch: string | null;
   candidate: Json | null;
+  consents: Json | null;
   created_at: Timestamp;
   due_at: Timestamp | null;
   earlier_head: string | null;

@@ -8,6 +8,8 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  88: ['task_attempts.consents'],
+  87: ['pull_outcomes.brief_attempt', 'pull_outcomes.brief_id'],
   85: ['task_results.search'],
   84: ['inbox_horizons.checked_until'],
   83: ['repository_plan_choices'],

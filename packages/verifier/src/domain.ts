@@ -21,6 +21,7 @@ export {
 export { type Conflict, type MergedTree } from './git/domain/merge-output.ts';
 export { encodePaths } from './git/domain/path-bytes.ts';
 export { type Change } from './proof/domain/change/change.ts';
+export { findWeakeningFiles } from './proof/domain/change/weakening-files.ts';
 export { type Claim, kindOf } from './proof/domain/kind.ts';
 export { storedName } from './reproduction/domain/failures.ts';
 export { type SetupVerdict } from './setup/domain/judge-setup.ts';

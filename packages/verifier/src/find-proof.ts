@@ -29,7 +29,12 @@ export async function runProof(
   const lost =
     known.reproduction && (await findWeakenedReproduction(options, known.reproduction, options.commits.head));
   const repaired = known.failing && (await proveRepair(options, known.failing, known.update?.commit));
-  return { ...(repaired ?? found), weakened: [...(lost ?? []), ...found.weakened] };
+  const written = (known.reproduction?.diff ?? '').matchAll(/^\+\+\+ "?b\/(.+?)"?\t?$/gm);
+  return {
+    ...(repaired ?? found),
+    weakened: [...(lost ?? []), ...found.weakened],
+    ...(lost?.length && { lostFiles: Array.from(written, ([, path = '']) => path) }),
+  };
 }
 
 export function describeProof(

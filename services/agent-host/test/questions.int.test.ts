@@ -49,7 +49,43 @@ test('the repair of an update changes only the tests that a maintainer has allow
   expect(done).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
   expect(done.files()).not.toContain(workflow);
   expect(done.proof?.weakened).not.toEqual([]);
-  expect(done.notices?.filter((notice) => notice.startsWith('`ada`'))).toEqual(
-    [a, b].map((path) => `\`ada\` has allowed the change of \`${path}\`.`),
-  );
+  expect(done.proof?.weakened_files).toEqual([a, b]);
+  expect(done.notices?.join()).toContain(`No comment lets an agent change \`${workflow}\``);
+});
+
+test('a task needs consent only for the files that lose a test, and its question offers the line', async () => {
+  const inline = (name: string) =>
+    `require('node:test')('${name}', () => require('assert').ok('${name}'.length));\n`;
+  const [a, b, c] = ['test/a.test.js', 'test/b.test.js', 'test/c.test.js'];
+  await using gateway = await TestGateway.start(TASK, {
+    [a]: inline('adds') + inline('rounds'),
+    [b]: inline('pays'),
+    [c]: inline('ships'),
+  });
+  gateway.task = { ...gateway.task, takes_allow: true };
+  const says = { outcome: 'question', summary: 'May they go?', allow: [`./${c}`, '.whoosh.yaml'] };
+  const files = { [a]: inline('adds'), [b]: `${inline('pays')}const later = 1;\n` };
+  const asked = await playRound(gateway, [{ files, says }]);
+  expect([asked.allow, asked.prompts.length]).toEqual([[c, a], 1]);
+  expect(asked.summary).toContain(`\n@whoosh allow ${c} ${a}\n`);
+  expect(asked.summary).toContain(`The test "rounds" in ${a} was removed.`);
+
+  gateway.task = { ...gateway.task, consents: [{ by: 'ada', paths: [a] }] };
+  const done = await playRound(gateway, [`rm ${c}`]);
+  expect(done).toMatchObject({ outcome: 'done', proof: { weakened_files: [a, c] } });
+  expect(done.prompts[0]).toContain('The maintainer ada allows you');
+});
+
+test('nobody is asked for a protected file, and people read what they can do instead', async () => {
+  await using gateway = await TestGateway.start(TASK, { 'README.md': '# Shop\n' });
+  const says = { outcome: 'question', summary: 'May I?', allow: ['.gitea/workflows/ci.yml'] };
+  const insisted = await playRound(gateway, [{ says }, { says }]);
+  expect(insisted).toMatchObject({
+    outcome: 'failed',
+    summary: expect.stringContaining('Make this change yourself'),
+  });
+  const summary = 'Which version does ../x or .gitea/workflows/ci.yml need, e.g. for https://example.com/a?';
+  const named = await playRound(gateway, [{ says: { outcome: 'question', summary } }]);
+  expect(named.notices).toEqual([expect.stringContaining('Make this change yourself')]);
+  expect(await playRound(gateway, [{ says }, 'echo hi > hi.md'])).toMatchObject({ outcome: 'done' });
 });

@@ -5,10 +5,11 @@ import { openTestDatabase } from '@whoosh/outbox/testing';
 import { cloneDatabase } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { listDueOutcomes } from '../src/api/insights/outcome-store.ts';
+import { listDueOutcomes, saveOutcome } from '../src/api/insights/outcome-store.ts';
 import { choosePeriod } from '../src/api/insights/period.ts';
 import { readInsights } from '../src/api/insights/read-sums.ts';
 import * as taskStore from '../src/tasks/store.ts';
+import { listDueResults, saveResult } from '../src/api/insights/result-store.ts';
 
 const BEFORE_INSIGHTS = 69;
 const resources = new AsyncDisposableStack();
@@ -137,4 +138,45 @@ test('a caller with some repositories learns nothing about the others', async ()
       total: { merged: 0, merged_share: null, cost_usd: 0 },
       repositories: [],
     });
+});
+
+test('a project branch counts once, as the person ends its result, with the cost of its steps', async () => {
+  const times = { openedAt: Date.parse('2027-06-01T10:00Z'), endedAt: Date.parse('2027-06-01T11:00Z') };
+  await addTask(70, { state: 'none', goal: 'answer' });
+  await addCost(70, '2027-06-01', 5);
+  await run(`
+    insert into briefs (task_id, attempt, created_at, project_branch)
+    values ('${id(70)}', 1, now(), '{"name": "project", "state": "open", "result": {"view": {"number": 9}}}');
+    insert into brief_views values ('${id(70)}', '${id(1)}', 'needs_you', '{"attempt": 1}')`);
+  for (const step of [71, 72]) {
+    await addTask(step, {});
+    await addCost(step, '2027-06-01', 1);
+    await run(`
+      update tasks set step = '{"brief_id": "${id(70)}"}' where id = '${id(step)}';
+      update task_attempts set base_branch = 'project' where task_id = '${id(step)}'`);
+    const due = (await listDueOutcomes(db, 50)).find(({ taskId }) => taskId === id(step));
+    await saveOutcome(db, due!, { ...times, state: 'merged', profile: 'claude', isChanged: false });
+  }
+  const totalAfter = async (change: string) => {
+    await run(change);
+    for (const due of await listDueResults(db, 50)) await saveResult(db, due, times);
+    return (await read('2027-06-01', 1)).total;
+  };
+  const show = (state: string) => `update brief_views set view = view || '{"result": {"state": "${state}"}}'`;
+  expect(await totalAfter(show('closed'))).toMatchObject({ merged_share: 0, closed: 1, unmerged_usd: 2 });
+  expect(await totalAfter(show('open'))).toMatchObject({
+    merged_share: null,
+    unfinished_usd: 2,
+    other_usd: 5,
+  });
+  expect(
+    await totalAfter(`update briefs set project_branch = project_branch || '{"state": "merged"}'`),
+  ).toMatchObject({
+    merged: 1,
+    cost_per_merged_usd: 2,
+    median_seconds_to_merge: 3_600,
+    unfinished_usd: 0,
+    other_usd: 5,
+  });
+  expect(await listDueResults(db, 50)).toEqual([]);
 });

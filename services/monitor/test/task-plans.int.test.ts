@@ -1,10 +1,11 @@
 /** `@whoosh plan`, `go`, `reproduce` and `brief`, as the monitor sees them. */
-import { repositories, taskDetails, work } from '@whoosh/contracts';
+import { repositories, taskDetails, tasks, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
 import { TriggerEvents } from './running-trigger-events.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
+import { needsOf } from '../src/api/needs/domain/needs.ts';
 
 const PLAN = {
   approach: 'Retry twice.',
@@ -85,9 +86,10 @@ test('with `plan: always`, the label asks for a plan, and then for the work', as
   await on.submit(planned('Retry twice.'));
   await issues.untilSaid(1, '**Plan** by');
   await on.team({ status: 'working', round: 1 });
-  await issues.untilSaid(1, 'works on this issue');
   await on.team({ status: 'in_review', round: 1 });
-  await issues.untilSaid(1, 'has worked on this issue');
+  const unposted = 'select from issue_comments where posted_sha256 is distinct from body_sha256';
+  await until(async () => (await on.environment.sql.query(unposted)).rowCount === 0);
+  expect(await on.comments(1)).toEqual([expect.stringContaining('**Plan** by')]);
   await on.dev.removeLabel(REPO, 1, 'bzzz-task');
   await on.dev.addLabels(REPO, 1, ['bzzz-task']);
   expect(await issues.started(1, 2)).toMatchObject({ goal: 'change' });
@@ -126,6 +128,8 @@ test('a reproduction that the API has asked for is shown, and the fix begins wit
   expect((await issues.said(1)).at(-1)).toMatch(
     new RegExp(`minus[^]*-1 == 1[^]*${bad}[^]*\\+test[^]*@whoosh go`),
   );
+  const { items } = await on.environment.bus.call(tasks.listTasks, { limit: 5, unfinished: true });
+  expect(items.flatMap((task) => needsOf(task))).toMatchObject([{ heading: 'Reproduced' }]);
   await run('go');
   await issues.started(1, 2);
   expect((await workOf(on)).reproduction).toEqual(reproduction);

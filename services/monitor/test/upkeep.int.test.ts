@@ -1,8 +1,9 @@
-import { upkeep } from '@whoosh/contracts';
+import { tasks, upkeep } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
 import { RunningUpkeep } from './running-upkeep.ts';
+import { needsOf } from '../src/api/needs/domain/needs.ts';
 
 const RED = upkeep.RED_BRANCH;
 const DAY_MS = 86_400_000;
@@ -52,6 +53,16 @@ describe('a red default branch', () => {
         [{ title: 'main is red: adds' }],
         1,
       ]);
+      const needs = async () =>
+        (await running.on.bus.call(tasks.listTasks, { limit: 5, unfinished: true })).items.flatMap((task) =>
+          needsOf(task),
+        );
+      await running.pass(60_000);
+      expect(await needs()).toMatchObject([
+        { title: 'main is red: adds', details: expect.stringContaining('only reports') },
+      ]);
+      await running.on.dev.editIssue(REPO, 1, { state: 'closed' });
+      await until(async () => (await needs()).length === 0);
     },
   );
 
@@ -113,7 +124,7 @@ describe('a red default branch', () => {
       'main fails only in CI: ci',
       'main is red: needs a database',
     ]);
-    expect(await running.tasks()).toEqual([]);
+    expect((await running.tasks()).map(({ kind }) => kind)).toEqual(['other', 'other', 'other']);
   });
 
   test('without CI, is checked at each head, and three failures pause the source with one issue', async () => {
@@ -136,7 +147,10 @@ describe('a red default branch', () => {
     running.finding = { verdict: 'passed', repaired: ['adds'] };
     await running.push();
     await until(async () => (await running.on.dev.issue(REPO, 2)).state === 'closed');
-    expect([running.orders.length, await running.tasks()]).toEqual([5, []]);
+    expect([running.orders.length, await running.tasks()]).toMatchObject([
+      5,
+      [{ kind: 'other' }, { state: 'needs_you' }],
+    ]);
   });
 });
 

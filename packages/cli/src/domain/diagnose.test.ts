@@ -278,3 +278,11 @@ test('a warning about a setting is shown once, although several services report 
     { check: 'settings', state: 'warning', text },
   ]);
 });
+
+test('beside a rejected token, no repository is ok', () => {
+  const rights = [{ ...right, problem: 'a problem', is_token_rejected: true }];
+  const found = diagnose({ ...observed, rights }).filter(
+    ({ check }) => check === observed.repositories[0]?.full_name,
+  );
+  expect(found).toMatchObject([{ state: 'warning', text: expect.stringContaining('rejects the token') }]);
+});

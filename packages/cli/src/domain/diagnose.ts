@@ -46,7 +46,7 @@ export function diagnose(observed: Observed): Finding[] {
     ...serverFinding(observed.connection?.server),
     ...accountFinding(observed.connection),
     signInFinding(observed.signIn),
-    ...repositoryFindings(observed.repositories),
+    ...repositoryFindings(observed.repositories, findGiteaOutage(observed)),
     runtimeFinding(components.docker_swarm),
     ...sandboxFinding(health.sandbox),
     agentFinding(observed.profiles),
@@ -248,7 +248,14 @@ function beatFinding({ enabled, connected, beat_index: beat, target_bpm: tempo, 
   return { check: 'beat', state: 'ok', text: `beat ${beat ?? '?'} at ${tempo ?? '?'} BPM` };
 }
 
-function repositoryFindings(all: Observed['repositories']): Finding[] {
+/** The stored state of a repository is that of its last reading, so it says nothing while no reading works. */
+function findGiteaOutage({ rights }: Observed): string | undefined {
+  return rights.some((right) => right.is_token_rejected === true)
+    ? 'not checked, because Gitea rejects the token'
+    : undefined;
+}
+
+function repositoryFindings(all: Observed['repositories'], outage?: string): Finding[] {
   if (all.length === 0) {
     const advice = 'Add one: `whoosh repos add OWNER/NAME`.';
     return [{ check: 'repositories', state: 'warning', text: 'none', advice }];
@@ -265,6 +272,7 @@ function repositoryFindings(all: Observed['repositories']): Finding[] {
         const advice = 'The user of WHOOSH needs write access to it.';
         return { check, state: 'problem', text: error ?? 'cannot be read', advice };
       }
+      if (outage !== undefined) return { check, state: 'warning', text: outage };
       if (error !== null) return { check, state: 'warning', text: error };
       if (refused !== null) {
         const advice = 'Check WHOOSH_GITEA_WEBHOOK_URL. Until then, WHOOSH finds changes by polling.';

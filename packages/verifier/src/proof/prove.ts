@@ -42,6 +42,8 @@ const UNKNOWN_RUNNER =
 
 export interface Findings extends Verdict {
   readonly weakened: readonly string[];
+  /** The files of a reproduction whose test the change has weakened. */
+  readonly lostFiles?: readonly string[];
 }
 
 /** What the files alone say. `reason` is why the tests do not run. */

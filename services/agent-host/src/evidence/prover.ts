@@ -11,15 +11,16 @@ import {
   runProof,
   withoutRuns,
 } from '@whoosh/verifier';
-import { type Change, type Claim, kindOf } from '@whoosh/verifier/domain';
+import { type Change, type Claim, findWeakeningFiles, kindOf } from '@whoosh/verifier/domain';
 import { proofPrompt } from '../prompts/proof.ts';
 import { type ExecutorAnswer } from '../results/answer.ts';
-import { consentNotices, type Unallowed } from '../results/consent.ts';
+import { type Unallowed } from '../results/consent.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { endOfWork, type Round } from '../round/round.ts';
 import { type RoundChecks } from './round-checks.ts';
 import { firstSearch } from '../results/untested-search.ts';
+import { withoutAllowed } from '@whoosh/contracts/consent';
 
 /** Finds the proof for the head of a round, after its checks. */
 export class Prover {
@@ -32,6 +33,7 @@ export class Prover {
   readonly #roundChecks: RoundChecks;
   readonly #claims: Claim[] = [];
   #reason: string | undefined;
+  #weakening: { readonly head: string; readonly files: string[] } | undefined;
   #last: { readonly after: CheckRun; readonly change: Change; readonly findings: Findings } | undefined;
 
   constructor(round: Round, prepared: Prepared, roundChecks: RoundChecks) {
@@ -54,8 +56,10 @@ export class Prover {
     if (after !== undefined && this.#last?.after !== after) {
       const commits = await this.#commits(head);
       const change = await this.#read(commits, after.head);
-      const known =
-        earlier?.head === head && earlier.proof?.verdict !== 'unknown' ? earlier.proof : undefined;
+      // A stored proof does not say which of its findings are about a reproduction.
+      const isOpen =
+        earlier?.proof?.verdict === 'unknown' || (task.reproduction && earlier?.proof?.weakened.length);
+      const known = earlier?.head === head && !isOpen ? earlier.proof : undefined;
       const failures = { ...this.#round.task.request?.upkeep, reproduction: this.#round.task.reproduction };
       const findings = known
         ? { ...known, notes: known.note === undefined ? [] : [known.note] }
@@ -91,9 +95,11 @@ export class Prover {
       isFirst: this.#prepared.read.isEmpty === true,
       isRepair,
     });
+    if (proof.weakened.length === 0) return proof;
     return {
       ...proof,
-      ...(proof.weakened.length > 0 && reason !== undefined && { weakened_reason: reason }),
+      ...(this.#weakening?.head === head && { weakened_files: this.#weakening.files }),
+      ...(reason !== undefined && { weakened_reason: reason }),
     };
   }
 
@@ -110,8 +116,8 @@ export class Prover {
     const { repository } = this.#round.git;
     const { head } = this.#prepared.branch;
     const { consents = [] } = task;
-    let weakened: readonly string[] = (await this.proofOf(head, task)).weakened;
-    if (weakened.length === 0) return undefined;
+    const all = (await this.proofOf(head, task)).weakened;
+    if (all.length === 0) return undefined;
     let { base } = await this.#commits(head);
     const changes = await repository.changes(base, head);
     const allowed = changes.filter(({ path }) => consents.some(({ paths }) => paths.includes(path)));
@@ -121,19 +127,15 @@ export class Prover {
       });
     const run = this.#roundChecks.present;
     const change = await this.#read({ base, head }, run?.head);
-    if (allowed.length > 0) {
-      ({ weakened } = run ? await this.#prove({ base, head }, change, run, {}) : withoutRuns(change, ''));
-      this.notices.push(
-        ...consentNotices(
-          consents,
-          allowed.map(({ path }) => path),
-        ),
-      );
-    }
-    const tests = change.testFiles.filter(({ before }) => before !== undefined);
-    // Without a changed test, a setting has turned tests off.
-    const files = tests.length > 0 ? tests : changes.filter((each) => !allowed.includes(each));
-    return weakened.length === 0 ? undefined : { weakened, paths: files.map(({ path }) => path) };
+    const lost = (run && this.#last?.findings.lostFiles) ?? [];
+    let rest: readonly string[] = all;
+    if (allowed.length + lost.length > 0)
+      rest = (run ? await this.#prove({ base, head }, change, run, {}) : withoutRuns(change, '')).weakened;
+    const others = rest.length === 0 ? [] : findWeakeningFiles(change);
+    const files = [...new Set([...allowed.map(({ path }) => path), ...lost, ...others])];
+    this.#weakening = { head, files };
+    const paths = withoutAllowed(files, consents);
+    return paths.length === 0 ? undefined : { weakened: lost.length > 0 ? all : rest, paths };
   }
 
   async #commits(head: string): Promise<Commits> {

@@ -38,7 +38,7 @@ ${problems
   .map((problem) => `- ${problem}`)
   .join('\n')}
 
-${advice} If the task cannot be fulfilled without this, ask a question.
+${advice} No answer of a person lifts these rules, so do not ask for that. If the task cannot be fulfilled within them, undo your change, end with "no_change", and say what a person must do.
 
 ${END}`;
 }

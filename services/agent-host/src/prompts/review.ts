@@ -14,6 +14,7 @@ import { proposalsPrompt } from '../rules/proposals.ts';
 import { onlyReadingPrompt } from './request.ts';
 import { checksBlock } from './rules.ts';
 import { untestedPrompt } from './untested.ts';
+import { describeConsents } from '@whoosh/contracts/consent';
 
 const SUMMARY_CHARACTERS_MAX = 8_000;
 const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
@@ -162,6 +163,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
     ...found.tests.map((test) => `- fails before, passes now: ${test}`),
     ...(found.note === undefined ? [] : [found.note]),
     ...found.weakened.map((test) => `- removed or weakened: ${test}`),
+    ...describeConsents(found),
     ...(found.weakened_reason === undefined ? [] : [`The author's reason: ${found.weakened_reason}`]),
   ];
   const proofParts = [
@@ -173,6 +175,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
     ...(found.weakened.length === 0
       ? []
       : ['A removed or weakened test is a blocking finding, unless the task needs it.']),
+    ...(found.consents ? ['A change of a test that a maintainer has allowed is no finding.'] : []),
   ];
   return [...parts, proofParts.join('\n\n')];
 }

@@ -1,5 +1,5 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
-import { type project, proof } from '@whoosh/contracts';
+import { type project, proof, type work } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
 import { limited, marked } from './marked.ts';
@@ -23,6 +23,7 @@ export function rulesPrompt(
   task: {
     readonly branch: string;
     readonly base_branch: string;
+    readonly consents?: readonly work.Consent[] | undefined;
     readonly project?: project.ProjectWork | undefined;
   },
   { rules, plan, problems, pushWarning, screenshots }: Surroundings,
@@ -51,11 +52,16 @@ export function rulesPrompt(
       : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n${checksBlock(plan.checks)}`,
     ...(task.project === undefined ? [] : testsPrompt(task.project)),
     [
-      `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}.`,
+      `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}. No answer changes that, so do not ask: say in the summary what a person must change.`,
       ...(paths.allowed.length === 0
         ? []
         : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),
       ...(task.project === undefined ? [] : [`- ${PLAN_RULE}`]),
+      '- If you ask whether you may change, skip or remove an existing test, a snapshot or the settings of tests, add "allow" to the result: a list with the paths of these files. WHOOSH then offers the maintainer a line for the consent.',
+      ...(task.consents ?? []).map(
+        (one) =>
+          `- The maintainer ${one.by} allows you to change or remove the tests in these files, unless they are protected: ${listOf(one.paths)}.`,
+      ),
       `- Your branch may change at most ${limits.files} files. A rename counts once.`,
       `- Each turn ends after ${limits.turnMinutes} minutes, and all turns together after ${limits.taskMinutes} minutes.`,
     ].join('\n'),

@@ -26,6 +26,9 @@ const ExecutorAnswer = z.object({
   summary: z.string().min(1),
   description: z.string().trim().min(1).optional().catch(undefined),
   changed_tests: z.string().trim().min(1).optional().catch(undefined),
+  allow: work.ConsentFiles.transform((paths) => paths.map((path) => path.replace(/^\.?\//, '')))
+    .optional()
+    .catch(undefined),
   plan: WrittenPlan.optional().catch(undefined),
   kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
   answers: Answers.catch([]),

@@ -1,8 +1,8 @@
-/** The repair of an update may weaken a test only with a line `@whoosh allow PATH…` of a maintainer. */
-import { type work } from '@whoosh/contracts';
+/** Only a maintainer's line `@whoosh allow PATH…` lets a change weaken a test, so each question about that offers it. */
+import { allowLine } from '@whoosh/contracts/consent';
 import { type ExecutorAnswer } from './answer.ts';
 
-/** One question offers this many files, and names this many findings. A further question has the rest. */
+/** One question names this many findings. The pull request has all. */
 const NAMED_MAX = 20;
 
 /** The weakened tests that no consent covers. */
@@ -14,28 +14,21 @@ export interface Unallowed {
 
 /** Turns the agent's answer into the question that offers the line. */
 export function askForConsent(answer: ExecutorAnswer, { weakened, paths }: Unallowed): ExecutorAnswer {
-  const words = paths.slice(0, NAMED_MAX).map((path) => (/[\s,]/.test(path) ? `"${path}"` : path));
+  const isOwn = answer.outcome === 'question';
   const summary = [
-    `May this update change its tests? To agree, write this line in a comment in Gitea:\n\n\`\`\`\n@whoosh allow ${words.join(' ')}\n\`\`\``,
+    isOwn ? answer.summary : 'May this update change its tests?',
+    `To allow the change of these tests, write this line in a comment in Gitea:\n\n\`\`\`\n${allowLine(paths)}\n\`\`\``,
     weakened
       .slice(0, NAMED_MAX)
       .map((line) => `- ${line}`)
       .join('\n'),
-    `The agent says: ${answer.outcome === 'question' ? answer.summary : (answer.changed_tests ?? answer.summary)}`,
-  ].join('\n\n');
+    !isOwn && `The agent says: ${answer.changed_tests ?? answer.summary}`,
+  ];
   return {
     ...answer,
     outcome: 'question',
-    summary,
-    answers: answer.answers.filter((one) => one.answer !== 'fixed'),
+    allow: [...paths],
+    summary: summary.filter(Boolean).join('\n\n'),
+    answers: answer.answers.filter((one) => isOwn || one.answer !== 'fixed'),
   };
-}
-
-/** Says who has allowed which of the changed files. */
-export function consentNotices(consents: readonly work.Consent[], changed: readonly string[]): string[] {
-  return consents.flatMap(({ by, paths }) =>
-    paths
-      .filter((path) => changed.includes(path))
-      .map((path) => `\`${by}\` has allowed the change of \`${path}\`.`),
-  );
 }

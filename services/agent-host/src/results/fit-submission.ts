@@ -35,6 +35,7 @@ export function fitResult({
     summary: truncateText(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
     ...(fittingDescription && { description: fittingDescription }),
     ...(proof && { proof: fitProof(proof) }),
+    ...(result.allow && { allow: work.ConsentFiles.safeParse(result.allow).data }),
     ...(result.base && {
       base: {
         ...result.base,
@@ -91,12 +92,15 @@ export function fitProof({
   weakened,
   note,
   weakened_reason: reason,
+  weakened_files: files,
   ...proof
 }: proofs.Proof): proofs.Proof {
   return {
     ...proof,
     tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
     weakened: fitList(weakened, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
+    // With a shortened list, consent for some files would cover all.
+    ...(work.ConsentFiles.safeParse(files).success && { weakened_files: files }),
     ...(reason !== undefined && { weakened_reason: truncateText(reason, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
   };

@@ -1,6 +1,6 @@
 /** What people read about a proposed `.whoosh.yaml` that the host has run. */
 import { type proof, type work } from '@whoosh/contracts';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan, RULES_FILE } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 
@@ -46,6 +46,7 @@ export function setupEvidence(
       is_kind_claimed: false,
       tests: [],
       weakened: lost.filter(({ isGuessed }) => !isGuessed).map(({ text }) => text),
+      ...(lost.some(({ isGuessed }) => !isGuessed) && { weakened_files: [RULES_FILE] }),
     },
     setup: {
       commands: [

@@ -4,7 +4,7 @@ import { type NewFeedback } from '../tasks/domain/feedback.ts';
 import { storeFeedback, type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
 import { type JudgedComments, upgradedAt } from './comment-store.ts';
 import { truncatedComment } from './domain/notices.ts';
-import { mentions } from './domain/own-words.ts';
+import { addressesOthers, mentions, ownWords } from './domain/own-words.ts';
 import {
   commentIdOf,
   type Context,
@@ -20,6 +20,7 @@ import { workRules } from '@whoosh/contracts/work-kinds';
 import { visibleMarkdown } from '@whoosh/stdx';
 import { findChosenAgent } from './chosen-agent.ts';
 import { commandsIn } from './domain/commands.ts';
+import { isOnlyConsent, offerAfter } from './domain/consent.ts';
 
 /** The earlier comments that a reply brings along. */
 const THREAD_MAX = 5;
@@ -33,9 +34,10 @@ interface Reading extends AttemptContext {
 
 export function agentsRecipient(
   deps: RouterDeps & StoreFeedbackDeps & { readonly bus: Bus },
-  { due, task, remote, all, offsetMs }: Reading,
+  reading: Reading,
   first: Context,
 ): Recipient {
+  const { due, task, remote, all, offsetMs } = reading;
   const request = task.work.request?.comment;
   const isRequest = ({ kind, id }: UserComment) => kind === 'comment' && id === request?.id;
   /** The intake answers a command, unless it asks for what the agent does already. */
@@ -74,11 +76,7 @@ export function agentsRecipient(
     return earlier;
   };
   return {
-    isInTime: (comment) =>
-      isRequest(comment) ||
-      (task.triggerEntry === null || comment.entry === 0
-        ? comment.createdAt > due.beganAt + Math.min(offsetMs, 0)
-        : comment.entry > task.triggerEntry),
+    isInTime: (comment) => isOfAttempt(comment, reading),
     expectsAnswer: async (comment) =>
       mentions(comment.body, first.names) && !isRequest(comment) && !(await isLeftByUpgrade(comment)),
     async receive(comment, known) {
@@ -104,6 +102,7 @@ export function agentsRecipient(
       const context = taken.size > 0 ? { ...first, idleSince: Infinity } : first;
       const isReply = comment.kind === 'line_comment' && thread.length > 0;
       const judgement = judgeComment(complete, context, { before, isReply });
+      if (await answerConsent(deps, reading, context, complete)) return { versions, emoji: '+1' };
       if (judgement !== 'feedback') return { versions, emoji: judgement === 'thanks' ? '+1' : undefined };
       const notice = truncatedComment(comment);
       if (notice !== undefined) await deps.comments.ensure(due, notice);
@@ -112,4 +111,33 @@ export function agentsRecipient(
     },
     commit: () => storeFeedback(deps, task, [...taken.values()]),
   };
+}
+
+/** Whether the comment has started the attempt, or follows its trigger. */
+export function isOfAttempt(
+  { kind, id, entry, createdAt }: UserComment,
+  { due, task, offsetMs }: Reading,
+): boolean {
+  if (kind === 'comment' && id === task.work.request?.comment?.id) return true;
+  return task.triggerEntry === null || entry === 0
+    ? createdAt > due.beganAt + Math.min(offsetMs, 0)
+    : entry > task.triggerEntry;
+}
+
+/** Offers the line after a plain yes. Returns true for a consent that needs no round. */
+async function answerConsent(
+  { comments }: RouterDeps,
+  { due, task, results }: Reading,
+  { names, idleSince, askedAt }: Context,
+  { kind, id, number, body, verdict }: UserComment,
+): Promise<boolean> {
+  const proof = results.findLast(({ outcome }) => outcome === 'done')?.proof;
+  const facts = { names, result: task.work.result, proof, consents: due.consents };
+  const offer = offerAfter(body, facts);
+  if (offer !== undefined && (mentions(body, names) || !addressesOthers(ownWords(body))))
+    await comments.ensure(due, { topic: `need_consent_${kind}_${id}`, body: offer, pullRequest: number });
+  const isFinished = ['done', 'approved'].includes(results.at(-1)?.outcome ?? '') && askedAt === undefined;
+  return (
+    isFinished && idleSince !== Infinity && verdict !== 'changes_requested' && isOnlyConsent(body, facts)
+  );
 }

@@ -5,12 +5,13 @@ import { type Instant } from '@whoosh/stdx';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type TeamState } from '../tasks/domain/team-state.ts';
 import { type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
-import { agentsRecipient } from './agents-recipient.ts';
+import { agentsRecipient, isOfAttempt } from './agents-recipient.ts';
 import { mentions } from './domain/own-words.ts';
 import { inOrder } from './domain/user-comment.ts';
 import { clockOffset, type ReadySince, contextOf } from './domain/context.ts';
 import { type OwnUsers, readComments, readLineComments, reviewComments } from './read-comments.ts';
 import { routeComments, type RouterDeps } from './route-comments.ts';
+import { updateConsents } from './update-consents.ts';
 
 const REMEMBERED_MAX = 10_000;
 /** Gitea's counter of comments can become wrong when one is deleted, so only that of a new pull request is believed. */
@@ -42,13 +43,14 @@ export class FeedbackReader {
     this.#deps = deps;
   }
 
-  /** Stores the new feedback of people. Each step can be repeated after a crash without a second effect. */
+  /** Stores the new feedback of people, and returns whether their consents have changed. Each step can be repeated after a crash without a second effect. */
   async collect(
     context: AttemptContext,
     { pull, team, ready, reviews: given, snapshot }: WorkState,
-  ): Promise<void> {
+  ): Promise<boolean> {
+    const hasConsents = Boolean(context.due.consents?.length);
     // No agent would get it. A mention then starts a new attempt.
-    if (team.feedback === null) return;
+    if (team.feedback === null && !hasConsents) return false;
     const { forge, access, clock } = this.#deps;
     const { due, task, results, remote } = context;
     const own = await this.#ownUsers();
@@ -67,15 +69,21 @@ export class FeedbackReader {
     const counts = reviews.map(({ id, lineComments }) => `${id}:${lineComments}`).join();
     if (pull !== undefined) {
       all.push(...reviewComments(reviews, pull, own));
-      // Each review costs a request. Edits matter only while the work is under way.
-      if (commentContext.idleSince === Infinity || this.#lineCounts.get(key) !== counts)
+      // Each review costs a request. Edits matter only while the work is under way, or for a consent.
+      if (hasConsents || commentContext.idleSince === Infinity || this.#lineCounts.get(key) !== counts)
         all.push(...(await readLineComments(remote, reviews, pull, own)));
     }
     const reading = { ...context, all: inOrder(all), offsetMs };
-    if (!(await routeComments(this.#deps, reading, agentsRecipient(this.#deps, reading, commentContext))))
-      return;
-    if (this.#lineCounts.size >= REMEMBERED_MAX) this.#lineCounts.clear();
-    this.#lineCounts.set(key, counts);
+    const ofAttempt = reading.all.filter((comment) => isOfAttempt(comment, reading));
+    // The round that a comment starts must find its consent.
+    const changed = await updateConsents(this.#deps, due, ofAttempt, commentContext.names);
+    const present = { ...reading, due: { ...due, consents: changed ?? due.consents } };
+    const recipient = agentsRecipient(this.#deps, present, commentContext);
+    if (team.feedback !== null && (await routeComments(this.#deps, present, recipient))) {
+      if (this.#lineCounts.size >= REMEMBERED_MAX) this.#lineCounts.clear();
+      this.#lineCounts.set(key, counts);
+    }
+    return changed !== undefined;
   }
 
   /** The issue or pull request where somebody has spoken to WHOOSH after its pull request was closed. */

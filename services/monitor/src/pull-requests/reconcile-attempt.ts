@@ -167,14 +167,16 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     clock.now(),
   );
   const reviews = await remote.pulls.listReviews(pull.number);
-  const collect = (snapshot?: PullRequest) =>
-    deps.feedbackReader.collect(context, {
+  const collect = async (snapshot?: PullRequest) => {
+    const hasOtherConsents = await deps.feedbackReader.collect(context, {
       pull: pull.number,
       reviews,
       snapshot,
       team: context.team,
       ready: context.shown.value.ready,
     });
+    if (hasOtherConsents) throw new AttemptEnded('the consents have changed');
+  };
   await collect(pull);
   await storeFeedback(deps, task, [...ci.found, ...found]);
   const feedback = (await taskStore.get(db, task.id)).work?.feedback ?? 0;

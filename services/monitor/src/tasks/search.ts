@@ -5,7 +5,7 @@ import { type SearchTerm, searchTerms } from './domain/search-terms.ts';
 const PERSON = sql`coalesce(work.requester->>'name', work.request->>'by')`;
 
 /** The condition of the index `idx_tasks_unfinished`. It holds for each unfinished task, and for few others. */
-export const MAY_BE_UNFINISHED = sql<boolean>`(tasks.kind = 'brief' or tasks.brief is not null
+export const MAY_BE_UNFINISHED = sql<boolean>`(tasks.kind = 'brief' or tasks.brief is not null or tasks.state_reason = 'reproduction'
   or (tasks.kind <> 'other' and tasks.status not in ('completed', 'cancelled'))
   or ((tasks.not_started is not null or tasks.stuck is not null)
     and (tasks.issue_state = 'open' or tasks.status not in ('completed', 'cancelled'))))`;

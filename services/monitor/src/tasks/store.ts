@@ -47,6 +47,7 @@ const LOCKED = new WeakMap<Transaction<DB>, Set<string>>();
 const IS_UNFINISHED = sql<boolean>`(
   (tasks.kind <> 'other' and tasks.status not in ('completed', 'cancelled'))
   or (tasks.kind = 'brief' and work.pull_request_state is not distinct from 'open')
+  or tasks.state_reason is not distinct from 'reproduction'
   or coalesce(tasks.brief->>'stage' not in ('done', 'cancelled'), false)
   or (tasks.issue_state = 'open' and (tasks.not_started is not null or tasks.stuck is not null))
 )`;

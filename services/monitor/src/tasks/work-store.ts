@@ -17,6 +17,8 @@ import { ofAttempt } from '../base/row-keys.ts';
 import { type IssueContext } from './domain/issue-context.ts';
 import { type AttemptKey } from './domain/work.ts';
 import { newestFeedback } from './feedback-store.ts';
+import { withConsents } from '@whoosh/contracts/consent';
+import { selectConsents } from './consent-store.ts';
 
 /** What an agent submits at the end of a round. */
 export interface NewResult extends AttemptKey {
@@ -71,6 +73,7 @@ export interface DueAttempt extends AttemptKey {
   /** The digests of what a monitor of an earlier release has written into the pull request. */
   readonly earlierTexts: readonly string[];
   readonly beganAt: Instant;
+  readonly consents?: readonly contract.Consent[] | undefined;
 }
 
 /** Returns false when the same result was submitted before. */
@@ -133,6 +136,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
   const rows = await db
     .selectFrom('task_results')
     .selectAll()
+    .select(selectConsents({ taskId, attempt }))
     .where(ofAttempt({ taskId, attempt }))
     .orderBy('round', 'desc')
     .orderBy('id', 'desc')
@@ -150,8 +154,8 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     title: row.title,
     summary: row.summary,
     description: row.description ?? undefined,
-    proof: (row.proof as proof.Proof | null) ?? undefined,
     search: (row.search as untested.Search | null) ?? undefined,
+    proof: row.proof === null ? undefined : withConsents(row.proof as proof.Proof, row.consents),
     acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
     plan: (row.plan as taskPlans.TaskPlan | null) ?? undefined,
     planDifferences: (row.plan_differences as taskPlans.PlanDifferences | null) ?? undefined,
@@ -186,14 +190,18 @@ export async function instructions(db: Connection, key: AttemptKey): Promise<tas
 export async function context(
   db: Connection,
   key: AttemptKey,
-): Promise<{ context: IssueContext | null; beganAt: Instant }> {
+): Promise<{ context: IssueContext | null; beganAt: Instant; consents: contract.Consent[] }> {
   const row = await db
     .selectFrom('task_attempts')
-    .select(['issue_context', 'created_at'])
+    .select(['issue_context', 'created_at', selectConsents(key)])
     .where(ofAttempt(key))
     .executeTakeFirstOrThrow();
   // Only `saveContext` writes this column.
-  return { context: row.issue_context as IssueContext | null, beganAt: row.created_at.getTime() };
+  return {
+    context: row.issue_context as IssueContext | null,
+    beganAt: row.created_at.getTime(),
+    consents: row.consents,
+  };
 }
 
 export async function saveContext(db: Connection, key: AttemptKey, context: IssueContext): Promise<void> {
@@ -245,7 +253,7 @@ export async function due(db: Connection, now: Instant, limit: number): Promise<
       'work.pull_request_sha256',
       'work.pull_request_next_sha256',
     ])
-    .select(['work.created_at', 'task.attempt as current_attempt', 'repository.gitea_id'])
+    .select(['work.created_at', 'work.consents', 'task.attempt as current_attempt', 'repository.gitea_id'])
     .where(isRowDue('work.due_at', now, reconcileWaitMs('work.failures')))
     .where('work.branch', 'is not', null)
     .where('repository.removed_at', 'is', null)
@@ -266,6 +274,7 @@ export async function due(db: Connection, now: Instant, limit: number): Promise<
     pullRequest: row.pull_request,
     earlierTexts: [row.pull_request_sha256, row.pull_request_next_sha256].filter((each) => each !== null),
     beganAt: row.created_at.getTime(),
+    consents: (row.consents as contract.Consent[] | null) ?? undefined,
   }));
 }
 

@@ -146,6 +146,10 @@ async function pauseAfterFailures(work: SourceWork): Promise<boolean> {
       failed.slice(0, upkeep.FAILURES_UNTIL_PAUSE),
     );
     const issue = await work.ensureIssue(run.id, run.createdAt, () => Promise.resolve(text));
+    await work.leaveToPerson(
+      issue,
+      'WHOOSH has paused this upkeep. Resume it as the issue says, and close the issue.',
+    );
     await work.change(run, ended('reported', { issue }));
   }
   return last !== undefined;

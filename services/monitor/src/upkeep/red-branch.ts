@@ -23,6 +23,7 @@ import { type SourceWork } from './source-work.ts';
 /** Without a webhook, nothing tells that CI has ended. So a new tip is read this often, for this long. */
 const CI_INTERVAL_MS = 15_000;
 const CI_WATCHED_MS = 60 * 60_000;
+const ONLY_REPORTED = 'WHOOSH only reports this failure. Repair it, or give the issue the label `bzzz-task`.';
 
 /** Returns when to look again, if that is sooner than usual. */
 export async function followBranch(work: SourceWork): Promise<Instant | undefined> {
@@ -123,7 +124,9 @@ async function announce(work: SourceWork, run: Run, branch: string): Promise<voi
       merge === undefined ? undefined : (await remote.pulls.findMerged(merge))?.number,
     );
   });
-  await work.change(run, afterIssue(run, issue, rules?.red_branch === 'fix'));
+  const next = afterIssue(run, issue, rules?.red_branch === 'fix');
+  if (next.step === 'ended') await work.leaveToPerson(issue, ONLY_REPORTED);
+  await work.change(run, next);
 }
 
 async function startFix(work: SourceWork, run: Run): Promise<void> {
@@ -132,7 +135,10 @@ async function startFix(work: SourceWork, run: Run): Promise<void> {
   const [issue, before] = [await remote.issues.find(number), await work.findTask(number)];
   if (issue?.state !== 'open') return await work.change(run, ended('stopped'));
   // A person can have started work on it.
-  if (rules?.red_branch !== 'fix' || before?.work != null) return await work.change(run, ended('reported'));
+  if (rules?.red_branch !== 'fix' || before?.work != null) {
+    await work.leaveToPerson(number, ONLY_REPORTED);
+    return await work.change(run, ended('reported'));
+  }
   if (!(await work.mayStartAgent())) return;
   const failing = finding?.failing;
   await work.startTask(

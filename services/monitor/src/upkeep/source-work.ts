@@ -181,6 +181,29 @@ export class SourceWork {
     await this.change(run, { ...end, isStanding: false });
   }
 
+  /** Brings an issue that gets no agent into the Inbox and the chats, until somebody closes, renames, labels or starts it. */
+  async leaveToPerson(number: number, reason: string): Promise<void> {
+    const { deps, repository, remote } = this.place;
+    const { writer, taskType, clock, newId } = deps;
+    const issue = await remote.issues.find(number);
+    if (issue?.state !== 'open') return;
+    const [{ content }, by] = [toReading(issue, repository), 'monitor'];
+    const input = {
+      type: 'gesture',
+      action: 'report',
+      reason,
+      content,
+      newId: newId(),
+      by,
+      at: clock.now(),
+    } as const;
+    const key = { sourceType: content.sourceType, externalId: content.externalId };
+    await writer.transaction(
+      async (unit) =>
+        (await unit.create(taskType, input, { by })) ?? unit.change(taskType, key, () => input, { by }),
+    );
+  }
+
   findTask(issue: number): Promise<Task | undefined> {
     const { deps, repository } = this.place;
     return taskStore.findBySource(deps.db, {

@@ -1,11 +1,21 @@
 import { TEST_FUNCTION } from '../conventions.ts';
 import { type TestSyntax } from '../language.ts';
 
+const INLINE_REQUIRE = [
+  /^\s*require\(['"](?:node:test|tape|ava)['"]\)(?:\.(?:test|it))?(?:\.(?:skip|todo|only))?\(/,
+  "require('node:test')('adds', () => {",
+] as const;
+
 /** The `test` and `it` of nearly all frameworks are among the common conventions. */
 export const tests: TestSyntax = {
   declarations: TEST_FUNCTION,
-  curriedCalls: [[/^[^(`]*\.(?:each|for|if|skipIf|runIf|todoIf)\b/, "test.each([1, 2])('adds %i', (n) => {"]],
+  titledCalls: [INLINE_REQUIRE],
+  curriedCalls: [
+    INLINE_REQUIRE,
+    [/^[^(`]*\.(?:each|for|if|skipIf|runIf|todoIf)\b/, "test.each([1, 2])('adds %i', (n) => {"],
+  ],
   skips: [
+    [/\brequire\([^)]*\)\.(?:skip|todo)\(/, "require('node:test').skip('adds', () => {"],
     [
       /\b(?:it|test|describe|context|suite|t|this|ctx)(?:\.\w+)*\.(?:skip|if|skipIf|runIf|todo|todoIf|fixme|fails|failing)\b/,
       "it.skip('adds', () => {",
@@ -14,6 +24,7 @@ export const tests: TestSyntax = {
     [/^\s*(?:skip|todo): *(?:true|['"])/, "  skip: 'later',"],
   ],
   focuses: [
+    [/\brequire\([^)]*\)\.only\(/, "require('node:test').only('adds', () => {"],
     [/\b(?:it|test|describe|context|suite|t)(?:\.\w+)*\.only\b/, "it.only('adds', () => {"],
     [/, *\{ *only: *true/, "test('adds', { only: true }, () => {"],
   ],

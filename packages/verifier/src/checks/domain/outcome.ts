@@ -140,10 +140,22 @@ export function countTests({ inFiles, inOutput }: Outcome): work.CheckResult['te
 }
 
 /** The output, and the failures in report files. A runner that writes such a file may print nothing else. */
-export function textOf({ wholeOutput, reports }: FinishedCheck): string {
+export function textOf({
+  wholeOutput,
+  reports,
+  checkout,
+  home,
+}: Pick<FinishedCheck, 'wholeOutput' | 'reports' | 'checkout' | 'home'>): string {
   const failures = readReportFiles(reports)?.failures ?? [];
   const texts = failures.map(({ name, message, detail }) => `${name}\n${message ?? detail ?? ''}`);
-  return splitLines(withoutControls([putTitlesFirst(wholeOutput), ...texts].join('\n'))).join('\n');
+  const text = splitLines(withoutControls([putTitlesFirst(wholeOutput), ...texts].join('\n'))).join('\n');
+  return text.replaceAll(framesIn(checkout), '').replaceAll(framesIn(home), '~/');
+}
+
+/** People read parts of the text, so stack frames lose this folder. Other paths keep it, or a missing file would look like a package. */
+function framesIn(folder: string): RegExp {
+  const escaped = folder.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
+  return new RegExp(String.raw`(?:file://)?${escaped}/(?=[^\n'":]{1,500}(?::\d|", line \d|:line \d))`, 'g');
 }
 
 /** Shortens an outcome that is too large to store. */

@@ -17,6 +17,7 @@ import { comparePlan } from './compare-plan.ts';
 import { roundBase } from './round-base.ts';
 import { type Merges } from './merges.ts';
 import { explainChecks } from '../../results/explain-checks.ts';
+import { closedPathNotices } from './questions.ts';
 
 /** The state in which the work of an executor has ended. */
 interface EndedWork {
@@ -57,6 +58,7 @@ export async function describeChange(
     ...(present?.notices ?? []),
     ...(explained?.notices ?? []),
     ...prover.notices,
+    ...closedPathNotices(answer, { task, rules }),
     ...merges.notices,
     ...unanswered.map(unansweredNotice),
     ...missingFileNotices(prepared.files),
@@ -73,6 +75,7 @@ export async function describeChange(
   return {
     outcome: isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
     ...(outcome === 'answer' && !isDone && { is_answer: true }),
+    ...(task.takes_allow && answer.allow && { allow: answer.allow }),
     head,
     ...(proof && { proof }),
     ...(search && { search }),

@@ -19,7 +19,6 @@ import { reproducedPrompt } from '../../prompts/plan.ts';
 import { failedStepsPrompt } from '../../prompts/steps.ts';
 import { reviewItemsToAnswer } from '../../prompts/task.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
-import { askForConsent, type Unallowed } from '../../results/consent.ts';
 import { findingReviewItems } from '../../results/finding-review-items.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
 import { updateProblems } from '../../round/dependency-update.ts';
@@ -36,6 +35,7 @@ import { describeChange } from './describe-change.ts';
 import { firstPrompt } from './first-prompt.ts';
 import { FurtherTurns } from './further-turns.ts';
 import { Merges } from './merges.ts';
+import { Questions } from './questions.ts';
 import { recordChange } from './record-change.ts';
 import { pushUnfinished, saveProgress } from './save-work.ts';
 
@@ -63,6 +63,7 @@ class Executor {
   readonly #roundChecks: RoundChecks;
   readonly #candidate: CandidateOffer;
   readonly #prover: Prover;
+  readonly #questions: Questions;
   readonly #hooks: Hooks;
   readonly #merges: Merges;
   readonly #points: ReviewItems;
@@ -77,8 +78,6 @@ class Executor {
   #hasOwnChange: boolean;
   /** Set when the agent has ended with "cannot_reproduce". */
   #unreproduced: reproduction.Reproduction | undefined;
-  /** Set when the round ends with the question whether tests may change. */
-  #unallowed: Unallowed | undefined;
 
   constructor(round: Round, prepared: Prepared, roundChecks: RoundChecks) {
     this.#round = round;
@@ -86,6 +85,7 @@ class Executor {
     this.#roundChecks = roundChecks;
     this.#candidate = new CandidateOffer(round, prepared, () => this.#saveProgress());
     this.#prover = new Prover(round, prepared, this.#roundChecks);
+    this.#questions = new Questions(prepared.rules, this.#prover);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
     this.#merges = new Merges(round, prepared, {
       onChange: () => {
@@ -146,12 +146,14 @@ class Executor {
     assert(this.#conversation, 'the agent has started');
     const { branch, checkout } = this.#prepared;
     const before = branch.head;
-    this.#unallowed = undefined;
     const failures = await this.#setUpAgain();
     await this.#saveProgress();
     const beside = await this.#roundChecks.besideTurn();
     const asking = this.#conversation.ask([...failures, prompt].join('\n\n'), points);
-    const message = this.#commitMessage(await asking.finally(() => beside[Symbol.dispose]()));
+    const said = await asking.finally(() => beside[Symbol.dispose]());
+    const returned = this.#questions.hear(said, this.#task);
+    if (returned !== undefined) return await this.#take(returned, points);
+    const message = this.#commitMessage(said);
     this.#prover.hear(this.#answer);
     const refusal = await branch.commit(message, this.#hooks);
     if (refusal !== undefined && this.#turns.take('hooks', `${(await checkout.snapshot()).tree} ${message}`))
@@ -196,6 +198,7 @@ class Executor {
       if (this.#answer.outcome !== 'question' && ((await this.#check()) || (await this.#prove()))) continue;
       if ((await this.#keepUpdate()) || (await this.#hasOtherBase()) || (await this.#takeFeedback()))
         continue;
+      await this.#questions.examine(this.#answer, this.#task);
       if (this.#task.request?.pull !== undefined && !this.#isSound) return;
       if (await publisher.push(() => this.#saveProgress())) return;
       if (!this.#turns.take('moved')) {
@@ -258,11 +261,7 @@ class Executor {
   async #keepUpdate(): Promise<boolean> {
     if (!workRules(this.#task).evidence.keepsUpdate) return false;
     const problems = await updateProblems(this.#round, this.#prepared);
-    if (problems.length === 0) {
-      // A consent can have arrived during this round.
-      this.#unallowed ??= await this.#prover.findUnallowed(await this.#round.readTask());
-      return false;
-    }
+    if (problems.length === 0) return false;
     if (!this.#turns.take('update')) throw new RoundFailure(notPushed(problems));
     await this.#take(problemsPrompt(problems, 'Keep the update.'));
     return true;
@@ -321,7 +320,7 @@ class Executor {
     const answer = this.#conversation?.answer;
     if (answer === undefined)
       return { outcome: 'no_change', summary: 'The agent has not answered.', answers: [] };
-    return this.#unallowed ? askForConsent(answer, this.#unallowed) : answer;
+    return this.#questions.withOffer(answer, this.#task);
   }
 
   get #givesUp(): boolean {

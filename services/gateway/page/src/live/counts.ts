@@ -6,9 +6,11 @@ export const isActiveCouncil = ({ status }: Pick<Council, 'status'>): boolean =>
 export const isOpenTask = ({
   status,
   brief,
+  state_reason: reason,
   removed_at: removedAt,
-}: Pick<Task, 'status' | 'brief' | 'removed_at'>): boolean =>
-  removedAt === null && !['completed', 'done', 'cancelled'].includes(brief?.stage ?? status);
+}: Pick<Task, 'status' | 'brief' | 'state_reason' | 'removed_at'>): boolean =>
+  removedAt === null &&
+  (reason === 'reproduction' || !['completed', 'done', 'cancelled'].includes(brief?.stage ?? status));
 
 /** A profile is no agent, but the settings to start one. */
 export const isAgent = ({ source }: Pick<Agent, 'source'>): boolean => source !== 'profile';

@@ -91,11 +91,16 @@ export async function saveOutcome(
       .where((row) => row.and(key))
       .where('kind', 'in', ['review', 'line_comment', 'comment'])
       .where('created_at', '>=', new Date(outcome.openedAt ?? 0));
+    const project = sql`from task_attempts work join tasks on tasks.id = work.task_id
+      join briefs on briefs.task_id = (tasks.step ->> 'brief_id')::uuid and briefs.project_branch ->> 'name' = work.base_branch
+      where work.task_id = ${due.taskId} and work.attempt = ${due.attempt} limit 1`;
     await trx
       .insertInto('pull_outcomes')
       .values((row) => ({
         ...key,
         repository_id: due.repositoryId,
+        brief_id: sql<string | null>`(select briefs.task_id ${project})`,
+        brief_attempt: sql<number | null>`(select briefs.attempt ${project})`,
         profile: outcome.profile,
         state: outcome.state,
         opened_at: outcome.openedAt === null ? null : new Date(outcome.openedAt),

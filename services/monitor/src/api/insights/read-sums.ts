@@ -53,6 +53,18 @@ const STATE_WITHOUT_OUTCOME = sql`case
   )) then 'unfinished'
   else 'failed' end`;
 
+/** What the planning of a project is, and a step whose project has no ended result. */
+const STATE_IN_PROJECT = sql`case
+  when step.task_id = step.brief_id or briefs.project_branch ->> 'state' = 'merged' then 'other'
+  when briefs.ended_at is null then 'unfinished'
+  else 'failed' end`;
+
+const PULL_FACTS = sql`pull.task_id, pull.attempt, pull.repository_id, pull.profile, (pull.ended_at at time zone 'UTC')::date as day,
+  pull.state, pull.is_changed, pull.has_requested_changes,
+  case when pull.state = 'merged' and pull.opened_at is not null
+    then greatest(0, date_part('epoch', pull.ended_at - pull.opened_at)) end as seconds,
+  sum(cost::float8) as cost, sum(estimated_cost::float8) as estimated_cost`;
+
 export function readInsights(db: Connection, period: Period, filter: Filter): Promise<StoredInsights> {
   return readSnapshot(db, async (trx) => {
     // Compiling takes longer than these queries, and a sort on disk too.
@@ -100,20 +112,31 @@ function matches({ repository_id: id, repository_ids: ids, profile, work }: Filt
   return sql`${isInRepositories('repository_id', ids)} and ${isRepository} and ${isProfile} and ${isWork}`;
 }
 
-/** One row for each pull request that has ended in the period, and one for each day of other work. */
+/** One row for each pull request that has ended in the period, and one for each day of other work. The result of a project branch has the cost of its steps. */
 function facts({ from, to, parts }: Period, filter: Filter): RawBuilder<unknown> {
   const starts = parts.map((part) => part.from);
+  const hasEnded = sql`pull.ended_at >= ${new Date(from)} and pull.ended_at < ${new Date(Date.parse(to) + DAY_MS)}`;
   return sql`(
     select repository_id, profile collate "C" as profile, width_bucket(day, ${starts}::date[]) - 1 as part, state, is_changed,
       has_requested_changes, seconds, cost, estimated_cost
     from (
-      select pull.task_id, pull.attempt, pull.repository_id, pull.profile, (ended_at at time zone 'UTC')::date as day, state, is_changed, has_requested_changes,
-        case when state = 'merged' and opened_at is not null
-          then greatest(0, date_part('epoch', ended_at - opened_at)) end as seconds,
-        sum(cost::float8) as cost, sum(estimated_cost::float8) as estimated_cost
-      from pull_outcomes pull left join attempt_costs using (task_id, attempt)
-      where ended_at >= ${new Date(from)} and ended_at < ${new Date(Date.parse(to) + DAY_MS)}
+      select ${PULL_FACTS} from pull_outcomes pull left join attempt_costs using (task_id, attempt)
+      where pull.brief_id is null and ${hasEnded}
       group by pull.task_id, pull.attempt
+      union all
+      select ${PULL_FACTS} from pull_outcomes pull
+      left join pull_outcomes step on (step.brief_id, step.brief_attempt) = (pull.task_id, pull.attempt) and step.task_id <> step.brief_id
+      left join attempt_costs spent on (spent.task_id, spent.attempt) = (step.task_id, step.attempt)
+      where pull.brief_id = pull.task_id and ${hasEnded}
+      group by pull.task_id, pull.attempt
+      union all
+      select step.task_id, step.attempt, step.repository_id, coalesce(spent.profile, step.profile),
+        day, ${STATE_IN_PROJECT}, null, null, null, cost::float8, estimated_cost::float8
+      from pull_outcomes step
+      join attempt_costs spent using (task_id, attempt)
+      join briefs on (briefs.task_id, briefs.attempt) = (step.brief_id, step.brief_attempt)
+      where step.brief_id is not null and day between ${from}::date and ${to}::date and (step.task_id = step.brief_id
+        or not exists (select from pull_outcomes where (task_id, attempt) = (step.brief_id, step.brief_attempt)))
       union all
       select spent.task_id, spent.attempt, spent.repository_id,
         coalesce(spent.profile, (

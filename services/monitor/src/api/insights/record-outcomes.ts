@@ -10,6 +10,7 @@ import { type Shared } from '../../tasks/shared.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { findForeignChange, type MergedCommits } from './domain/foreign-change.ts';
 import { type DueOutcome, listDueOutcomes, type Outcome, saveOutcome } from './outcome-store.ts';
+import { listDueResults, saveResult } from './result-store.ts';
 
 type Deps = Pick<Shared, 'db' | 'forge' | 'clock' | 'log'>;
 
@@ -26,12 +27,33 @@ export async function recordOutcomes(deps: Deps): Promise<number> {
   }
 }
 
-async function readOutcome({ db, forge, clock, log }: Deps, due: DueOutcome): Promise<Outcome | undefined> {
-  // A repository that is gone or broken must not keep the others waiting.
-  const orUnknown = async (error: unknown): Promise<undefined> => {
+/** The same for the results of project branches. Their steps must be recorded first. */
+export async function recordResults(deps: Deps): Promise<number> {
+  const { db, forge, clock } = deps;
+  for (let count = 0; ; count += ROWS_PER_ROUND) {
+    const rows = await listDueResults(db, ROWS_PER_ROUND);
+    for (const due of rows) {
+      const pull = await forge
+        .repository(due.giteaId)
+        .pulls.find(due.pullRequest)
+        .catch(asUnknown(deps, due));
+      await saveResult(db, due, { openedAt: pull?.openedAt ?? null, endedAt: pull?.closedAt ?? clock.now() });
+    }
+    if (rows.length < ROWS_PER_ROUND) return count + rows.length;
+  }
+}
+
+/** A repository that is gone or broken must not keep the others waiting. */
+function asUnknown({ forge, log }: Deps, { taskId }: AttemptKey) {
+  return async (error: unknown): Promise<undefined> => {
     if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
-    log.warn({ err: error, task: due.taskId }, 'pull request not readable, its facts stay unknown');
+    log.warn({ err: error, task: taskId }, 'pull request not readable, its facts stay unknown');
   };
+}
+
+async function readOutcome(deps: Deps, due: DueOutcome): Promise<Outcome | undefined> {
+  const { db, forge, clock } = deps;
+  const orUnknown = asUnknown(deps, due);
   const remote = forge.repository(due.giteaId);
   const pull = await remote.pulls.find(due.pullRequest).catch(orUnknown);
   const state = pull === undefined ? due.state : pull.isMerged ? 'merged' : pull.state;

@@ -9,7 +9,7 @@ import { registerInsightMetrics } from './metrics.ts';
 import { markEarlierPulls } from './outcome-store.ts';
 import { choosePeriod, DAY_MS } from './period.ts';
 import { readInsights, type StoredInsights } from './read-sums.ts';
-import { recordOutcomes } from './record-outcomes.ts';
+import { recordOutcomes, recordResults } from './record-outcomes.ts';
 
 /** A reader waits this long for the newest merges and costs, and then gets what is stored. */
 const UPDATE_WAIT_MS = 1_500;
@@ -42,7 +42,10 @@ export function wireInsights(service: Service, forge: Forge, registry: Registry)
   const updateOutcomes = updater('pull requests', () => recordOutcomes({ db, forge, clock, log }));
   const updateCosts = updater('costs', () => copyCosts(service));
   const update = async () => (await Promise.all([updateOutcomes(), updateCosts()])).every(Boolean);
-  const updateBriefly = () => Promise.race([update(), sleep(UPDATE_WAIT_MS, false, { ref: false })]);
+  const updateResults = updater('projects', () => recordResults({ db, forge, clock, log }));
+  // Nothing about a result expires, so only readers need it.
+  const updateAll = async () => [await update(), await updateResults()].every(Boolean);
+  const updateBriefly = () => Promise.race([updateAll(), sleep(UPDATE_WAIT_MS, false, { ref: false })]);
 
   bus.serve(insights.getInsights, async (request) => {
     const period = choosePeriod(request, clock.now());

@@ -14,7 +14,6 @@ import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
-import { readConsents } from '../../conversation/read-consents.ts';
 import { readFirstContext } from './first-context.ts';
 import { readBase } from './read-base.ts';
 import { readFollowed } from '../../tasks/earlier-results.ts';
@@ -24,7 +23,13 @@ import { visibleOrder, visibleStep } from '../../tasks/domain/hidden-text.ts';
 const GIT_FACTS_MS = 60_000;
 const GIT_FACTS_KEPT = 100;
 /** These tell an agent host which newer fields of a result this monitor accepts. */
-const TAKES = { takes_cause: true, takes_reproduction: true, takes_base: true, takes_times: true } as const;
+const TAKES = {
+  takes_cause: true,
+  takes_reproduction: true,
+  takes_base: true,
+  takes_times: true,
+  takes_allow: true,
+} as const;
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Shared) {
@@ -93,7 +98,7 @@ export function getWork(deps: Shared) {
       ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
       ...(context.linked && { linked: [...context.linked] }),
-      ...(workRules(current).evidence.keepsUpdate && { consents: await readConsents(deps, key) }),
+      ...(stored.consents.length > 0 && { consents: stored.consents }),
       base_branch: planned,
       ...base,
       branch: current.branch,

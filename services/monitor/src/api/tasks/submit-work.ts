@@ -29,6 +29,8 @@ import { get, taskView } from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { earlierCosts } from '../../pull-requests/cost-of.ts';
 import { planComments } from '../../pull-requests/requests/domain/plan-text.ts';
+import { withConsents } from '@whoosh/contracts/consent';
+import { readConsents } from '../../tasks/consent-store.ts';
 
 export interface SubmitWorkDeps extends Shared {
   /** Starts the job that creates and updates pull requests. */
@@ -97,6 +99,7 @@ export function submitCandidate(deps: Shared): HandlerOf<typeof workContract.sub
 type Submitted = Omit<workStore.NewResult, 'taskId' | 'at'> &
   Pick<RequestResult, 'is_answer' | 'suggestion'> & {
     readonly feedback: number;
+    readonly allow?: string[] | undefined;
     readonly cause?: contract.FailureCause | undefined;
   };
 
@@ -141,8 +144,10 @@ async function submit(
     );
     if (excess !== undefined) throw excess;
     const hasNothingToShow = isQuiet(task) && isEmptyResult(submitted);
+    const consents = submitted.proof?.weakened_files && (await readConsents(unit.trx, { taskId, attempt }));
     const shown = {
       ...submitted,
+      proof: submitted.proof && withConsents(submitted.proof, consents),
       is_answer: reproduction
         ? submitted.is_answer
         : hasNothingToShow || isAnswer(submitted, task.work, task.title),
@@ -151,7 +156,11 @@ async function submit(
     const input = {
       type: 'result',
       attempt,
-      result: { ...roundResult(shown), ...(await reviewFacts(unit.trx, { ...submitted, taskId })) },
+      result: {
+        ...roundResult(shown),
+        ...(shown.outcome === 'question' && shown.allow && { allow: shown.allow }),
+        ...(await reviewFacts(unit.trx, { ...submitted, taskId })),
+      },
       head: submitted.head,
       by,
       at,

@@ -7,6 +7,8 @@ import { type Shared } from '../../tasks/shared.ts';
 import { addFeedbackIn, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { replyComment, whyNoAgent } from '../domain/reply.ts';
+import { readConsents } from '../../tasks/consent-store.ts';
+import { offerAfter } from '../domain/consent.ts';
 
 interface Dependencies extends StoreFeedbackDeps, Shared {
   readonly reconcileNow: () => void;
@@ -33,6 +35,15 @@ export function replyToTask(deps: Dependencies): HandlerOf<typeof contract.reply
           { ...message, path: null, line: null, createdAt: isoTime(at) },
         ]);
         await comments.ensureIn(unit, key, replyComment(id, sender, body));
+        const offer = offerAfter(body, {
+          names: ['whoosh'],
+          result: task.work?.result ?? null,
+          proof: (await workStore.results(unit.trx, key)).findLast(({ outcome }) => outcome === 'done')
+            ?.proof,
+          consents: await readConsents(unit.trx, key),
+        });
+        if (offer !== undefined)
+          await comments.ensureIn(unit, key, { topic: `reply_${id}_consent`, body: offer });
         // A pull request that is ready becomes a draft again.
         await workStore.dueNow(unit.trx, key, at);
         unit.afterCommit(reconcileNow);

@@ -2,6 +2,7 @@
 import { type tasks } from '@whoosh/contracts';
 import { WORK_KINDS, type WorkKind } from '@whoosh/contracts/work-kinds';
 import { mentions, ownWords } from './own-words.ts';
+import { ALLOW_LINE_CHARACTERS_MAX } from '@whoosh/contracts/consent';
 
 export interface IssueCommand {
   readonly name: tasks.CommandName;
@@ -51,7 +52,10 @@ export function withoutSetupCommand(body: string, names: readonly string[]): str
     .trim();
 }
 
-const ALLOW_LINE = /^ {0,3}(@[\w.-]*\w)[,:]?[ \t]+allow[ \t]+(.{1,4000})$/gim;
+const ALLOW_LINE = new RegExp(
+  String.raw`^ {0,3}(@[\w.-]*\w)[,:]?[ \t]+allow[ \t]+(.{1,${ALLOW_LINE_CHARACTERS_MAX}})$`,
+  'gim',
+);
 
 /** The paths of the lines `@whoosh allow PATH…`, outside of quotes and code. A path with spaces stands in backticks or double quotes. */
 export function allowedPaths(body: string, names: readonly string[]): string[] {
@@ -61,6 +65,10 @@ export function allowedPaths(body: string, names: readonly string[]): string[] {
     .flatMap(([, , paths = '']) => [...paths.matchAll(/"([^"]+)"|[^\s,"]+/g)])
     .map(([word, quoted]) => (quoted ?? word.replace(/[.!]$/, '')).replace(/^\.?\//, ''))
     .filter((path) => path !== '');
+}
+
+export function withoutAllowLines(body: string): string {
+  return body.replaceAll(ALLOW_LINE, '').trim();
 }
 
 export const KIND_OF_COMMAND: Readonly<Record<tasks.CommandName, WorkKind>> = {

@@ -9,6 +9,7 @@ import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { readLabel } from '../branch/label.ts';
 import { briefOf, readBranch } from '../branch/store.ts';
 import { judgeStep, NO_LABEL, type Push } from './domain/step-admission.ts';
+import { lacksConsent } from '@whoosh/contracts/consent';
 
 export type StepDeps = ApprovalDeps & Pick<Service, 'db' | 'clock'>;
 
@@ -44,7 +45,7 @@ export function admitStep(deps: StepDeps): StepRule {
       isSameBranch,
       votes,
       required,
-      weakensTests: (evidence.proof?.weakened.length ?? 0) > 0,
+      weakensTests: lacksConsent(evidence.proof),
       pushes,
       foreignCommits: evidence.change === evidence.submitted ? [] : evidence.equivalent,
       feedback: feedback.at(-1)?.number ?? 0,

@@ -11,6 +11,8 @@ export interface Need {
   readonly text: string;
   /** The issues of the steps that this need is about. */
   readonly issues?: readonly number[];
+  /** The finished result, when the need is its review. */
+  readonly review?: { readonly number: number; readonly url: string };
 }
 
 export interface PartFacts {

@@ -4,6 +4,7 @@ import { countOf, PLAIN, sanitizeLine, worstOf } from '@whoosh/pull-request-text
 import { type Evidence } from './evidence.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
+import { lacksConsent } from '@whoosh/contracts/consent';
 
 export const DESCRIPTION_CHARACTERS_MAX = 250;
 
@@ -11,7 +12,8 @@ export const DESCRIPTION_CHARACTERS_MAX = 250;
 export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] {
   const [proof, weakened] = [proofVerdict(evidence, PLAIN), weakenedVerdict(evidence, PLAIN)];
   const count = countOf(evidence.proof?.weakened ?? []);
-  const removal = { state: weakened.state, lines: [`Tests removed or weakened: ${count}`] };
+  const consent = lacksConsent(evidence.proof) ? '' : ', with consent';
+  const removal = { state: weakened.state, lines: [`Tests removed or weakened: ${count}${consent}`] };
   // Only the run on a merge commit proves that it has no change of its own.
   const isGuess = evidence.head !== evidence.change && evidence.checks === undefined;
   const unconfirmed = isGuess

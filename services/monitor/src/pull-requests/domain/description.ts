@@ -26,6 +26,7 @@ import { figures, screenshotList } from './screenshots.ts';
 import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
 import { setupOffer, setupText } from './setup-text.ts';
 import { untestedLines } from './untested.ts';
+import { consentOffer } from './consent-offer.ts';
 
 const TITLE_CHARACTERS_MAX = 200;
 /** The judgement decides whether a pull request is a draft, not the title that an agent has chosen. */
@@ -124,6 +125,7 @@ function summary({ issue, evidence, readiness, warnings, cost, results }: Descri
     lead,
     table.join('\n'),
     warningList([...warnings, ...notices]),
+    consentOffer(evidence),
     lead === '' ? setupOffer(checks) : '',
   ];
 }

@@ -4,6 +4,7 @@ import { assert } from '@whoosh/stdx';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 import { type LaterHead, type Renewal } from './later-head.ts';
 import { type CiState } from './pull-request-state.ts';
+import { withConsents } from '@whoosh/contracts/consent';
 
 export interface StepCriteria {
   /** The criteria of the plan. 0 when it has no tests. */
@@ -129,7 +130,9 @@ export function collectEvidence({ head, results, later, criteria, ci, team }: Ev
     hasChecks: isOfRound ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
     criteria,
     ci,
-    proof: (renewal ?? submitted).proof,
+    proof: renewal
+      ? renewal.proof && withConsents(renewal.proof, submitted.proof?.consents)
+      : submitted.proof,
     isRenewing: renewal !== undefined && later?.checks === undefined,
     notices: presentNotices([checked, newest], renewal),
     review: verdicts.findLast(({ commit }) => equivalent.includes(commit)) ?? verdicts.at(-1),

@@ -119,6 +119,9 @@ export function endRenewal(
   const note = 'The base or its environment has changed, and no run has found the proof again.';
   const withdrawn: proof.Proof = { ...kept, verdict: 'unknown', tests: [], note };
   const found = (isSameChange ? report?.proof : undefined) ?? renewal.proof ?? withdrawn;
+  // No consent covers what only this run has found.
+  if (earlier.weakened_files !== undefined && found.weakened.length > earlier.weakened.length)
+    return { ...ended, proof: { ...kept, ...found, weakened_files: [] } };
   const weakened = earlier.weakened.length > 0 ? earlier.weakened : found.weakened;
   return { ...ended, proof: { ...kept, ...found, weakened } };
 }

@@ -17,6 +17,7 @@ import { RUNNER_ADVICE } from '../../repositories/domain/warnings.ts';
 import { ciWaitLines } from './ci-wait-text.ts';
 import { type Evidence } from './evidence.ts';
 import { type CiState } from './pull-request-state.ts';
+import { lacksConsent } from '@whoosh/contracts/consent';
 
 /** The checks of the agent host, and CI. */
 export function checksVerdict(
@@ -80,7 +81,7 @@ export function proofVerdict(evidence: ProofEvidence, style: Style): Verdict {
 
 /** What the commit status says about the commit of this proof. */
 export function isProofPassed(found: proof.Proof): boolean {
-  return judgeProof(found, PLAIN).state === 'success' && found.weakened.length === 0;
+  return judgeProof(found, PLAIN).state === 'success' && !lacksConsent(found);
 }
 
 export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict {
@@ -92,7 +93,11 @@ export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict 
     given === undefined
       ? 'The agent gives no reason'
       : `${style.strong("The agent's reason:")} ${style.text(given)}`;
-  return forHead(verdict('failure', ...found.lines, reason), evidence, style);
+  const allowed = (evidence.proof.consents ?? []).map(
+    ({ by, paths }) => `${style.strong('Allowed')} by ${style.name(by)}: ${names(paths, style)}`,
+  );
+  const state = lacksConsent(evidence.proof) ? 'failure' : 'success';
+  return forHead(verdict(state, ...found.lines, reason, ...allowed), evidence, style);
 }
 
 /** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */
@@ -102,7 +107,7 @@ export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 
     ...(found?.kind === 'fix' && found.verdict !== 'proven' && found.cause !== 'presentation'
       ? [found.finding === 'new_code' ? 'no test shows the bug' : 'the bug fix has no proof']
       : []),
-    ...(found?.weakened.length ? ['tests are removed or weakened'] : []),
+    ...(lacksConsent(found) ? ['tests are removed or weakened'] : []),
   ];
   return caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`;
 }

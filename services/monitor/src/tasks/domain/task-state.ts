@@ -37,8 +37,9 @@ export function stateReason(task: Task): tasks.StateReason {
   return task.team?.isReviewRound === true ? 'reviewer' : 'agent';
 }
 
-function reasonOfEnd({ plan, work }: Task): tasks.StateReason {
+function reasonOfEnd({ plan, work, issueState }: Task): tasks.StateReason {
   if (plan?.state === 'open') return 'plan';
+  if (issueState === 'open' && work?.result?.reproduction !== undefined) return 'reproduction';
   return (work?.pullRequest ?? plan)?.state === 'merged' ? 'merged' : 'completed';
 }
 

@@ -23,6 +23,15 @@ export function onTriggerEvent(task: Task | undefined, input: TriggerEventInput)
         return task && step(task, { ...task, notStarted, isBlocked: false }, 'it waits no more', input);
       return explained(step(task, begin(task, input, { kind: 'other', notStarted }), '', input), notStarted);
     }
+    case 'report': {
+      const { reason: notStarted } = input;
+      if (task && (task.kind !== 'other' || task.status !== 'open' || task.notStarted !== null))
+        return undefined;
+      return explained(
+        step(task, { ...(task ?? newTask(input, undefined)), notStarted }, '', input),
+        notStarted,
+      );
+    }
     case 'stop':
       return task && step(task, { ...task, kind: 'other', status: 'cancelled' }, input.reason, input);
   }

@@ -124,6 +124,8 @@ export type TriggerEventAction =
   | { readonly action: 'start'; readonly trigger: Trigger }
   /** The reason is Markdown. Null ends the wait. */
   | { readonly action: 'wait'; readonly reason: string | null }
+  /** Upkeep has opened the issue, and leaves it to a person. */
+  | { readonly action: 'report'; readonly reason: string }
   | { readonly action: 'stop'; readonly reason: string };
 
 /** The monitor has checked the trigger event, and has decided on the present revision of the task. */

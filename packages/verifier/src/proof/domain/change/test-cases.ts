@@ -6,7 +6,7 @@ import { readExpectations } from './expectations.ts';
 /** Example: `test('adds'`. */
 const TITLE_IN_FIRST_CALL = new RegExp(String.raw`^[^(]*\(\s*${TITLE}`);
 /** Example: `test.each(rows)('adds'`. */
-const TITLE_IN_SECOND_CALL = new RegExp(String.raw`[)\x60]\(\s*${TITLE}`);
+const TITLE_IN_SECOND_CALL = new RegExp(String.raw`(?:[)\x60]|^\s*require\([^)]*\)[.\w]+)\(\s*${TITLE}`);
 
 /** A test in a form that formatting and comment lines do not change. */
 export interface TestCode {

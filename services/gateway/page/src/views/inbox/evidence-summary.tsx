@@ -2,6 +2,7 @@ import type { taskDetails } from '@whoosh/contracts';
 import { plain, plural } from '../../live/format.ts';
 import type { Tone } from '../../parts/chip.tsx';
 import { Icon, type IconName } from '../../parts/icon.tsx';
+import { describeConsents, lacksConsent } from '@whoosh/contracts/consent';
 
 interface Line {
   readonly tone: Tone;
@@ -95,7 +96,10 @@ function linesOf({ checks, proof, review, notices }: Evidence): Line[] {
         note: [...proof.tests, proof.note].filter(Boolean).join(' · '),
       }),
     proof?.weakened.length
-      ? line(['bad', 'The change weakens tests'], { note: proof.weakened.join(' · ') })
+      ? line(
+          lacksConsent(proof) ? ['bad', 'The change weakens tests'] : ['good', 'Tests change with consent'],
+          { note: [...proof.weakened, ...describeConsents(proof)].join(' · ') },
+        )
       : null,
     review && line(REVIEWS[review.outcome], { commit: review.commit, note: `${review.summary}${findings}` }),
     ...notices.map((notice) => line(['wait', notice])),

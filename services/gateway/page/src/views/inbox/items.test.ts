@@ -112,3 +112,14 @@ test('the system has items for what does not repair itself, and none without a c
   live.connection.set('lost');
   expect(kinds()).toEqual([]);
 });
+
+test('a finished result is a review, with the link to its pull request', () => {
+  const codes = [{ key: 'result', issues: [], review: PULL }];
+  const task = taskView({
+    kind: 'brief',
+    brief: { stage: 'needs_you', text: '', needs: ['Merge #8.'], need_codes: codes },
+  });
+  expect(workItems(mapOf(task), [], ADMIN)).toMatchObject([
+    { urgency: 'review', kind: 'Result to review', link: { href: PULL.url } },
+  ]);
+});

@@ -87,6 +87,7 @@ function describeNeed(reason: NeedReason, task: Task): Omit<Need, 'kind'> {
       };
     // The details of the task have the task plan, or the test with its verdict.
     case 'task_plan':
+    case 'reproduction':
       return { urgency: 'review', link: issue };
     case 'no_change':
       if (result?.reproduction !== undefined) return { urgency: 'review', link: issue };
@@ -105,16 +106,18 @@ function describeProjectNeeds(task: Task, needs: readonly ProjectNeed[]): Need |
   if (needs.length === 0) return undefined;
   if (task.stuck) return { kind: 'Stuck', ...describeNeed('stuck', task) };
   const stage = task.brief?.stage;
+  const review = needs.find((need) => need.review)?.review;
   const isHeld = stage === 'needs_you' || stage === 'plan_in_review';
   return {
     urgency: stage === 'planning' ? 'question' : isHeld ? 'stopped' : 'review',
     kind: isHeld ? 'Project is held' : 'Project needs you',
     ...(stage !== 'planning' && { icon: 'projects' }),
     reason: needs.map(({ text }) => withoutEscapes(text)).join('\n\n'),
+    ...(review && { urgency: 'review', kind: 'Result to review', link: pullLink('Review', review) }),
   };
 }
 
-function pullLink(verb: string, pull: Task['pull_request']): Link | undefined {
+function pullLink(verb: string, pull: ProjectNeed['review'] | null): Link | undefined {
   return pull ? { text: `${verb} pull request #${pull.number}`, href: pull.url } : undefined;
 }
 

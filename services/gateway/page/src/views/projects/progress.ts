@@ -1,3 +1,4 @@
+import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { capitalized } from '../../live/format.ts';
 import { type Brief } from '../../live/views.ts';
 import type { Tone } from '../../parts/chip.tsx';
@@ -15,9 +16,28 @@ export const STEP_TONES: Readonly<Record<Step['status'], Tone>> = {
   dropped: 'quiet',
 };
 
-/** A step that the plan no longer has does not count. */
+/** As in the text of the project, trials and steps that the plan no longer has do not count. */
+export function isCounted({ kind, status }: Step): boolean {
+  return STEP_RULES[kind].opensPullRequest && status !== 'dropped';
+}
+
+/** No plan has these dependencies: a trial follows the last steps before it, and a gap follows the trial that has found it. */
+export function withTrialOrder(steps: readonly Step[]): Step[] {
+  const linked: Step[] = [];
+  for (const step of steps) {
+    const earlier = linked.filter(({ status }) => status !== 'dropped');
+    const before = {
+      planned: [],
+      trial: earlier.filter((one) => !earlier.some((other) => other.depends_on.includes(one.step))),
+      gap: earlier.filter(({ kind }) => STEP_RULES[kind].reportsToProject).slice(-1),
+    }[step.kind];
+    linked.push(step.depends_on.length > 0 ? step : { ...step, depends_on: before.map((one) => one.step) });
+  }
+  return linked;
+}
+
 export function countSteps(steps: readonly Step[]): { readonly done: number; readonly all: number } {
-  const planned = steps.filter(({ status }) => status !== 'dropped');
+  const planned = steps.filter(isCounted);
   return { done: planned.filter(({ status }) => STEP_TONES[status] === 'good').length, all: planned.length };
 }
 

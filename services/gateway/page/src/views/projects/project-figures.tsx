@@ -1,7 +1,7 @@
 import { dollars } from '../../live/format.ts';
 import { type Brief } from '../../live/views.ts';
 import { Meter } from '../../parts/bits.tsx';
-import { countSteps, type Step, STEP_TONES } from './progress.ts';
+import { countSteps, isCounted, type Step, STEP_TONES } from './progress.ts';
 
 export function ProjectFigures({ brief }: { brief: Brief }) {
   const { steps, criteria, cost_usd: cost, budget_usd: budget, estimated_usd: estimated = 0 } = brief;
@@ -74,7 +74,9 @@ export function StepBar({ steps }: { steps: readonly Step[] }) {
   const { done, all } = countSteps(steps);
   return (
     <span class="step-bar" role="img" aria-label={`${done} of ${all} steps done`}>
-      {steps.map(({ step, status }) => status !== 'dropped' && <i key={step} class={STEP_TONES[status]} />)}
+      {steps.filter(isCounted).map(({ step, status }) => (
+        <i key={step} class={STEP_TONES[status]} />
+      ))}
     </span>
   );
 }

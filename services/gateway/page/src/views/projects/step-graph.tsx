@@ -5,10 +5,11 @@ import { Chip } from '../../parts/chip.tsx';
 import { useRowKeys } from '../../parts/keys.ts';
 import { PullRequestLink } from '../../parts/pull-request-link.tsx';
 import { type Box, layOut } from './graph-layout.ts';
-import { type Step, STEP_TONES } from './progress.ts';
+import { type Step, STEP_TONES, withTrialOrder } from './progress.ts';
 
 /** The steps with their dependencies. A step links to its task. */
-export function StepGraph({ steps }: { steps: readonly Step[] }) {
+export function StepGraph({ steps: given }: { steps: readonly Step[] }) {
+  const steps = useMemo(() => withTrialOrder(given), [given]);
   const [ref, room] = useWidth();
   const [pointed, setPointed] = useState<number>();
   const shape = JSON.stringify(steps.map(({ step, depends_on: before }) => [step, before]));

@@ -11,6 +11,7 @@ import type { ComponentChildren } from 'preact';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 import { Prose } from '../../parts/prose.tsx';
 import { GiteaLink } from './gitea-link.tsx';
+import { describeConsents, lacksConsent } from '@whoosh/contracts/consent';
 
 type Found = taskDetails.TaskEvidence;
 type Verdict = readonly [text: string, tone: Tone];
@@ -131,10 +132,10 @@ function proofVerdict({
   verdict,
   finding,
   cause,
-  weakened,
   is_passed: isPassed,
+  ...rest
 }: NonNullable<Found['proof']>): Verdict {
-  if (weakened.length > 0) return ['Tests weakened', 'bad'];
+  if (lacksConsent(rest)) return ['Tests weakened', 'bad'];
   if (finding === 'new_code') return ['New code', isPassed ? 'good' : 'wait'];
   if (verdict !== 'proven' && isPassed === true) return ['Needs none', 'good'];
   const [text, tone] = PROOFS[finding ?? verdict];
@@ -230,6 +231,9 @@ function Proof({ proof }: { proof: NonNullable<Found['proof']> }) {
         <p key={line} class="task-warning">
           Test removed or weakened: {line}
         </p>
+      ))}
+      {describeConsents(proof).map((line) => (
+        <p key={line}>{line}.</p>
       ))}
       {proof.weakened_reason && <p>The agent's reason: {proof.weakened_reason}</p>}
       {note !== undefined && <p class="hint">{note}</p>}

@@ -20,12 +20,13 @@ export function needsOf(task: tasks.TaskView, brief?: Pick<tasks.TaskView, 'labe
   const common = { where: `${task.repository}#${task.number}`, title: task.title, url: task.url ?? '' };
   const ofProject = found.ofProject
     .filter(({ key }) => !TOLD_BY_STATE.test(key))
-    .map(({ key, issues, text }) => ({
+    .map(({ key, issues, text, review }) => ({
       ...common,
       key: `${task.attempt} project ${key}`,
       issues,
       heading: 'Project needs you',
       details: plain(text),
+      ...(review && { heading: 'Result to review', url: review.url }),
     }));
   if (found.own === undefined) return ofProject;
   const { reason, heading } = found.own;

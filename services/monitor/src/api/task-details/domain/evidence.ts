@@ -11,6 +11,7 @@ import { type LaterHead } from '../../../pull-requests/domain/later-head.ts';
 import { isProofPassed } from '../../../pull-requests/domain/verdicts.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type CheckOutcome } from './record.ts';
+import { withConsents } from '@whoosh/contracts/consent';
 
 type Evidence = taskDetails.TaskEvidence;
 type Result = SubmittedResult & { readonly id?: string; readonly summary: string; readonly at: Instant };
@@ -55,7 +56,10 @@ export function evidenceOf(
       : (same.findLast(({ checks }) => checks.length > 0) ?? done);
   const proven =
     renewal && later
-      ? { head: done?.head ?? null, proof: renewal.proof }
+      ? {
+          head: done?.head ?? null,
+          proof: renewal.proof && withConsents(renewal.proof, done?.proof?.consents),
+        }
       : same.findLast(({ proof }) => proof !== undefined);
   const review = results.findLast(isReview);
   const reviewed =

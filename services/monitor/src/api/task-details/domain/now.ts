@@ -91,6 +91,10 @@ function describeReason(task: Task, teamWaitsFor: string | undefined): string {
       return `${name} was closed without a merge. Retry with a new branch, or reopen it if its branch still exists.`;
     case 'merged':
       return `${name} is merged.`;
+    case 'reproduction':
+      return result?.reproduction === 'reproduced'
+        ? 'A test shows the bug. Start the fix with `@whoosh go`, or close the issue.'
+        : 'No test shows the bug. Add what is missing and write `@whoosh reproduce`, or close the issue.';
     case 'completed':
       if (result?.is_answer === true) return 'The question is answered.';
       return workRules(work).givesVerdict ? 'The pull request is reviewed.' : 'The work is done.';

@@ -65,7 +65,10 @@ export function judgeStep(facts: StepFacts): Admission | Refusal {
   const hold = findObjection(votes) ?? findMissingApprovals(approvals, facts.required);
   if (hold !== undefined) return { refusal: hold };
   if (facts.weakensTests)
-    return { refusal: 'it removes or weakens tests. If that is right, merge it yourself' };
+    return {
+      refusal:
+        'it removes or weakens tests. If that is right, allow it as the pull request says, or merge it yourself',
+    };
   const outsider = pushes.find(({ isTrusted }) => !isTrusted);
   if (outsider !== undefined)
     return {

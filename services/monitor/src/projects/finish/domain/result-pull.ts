@@ -77,8 +77,9 @@ function judgement({ criteria }: Verdict): string {
   return ids === '' ? '' : ` Only a person can judge ${ids}: a merge says that you are satisfied.`;
 }
 
-export function mergeNeed({ number, headCommit }: PullRequest, verdict: Verdict): Need {
+export function mergeNeed({ number, url, headCommit }: PullRequest, verdict: Verdict): Need {
   return {
+    review: { number, url },
     key: `result_${number}_${shortCommit(headCommit)}`,
     text: `**Please review and merge #${number}**, the result of the project. Then the project is done.${judgement(verdict)}`,
   };

@@ -122,7 +122,11 @@ export function describeBrief(
     stage,
     text,
     needs: needs.map((need) => need.text),
-    need_codes: needs.map(({ key, issues = [] }) => ({ key, issues: [...issues] })),
+    need_codes: needs.map(({ key, issues = [], review }) => ({
+      key,
+      issues: [...issues],
+      ...(review && { review }),
+    })),
     council_id: planning.councilId,
     council_activity: isOver ? null : planning.activity,
     question: planning.question,

@@ -151,6 +151,13 @@ export function forRequest(
   // Only the agent's host knows whether it has a container for untrusted code. Without one, no agent starts.
   const mayBeRefused = workRules(attempt).mustRunCode && attempt?.request?.pull?.is_trusted === false;
   const isSeated = happened !== 'waiting' && comment.notice?.code !== 'queued';
+  // The answer is a comment of its own. So this one only replaces a comment that has asked people to wait.
+  if (
+    comment.notice?.code === 'seated' &&
+    workRules(attempt).onlyAnswers &&
+    !workRules(attempt).reportsToProject
+  )
+    return { topic: 'team', body: 'An agent has taken this request.', notice: { code: 'settled' } };
   if (comment.topic === 'team') return mayBeRefused && isSeated ? undefined : comment;
   const why = endReason(reason, person).replace(/\.$/, '');
   return {

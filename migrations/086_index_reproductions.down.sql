@@ -1,0 +1,5 @@
+DROP INDEX idx_tasks_unfinished;
+CREATE INDEX idx_tasks_unfinished ON tasks (id)
+  WHERE kind = 'brief' OR brief IS NOT NULL
+    OR (kind <> 'other' AND status NOT IN ('completed', 'cancelled'))
+    OR ((not_started IS NOT NULL OR stuck IS NOT NULL) AND (issue_state = 'open' OR status NOT IN ('completed', 'cancelled')));

@@ -1,0 +1,29 @@
+import { type Change } from './change.ts';
+import { linesOnlyIn, subtract } from './changed-file.ts';
+import { findWeakened } from './weakened.ts';
+
+/**
+ * The files that can have weakened the tests of a change. A runner's report seldom names files, so this lists each existing test file
+ * that has not only grown, and each setting that can leave tests out. Without any, every file can be the cause.
+ */
+export function findWeakeningFiles(change: Change): string[] {
+  const all = change.files.map(({ path }) => path);
+  const existing = change.testFiles.filter(({ before }) => before !== undefined).map(({ path }) => path);
+  const guesses = [all.filter((path) => canWeaken(path, change)), [...existing, ...change.changedCommands]];
+  return [...new Set(guesses.find((paths) => paths.length > 0) ?? all)];
+}
+
+function canWeaken(path: string, change: Change): boolean {
+  const isOwn = (file: { readonly path: string } | undefined) => file?.path === path;
+  const testFiles = change.testFiles.filter(isOwn);
+  const pairs = change.pairs.filter(({ before, after }) => isOwn(before ?? after));
+  return (
+    pairs.some(({ before, after }) => before && before.tokens.join() !== after?.tokens.join()) ||
+    testFiles.some(({ role, before, after, rest }) =>
+      role === 'data'
+        ? linesOnlyIn(before, after).length > 0
+        : subtract(rest.before.tokens, rest.after.tokens).length > 0,
+    ) ||
+    findWeakened({ ...change, files: change.files.filter(isOwn), testFiles, pairs }).length > 0
+  );
+}

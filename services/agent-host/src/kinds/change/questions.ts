@@ -1,0 +1,88 @@
+/** Sees to it that the answer to a question can take effect. */
+import { type work } from '@whoosh/contracts';
+import { withoutAllowed } from '@whoosh/contracts/consent';
+import { workRules } from '@whoosh/contracts/work-kinds';
+import { pathList } from '@whoosh/stdx';
+import { type Prover } from '../../evidence/prover.ts';
+import { PLAN_RULE } from '../../prompts/acceptance.ts';
+import { followUp } from '../../prompts/follow-ups.ts';
+import { type ExecutorAnswer } from '../../results/answer.ts';
+import { askForConsent, type Unallowed } from '../../results/consent.ts';
+import { RoundFailure } from '../../round/round.ts';
+import { whyHeldBack } from '../../rules/protected-files.ts';
+import { type RepositoryRules } from '../../rules/repository-rules.ts';
+
+const WAYS_OUT = {
+  protected:
+    'It is protected. Make this change yourself, or let `paths` in `.whoosh.yaml` of the base branch allow it',
+  plan: 'Only an amendment changes a plan or its acceptance tests. Ask `@whoosh` for one on the brief',
+};
+/** A word of a question that can be the path of a file. */
+const PATH = /[\w./-]{1,500}(?<![.-])/g;
+
+interface Rules {
+  readonly task: work.TaskWork;
+  readonly rules: RepositoryRules;
+}
+
+export class Questions {
+  readonly #rules: RepositoryRules;
+  readonly #prover: Prover;
+  #unallowed: Unallowed | undefined;
+  #wasReturned = false;
+
+  constructor(rules: RepositoryRules, prover: Prover) {
+    this.#rules = rules;
+    this.#prover = prover;
+  }
+
+  /** Call it after each turn. Returns the request for a further one when the agent asks only for what no consent can give. */
+  hear({ outcome, allow = [] }: ExecutorAnswer, task: work.TaskWork): string | undefined {
+    this.#unallowed = undefined;
+    if (outcome !== 'question' || allow.length === 0 || this.#askable(allow, task).length > 0)
+      return undefined;
+    const closed = describeClosed(allow, { task, rules: this.#rules });
+    if (this.#wasReturned && closed.length > 0)
+      throw new RoundFailure(`The agent needs a change that it may not make. ${closed.join(' ')}`);
+    if (this.#wasReturned) return undefined;
+    this.#wasReturned = true;
+    return followUp(
+      closed.length === 0
+        ? `A maintainer has allowed the change of ${pathList(allow)} already. Go on.`
+        : `Nobody has got your question, because no answer opens a protected file. Do all that is possible without that change, and say in the summary exactly what a person must change.${task.project ? ` ${PLAN_RULE}` : ''}`,
+    );
+  }
+
+  /** Call it before the push. Only the repair of an update waits for consent: other finished work offers the line in its pull request. */
+  async examine({ outcome }: ExecutorAnswer, task: work.TaskWork): Promise<void> {
+    const found = await this.#prover.findUnallowed(task);
+    if (outcome === 'question' || workRules(task).evidence.keepsUpdate) this.#unallowed ??= found;
+  }
+
+  /** The answer that people get. */
+  withOffer(answer: ExecutorAnswer, task: work.TaskWork): ExecutorAnswer {
+    const asked = answer.outcome === 'question' ? this.#askable(answer.allow ?? [], task) : [];
+    const paths = [...new Set([...asked, ...(this.#unallowed?.paths ?? [])])];
+    if (paths.length === 0) return { ...answer, allow: undefined };
+    return askForConsent(answer, { weakened: this.#unallowed?.weakened ?? [], paths });
+  }
+
+  #askable(paths: readonly string[], { consents, project }: work.TaskWork): string[] {
+    return withoutAllowed(paths, consents).filter(
+      (path) => !whyHeldBack(path, this.#rules, project !== undefined),
+    );
+  }
+}
+
+/** Says what a person can do about each protected path that a consent or a question names. */
+export function closedPathNotices({ outcome, summary }: ExecutorAnswer, about: Rules): string[] {
+  const named = outcome === 'question' ? (summary.match(PATH) ?? []).filter((word) => /[./]/.test(word)) : [];
+  return describeClosed([...(about.task.consents ?? []).flatMap(({ paths }) => paths), ...named], about);
+}
+
+function describeClosed(paths: readonly string[], { task, rules }: Rules): string[] {
+  return [...new Set(paths)].flatMap((path) => {
+    const reason = whyHeldBack(path, rules, task.project !== undefined);
+    return reason ? `No comment lets an agent change ${pathList([path])}. ${WAYS_OUT[reason]}.` : [];
+  });
+}

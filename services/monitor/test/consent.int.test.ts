@@ -1,0 +1,58 @@
+import { work } from '@whoosh/contracts';
+import { ON_GITEA, until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
+import { REPO } from './running-monitor.ts';
+import { openWorkEnvironment } from './running-work.ts';
+import { GOOD, PROVEN, reconcile, statuses, untilSaid } from './watch-pull-request.ts';
+
+const LINE = '@whoosh allow test/a.snap';
+
+test(
+  'the offered line passes the proof without a round, until its comment is deleted',
+  ON_GITEA,
+  async () => {
+    await using on = await openWorkEnvironment();
+    await on.newTask();
+    const [head, paths] = [await on.commit('retry'), ['test/a.snap']];
+    // Only the monitor knows consents, so that of the host does not count.
+    const proof = {
+      ...PROVEN,
+      weakened: ['It was changed.'],
+      weakened_files: paths,
+      consents: [{ by: 'dev', paths }],
+    };
+    await on.submit({ ...GOOD, head, proof });
+    expect((await untilSaid(on, 'is ready for review, but tests')).body).toContain(`\n${LINE}\n`);
+
+    await on.dev.comment(REPO, 2, LINE);
+    const { body } = await untilSaid(on, 'is ready for review.');
+    expect(body).toContain('**Allowed** by `dev`: `test/a.snap`');
+    expect(body).not.toContain(LINE);
+
+    const comment = (await on.dev.comments(REPO, 2)).find((each) => each.body === LINE);
+    await on.as('dev', 'DELETE', `/issues/comments/${comment!.id}`);
+    await reconcile(on);
+    expect((await untilSaid(on, 'is ready for review, but tests')).body).not.toContain('**Allowed**');
+    expect([(await statuses(on, head))[1], (await on.task()).feedback]).toEqual([
+      'failure success failure',
+      0,
+    ]);
+  },
+);
+
+test('a plain yes and a message through the API get the line, and only the line in Gitea is a consent', async () => {
+  await using on = await openWorkEnvironment();
+  const { id } = await on.newTask();
+  const { bus } = on.environment;
+  const consents = async () => (await bus.call(work.getWork, { id })).consents;
+  const offers = async () =>
+    (await on.comments(1)).filter((body) => body.includes('Not allowed yet') && body.includes(LINE));
+  await on.submit({ outcome: 'question', allow: ['test/a.snap'] });
+  await on.dev.comment(REPO, 1, 'Yes, renew it.');
+  await bus.call(work.replyToTask, { id, body: LINE });
+  await until(async () => (await offers()).length === 2);
+  expect(await consents()).toBeUndefined();
+  await on.dev.comment(REPO, 1, LINE);
+  await until(async () => (await on.task()).feedback === 3);
+  expect(await consents()).toEqual([{ by: 'dev', paths: ['test/a.snap'] }]);
+});
