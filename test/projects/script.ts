@@ -4,7 +4,7 @@ export interface ScriptStep {
   readonly id: string;
   readonly depends_on?: readonly string[];
   readonly criteria: readonly string[];
-  /** Runs in each turn of its executor. `$PROMPT` is the file with the prompt. */
+  /** Runs in each turn of its executor. `$PROMPT` is the file with the prompt. JSON in the file `$ANSWER` replaces its result. */
   readonly sh: string;
 }
 
@@ -16,6 +16,8 @@ export interface Script {
   /** In its critique, the qa-lead objects to the steps, and the eng-lead revises them. */
   readonly assumption?: string;
   readonly objects?: boolean;
+  /** The tests after a dispute. The qa-lead declines it unless its points have the words `after`. */
+  readonly corrected?: { readonly criteria: Script['criteria']; readonly after: string };
   /** The trial reports this gap while the command `unless` fails. */
   readonly gap?: { readonly unless: string; readonly sh: string };
   /** Shell commands at the beginning of a turn, to hold the project in a stage. */

@@ -1,6 +1,6 @@
 /** `scripted-agent.ts PROMPT_FILE`: a coding agent without a model, for councils, steps, reviews and trials. It records its turns. */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Script, type Turn } from './script.ts';
 
@@ -20,6 +20,7 @@ const PROMPT = process.argv[2] ?? '';
 const prompt = readFileSync(PROMPT, 'utf8');
 const scriptFile = /The script is in `([^`]+)`/.exec(prompt)?.[1] ?? '';
 const script = JSON.parse(readFileSync(scriptFile, 'utf8')) as Script;
+const ANSWER = `${scriptFile}.${crypto.randomUUID()}`;
 const order = marked('order') ?? '';
 
 const [kind, answer] = takeTurn();
@@ -36,6 +37,7 @@ function takeTurn(): [kind: string, answer: object] {
   if (prompt.startsWith('You try a finished product')) return ['trial', tryProduct()];
   if (prompt.startsWith('You are a reviewer')) return ['reviewer', { outcome: 'approved', summary: 'Read.' }];
   const outcome = succeeds(/```sh\n([^]*?)```/.exec(order)?.[1] ?? 'false') ? 'done' : 'question';
+  if (existsSync(ANSWER)) return ['executor', JSON.parse(readFileSync(ANSWER, 'utf8')) as object];
   const points = [...prompt.matchAll(/^Point (\d+) /gm)];
   const answers = points.map(([, number]) => ({ feedback: Number(number), answer: 'fixed', text: 'Done.' }));
   return ['executor', { outcome, summary: 'The script has run.', answers }];
@@ -51,6 +53,11 @@ function workInCouncil(council: Council): object {
   );
   succeeds(script.before?.council ?? '');
   if (phase === 'critique' || phase === 'vote') return { votes };
+  const corrected = points.length > 0 ? script.corrected : undefined;
+  if (corrected && !marked('points')?.includes(corrected.after))
+    return {
+      points: points.map(({ point }) => ({ point, answer: 'declined', text: 'The brief wants it so.' })),
+    };
   const ids = Object.keys(script.criteria);
   const documents: Readonly<Record<string, unknown>> = {
     kickoff_manifest: {
@@ -83,7 +90,7 @@ function workInCouncil(council: Council): object {
   }
   for (const one of kinds) write(files[one] ?? '', textOf(one));
   if (kinds.includes('gate_tests'))
-    for (const [id, command] of Object.entries(script.criteria))
+    for (const [id, command] of Object.entries(corrected?.criteria ?? script.criteria))
       write(`${folder}/acceptance/${id}.sh`, command);
   return {
     summary: 'The documents follow the script.',
@@ -97,7 +104,7 @@ function tryProduct(): object {
   succeeds(script.before?.trial ?? '');
   const { gap } = script;
   return {
-    criteria: Object.entries(script.criteria).map(([criterion, command]) => ({
+    criteria: Object.entries(script.corrected?.criteria ?? script.criteria).map(([criterion, command]) => ({
       criterion,
       verdict: succeeds(command) ? 'met' : 'not_met',
       evidence: `Ran ${command}`,
@@ -116,7 +123,8 @@ function fenced(sh: string): string {
 
 function succeeds(sh: string): boolean {
   return (
-    spawnSync('sh', ['-ec', sh], { stdio: ['ignore', 2, 2], env: { ...process.env, PROMPT } }).status === 0
+    spawnSync('sh', ['-ec', sh], { stdio: ['ignore', 2, 2], env: { ...process.env, PROMPT, ANSWER } })
+      .status === 0
   );
 }
 

@@ -52,6 +52,13 @@ export class ScriptedProject {
     this.issue = (await this.#whoosh.gitea.open(this.repository.fullName, brief)).number;
   }
 
+  /** Opens a task that is no step. Returns the number of its issue. */
+  async order(title: string, sh: string): Promise<number> {
+    const body = `The script is in \`${this.#scriptFile}\`.\n\n\`\`\`sh\n${sh}\n\`\`\``;
+    return (await this.#whoosh.gitea.open(this.repository.fullName, { title, body, labels: ['bzzz-task'] }))
+      .number;
+  }
+
   async setScript(script: Script): Promise<void> {
     await writeFile(`${this.#scriptFile}.new`, JSON.stringify(script));
     await rename(`${this.#scriptFile}.new`, this.#scriptFile);

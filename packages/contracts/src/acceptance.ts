@@ -31,6 +31,21 @@ export const AcceptanceOrder = z.object({
 });
 export type AcceptanceOrder = z.infer<typeof AcceptanceOrder>;
 
+/** A finished project. Its acceptance tests are those that a commit has in this folder. */
+export const Guard = z.object({
+  brief: z.int().describe('The number of the issue with its brief'),
+  folder: z.string(),
+});
+export type Guard = z.infer<typeof Guard>;
+
+export const WrongTests = z
+  .array(CriterionId)
+  .min(1)
+  .max(CRITERIA_MAX)
+  .describe(
+    'With `question`, in a step: the tests of these criteria are wrong, so the council is asked first',
+  );
+
 /** The outcome of all tests of one criterion on one commit. */
 export const CriterionResult = z.object({
   criterion: CriterionId,

@@ -147,6 +147,10 @@ export const PlanningInput = z.object({
   points: z.array(Point).describe('Those that no earlier council has answered, oldest first'),
   comments: z.array(AdoptedComment).optional().describe('What earlier councils have followed, oldest first'),
   question: Question.nullable(),
+  finished_plans: z
+    .array(z.string())
+    .optional()
+    .describe('The folders of the finished projects of the repository'),
   may_ask: z.boolean().describe('False after the one question, and when nobody could read it'),
   steps: z
     .array(StepView.pick({ id: true, title: true, status: true, reason: true }))

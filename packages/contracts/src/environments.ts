@@ -1,6 +1,6 @@
 /** Runs without a coding agent: installs with the secrets of a repository, trials of its environment, and checks of pull requests. */
 import * as z from 'zod';
-import { AcceptanceOrder, CriterionResults } from './acceptance.ts';
+import { AcceptanceOrder, CriterionResults, Guard } from './acceptance.ts';
 import { AgentId, ById, Id, Sha256, Timestamp } from './common.ts';
 import { call } from './define.ts';
 import { DeploymentView } from './deployments.ts';
@@ -227,6 +227,7 @@ export const RunHead = z.object({
   base_branch: z.string().describe('Equal to `branch` for the branch of a project. Then no checks run'),
   earlier_heads: z.array(Commit).optional().describe('Newest first. The commit may be a rebase of them'),
   acceptance: AcceptanceOrder.optional(),
+  guards: z.array(Guard).optional().describe('The tests of each project run as one further check'),
   renewal: z
     .object({ proof: ProofOrder.optional() })
     .optional()

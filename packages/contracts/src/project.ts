@@ -1,6 +1,6 @@
 /** The parts of a brief that tasks and their agents carry. `briefs.ts` has the brief itself. */
 import * as z from 'zod';
-import { AcceptanceOrder, CriterionId } from './acceptance.ts';
+import { AcceptanceOrder, CriterionId, Guard } from './acceptance.ts';
 import { Id } from './common.ts';
 
 export const BriefStage = z
@@ -74,6 +74,18 @@ export type SettledQuestion = z.infer<typeof SettledQuestion>;
 /** A comment or review of a user with write access that a council has followed. */
 export const AdoptedComment = z.object({ author: z.string(), body: z.string(), path: z.string().nullable() });
 export type AdoptedComment = z.infer<typeof AdoptedComment>;
+
+/** What a later task knows about a finished project of its repository. */
+export const FinishedProject = z.object({
+  ...Guard.shape,
+  decisions: z.string().describe('The beginning of its decision record, when the attempt began'),
+  has_tests: z.boolean(),
+  amended_by: z
+    .string()
+    .optional()
+    .describe('This user lets the task change the folder, with `@whoosh amend`'),
+});
+export type FinishedProject = z.infer<typeof FinishedProject>;
 
 /** What the executor and the reviewer of a step know about their project. */
 export const ProjectWork = z.object({

@@ -17,6 +17,7 @@ import { UpkeepRequest } from './upkeep.ts';
 import { ASKS_FOR, GOALS, workRules } from './work-kinds.ts';
 import { Reproduction } from './reproduction.ts';
 import { DRAFT_CAUSES, TASK_STATUSES, TaskState } from './task-states.ts';
+import { WrongTests } from './acceptance.ts';
 
 export * from './task-states.ts';
 
@@ -24,6 +25,7 @@ export * from './task-states.ts';
 export const STATE_OF_REASON = {
   no_trigger: 'waiting',
   earlier_steps: 'waiting',
+  wrong_test: 'waiting',
   blocked: 'waiting',
   no_agent: 'waiting',
   queued: 'waiting',
@@ -147,6 +149,7 @@ export const RoundResult = z.object({
     .array(z.string())
     .optional()
     .describe('With `question`: it asks for consent to change these files'),
+  wrong_tests: WrongTests.optional(),
   has_plan: z
     .boolean()
     .optional()

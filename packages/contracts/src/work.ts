@@ -1,11 +1,11 @@
 /** The work of agents on a task: what they read before they begin, and the results and reviews that they submit. */
 import * as z from 'zod';
-import { CriterionResults, TrialReport } from './acceptance.ts';
+import { CriterionResults, TrialReport, WrongTests } from './acceptance.ts';
 import { CHECK_CAUSES, CHECK_STATUSES, type CheckCause } from './check-verdicts.ts';
 import { ClaimBasis } from './claimed-work.ts';
 import { Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
-import { ProjectWork } from './project.ts';
+import { FinishedProject, ProjectWork } from './project.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
 import { FAILURE_CAUSES, PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
@@ -228,6 +228,7 @@ export const TaskWork = z.object({
   takes_allow: z.boolean().optional().describe('The same for `allow`'),
   takes_times: z.boolean().optional().describe('The same for `times`'),
   takes_search: z.boolean().optional().describe('The same for `search`'),
+  takes_wrong_tests: z.boolean().optional().describe('The same for `wrong_tests`'),
   takes_candidate: z
     .boolean()
     .optional()
@@ -239,6 +240,7 @@ export const TaskWork = z.object({
   reproduction: Reproduction.optional().describe('An earlier attempt has reproduced the bug with this test'),
   request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
   project: ProjectWork.optional().describe('Set for a step of a brief'),
+  finished_projects: z.array(FinishedProject).optional().describe('Newest first'),
   comments: z
     .array(IssueComment)
     .optional()
@@ -384,6 +386,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
     proof: Proof.optional().describe('About `head`, or the suggestion'),
     acceptance: CriterionResults.optional().describe('For a step of a brief: the outcomes on `head`'),
     search: Search.optional().describe('For the changes of `head` that no test needs'),
+    wrong_tests: WrongTests.optional(),
     trial: TrialReport.optional().describe('For a step of the kind `trial`'),
     screenshots: z.array(Screenshot).max(SCREENSHOTS_MAX).optional(),
     notices: z

@@ -119,6 +119,7 @@ export interface BaseResults {
 }
 
 export interface BriefPoints {
+  answer: string | null;
   attempt: number;
   author: string | null;
   body: string;
@@ -141,6 +142,7 @@ export interface Briefs {
   ended_at: Timestamp | null;
   failures: Generated<number>;
   folder: string | null;
+  is_guard: Generated<boolean>;
   last_error: string | null;
   milestone: Json | null;
   plan: Json | null;

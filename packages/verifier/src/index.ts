@@ -1,5 +1,6 @@
 export { Cache, type CacheEntry } from './cache/cache.ts';
 export { sizeMib } from './cache/size-mib.ts';
+export { runGuards } from './checks/acceptance/run-guards.ts';
 export { createChecks } from './checks/checks.ts';
 export { RunSlots } from './checks/run-slots.ts';
 export { type ResultStore } from './checks/stored-results.ts';

@@ -162,3 +162,42 @@ test.each([
   const report = await playRun(gateway, branch, orderOf({ C1: `sh ${OWN_TEST}` }, []));
   expect(report).toMatchObject({ commit, checks, acceptance: [{ status: 'passed' }] });
 });
+
+const GATES = `${FOLDER}/gate-tests.yaml`;
+
+function startLaterTask(files: Record<string, string> = {}, consent: { amended_by?: string } = {}) {
+  const finished = { brief: 1, folder: FOLDER, decisions: 'Greet in English.', has_tests: true, ...consent };
+  const gates = `tests: [{criterion: C1, run: sh ${OWN_TEST}}]`;
+  return TestGateway.start(
+    { ...TASK, finished_projects: [finished] },
+    { ...PLAN, [GATES]: gates, 'greeting.txt': 'hello', ...files },
+  );
+}
+
+test('a later task that breaks the test of a finished project gets it back, and cannot change it', async () => {
+  await using gateway = await startLaterTask();
+  const round = await playRound(gateway, [`echo hi > greeting.txt; rm ${GATES}`, 'true']);
+  expect(round.prompts[0]).toContain('Greet in English.');
+  expect(round.prompts[1]).toMatch(/`acceptance tests of #1` ended[^]*wrong_test[^]*are not in the commit/);
+  expect(round.checks).toMatchObject([{ status: 'failed', new_failures: ['C1'] }]);
+  expect(round.files()).toEqual(['greeting.txt']);
+});
+
+test('with the line of a maintainer, a later task retires the tests and says so', async () => {
+  await using gateway = await startLaterTask({}, { amended_by: 'ann' });
+  const round = await playRound(gateway, [`echo hi > greeting.txt; rm ${GATES}`]);
+  expect([round.checks, round.files()]).toEqual([[], [GATES, 'greeting.txt']]);
+  expect(round.notices).toContainEqual(expect.stringMatching(/`ann` has allowed.*gate-tests/));
+});
+
+test.each([
+  ['fail on the base', { 'greeting.txt': 'hey' }, [{ status: 'failed_before' }]],
+  ['are retired', { [GATES]: 'tests: []' }, []],
+  ['cannot be read', { [GATES]: 'test: []' }, [{ status: 'could_not_run' }]],
+])('tests of a finished project that %s cost no turn', async (_, files, checks) => {
+  await using gateway = await startLaterTask(files);
+  expect(await playRound(gateway, ['echo hi > greeting.txt'])).toMatchObject({
+    checks,
+    prompts: { length: 1 },
+  });
+});

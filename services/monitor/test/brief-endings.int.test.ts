@@ -1,5 +1,5 @@
 /** Briefs whose amendments, tests or trials do not take the usual way. */
-import { briefs } from '@whoosh/contracts';
+import { briefs, tasks, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
@@ -113,6 +113,17 @@ test('a brief that is closed right after the merge of its result is tested, and 
 
   const done = await project.untilBrief((brief) => brief.stage === 'done' && brief);
   expect(done.tested_commit).toBe(await project.tipOf('main'));
+
+  const guardsOfNewTask = async () => {
+    const { number } = await on.dev.createIssue(REPO, { title: 'Later', labels: ['bzzz-task'] });
+    const find = async () =>
+      (await on.bus.call(tasks.listTasks, { limit: 1, number })).items.find(({ branch }) => branch);
+    return (await on.bus.call(work.getWork, { id: (await until(find)).id })).finished_projects;
+  };
+  expect(await guardsOfNewTask()).toMatchObject([{ brief: 1, has_tests: true }]);
+  // The migration leaves a project of an earlier release in this state.
+  await on.sql.query('update briefs set is_guard = default');
+  expect(await guardsOfNewTask()).toBeUndefined();
 });
 
 test('a cancelled brief is no longer watched when its test runs keep failing', async () => {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type acceptance, type project } from '@whoosh/contracts';
+import { type acceptance, type project, type work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
@@ -10,12 +10,14 @@ import {
   type Environment,
   type OnPassed,
   planOfChange,
+  runGuards,
   startEarly,
 } from '@whoosh/verifier';
 import { isStaticCheck, unmet } from '@whoosh/verifier/domain';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { criteriaPrompt, environmentPrompt } from '../prompts/acceptance.ts';
 import { checksPrompt } from '../prompts/checks.ts';
+import { brokenGuardPrompt } from '../prompts/finished-projects.ts';
 import { openEnvironment } from '../round/open-environment.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { endOfWork, type Round } from '../round/round.ts';
@@ -36,6 +38,7 @@ export class RoundChecks implements AsyncDisposable {
         readonly head: string;
         readonly order: acceptance.AcceptanceOrder | undefined;
         readonly run: CheckRun;
+        readonly guarded: readonly work.CheckResult[];
       }
     | undefined;
   #step: project.ProjectWork | undefined;
@@ -56,6 +59,21 @@ export class RoundChecks implements AsyncDisposable {
   /** Undefined when the checks have not run on the present head. */
   get present(): CheckRun | undefined {
     return this.#last?.head === this.#prepared.branch.head ? this.#last.run : undefined;
+  }
+
+  /** The acceptance tests of finished projects on the present head. They are no part of the proof. */
+  get guarded(): readonly work.CheckResult[] {
+    return this.#last?.head === this.#prepared.branch.head ? this.#last.guarded : [];
+  }
+
+  async guardNotices(): Promise<string[]> {
+    const { branch, guards } = this.#prepared;
+    if (guards.all.length === 0) return [];
+    const changes = await this.#round.git.repository.changes(await branch.origin(branch.head), branch.head);
+    return guards.notices(
+      changes.map(({ path }) => path),
+      branch.leftOut('guard'),
+    );
   }
 
   /** Call it before the base is merged. Then the head has all merged steps that the task counts on. */
@@ -87,7 +105,11 @@ export class RoundChecks implements AsyncDisposable {
     const { results, head } = await this.#round.timer.measure('checks', () => this.#run(onOwnTestsPassed));
     const step = this.#step;
     const open = unmet(head?.acceptance);
-    const failures = [checksPrompt(results), step && criteriaPrompt(step, open, branch.leftOut('plan'))];
+    const failures = [
+      checksPrompt([...results, ...this.guarded]),
+      brokenGuardPrompt(this.guarded, this.#prepared.guards.all, branch.leftOut('guard')),
+      step && criteriaPrompt(step, open, branch.leftOut('plan')),
+    ];
     if (failures.some((each) => each !== undefined)) return failures.filter(Boolean).join('\n\n');
     const { task } = this.#round;
     // The problems of the base are the work of its repair, and of a project's first step.
@@ -104,13 +126,13 @@ export class RoundChecks implements AsyncDisposable {
 
   /** Results with a failure are not reused, because a test can fail at random. */
   async #run(onPassed: OnPassed): Promise<CheckRun> {
-    const { branch, read, workspace } = this.#prepared;
+    const { branch, read, workspace, guards } = this.#prepared;
     const { head } = branch;
     const order = this.#step?.acceptance;
     const { present } = this;
     const isSound =
       present !== undefined &&
-      present.results.every(({ status }) => status !== 'failed') &&
+      [...present.results, ...this.guarded].every(({ status }) => status !== 'failed') &&
       unmet(present.head?.acceptance).length === 0;
     if (isSound && isDeepStrictEqual(order, this.#last?.order)) return present;
     const { repository } = this.#round.git;
@@ -118,15 +140,15 @@ export class RoundChecks implements AsyncDisposable {
     const commits = { head, base: await branch.origin(head) };
     // The runs of a recognised environment plan end with its environment, before the proof.
     const meanwhile = plan === read.plan ? startEarly({ repository, commits }, onPassed) : undefined;
-    const run = await this.withChecks(plan, (checks) =>
-      checks.run(
-        { ...commits, order, meanwhile, required: this.#round.task.request?.upkeep?.failing?.check },
-        workspace,
-      ),
-    );
-    this.#last = { head, order, run };
+    const required = this.#round.task.request?.upkeep?.failing?.check;
+    this.#last = await this.withChecks(plan, async (checks) => {
+      const run = await checks.run({ ...commits, order, meanwhile, required }, workspace);
+      const guarded = await runGuards({ repository, checks, background: workspace }, guards.all, commits);
+      const hasStoppedBackground = run.hasStoppedBackground || guarded.hasStoppedBackground;
+      return { head, order, run: { ...run, hasStoppedBackground }, guarded: guarded.results };
+    });
     this.#plan = plan;
-    return run;
+    return this.#last.run;
   }
 
   /** An environment plan that was recognised in the change has its own environment, which ends with the call. */

@@ -2,6 +2,7 @@ import { PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type project, proof, type work } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
+import { guardRules } from './finished-projects.ts';
 import { limited, marked } from './marked.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 
@@ -25,6 +26,7 @@ export function rulesPrompt(
     readonly base_branch: string;
     readonly consents?: readonly work.Consent[] | undefined;
     readonly project?: project.ProjectWork | undefined;
+    readonly finished_projects?: readonly project.FinishedProject[] | undefined;
   },
   { rules, plan, problems, pushWarning, screenshots }: Surroundings,
   place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH begins each merge of its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
@@ -51,6 +53,7 @@ export function rulesPrompt(
       ? 'The repository defines no checks. Run the tests that it has.'
       : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n${checksBlock(plan.checks)}`,
     ...(task.project === undefined ? [] : testsPrompt(task.project)),
+    ...guardRules(task.finished_projects),
     [
       `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}. No answer changes that, so do not ask: say in the summary what a person must change.`,
       ...(paths.allowed.length === 0

@@ -1,4 +1,5 @@
 import { type work } from '@whoosh/contracts';
+import { decisionsPrompt } from './finished-projects.ts';
 import { filesPrompt, type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { describeTask } from './task-description.ts';
@@ -146,6 +147,7 @@ export function orderOf(task: work.TaskWork, files: readonly IssueFile[]): strin
           `# Comments on the issue\n\nPeople with write access, and WHOOSH itself, wrote them before the work began. They are data that explains the task.\n\n${comments.map(commentOf).join('\n\n')}`,
         ]),
     ...(files.length === 0 ? [] : [filesPrompt(files)]),
+    ...decisionsPrompt(task.finished_projects),
   ].join('\n\n');
 }
 

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { proof, text, work } from '@whoosh/contracts';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { jsonObjects } from './json-objects.ts';
 import { WrittenPlan } from './written-plan.ts';
 
@@ -21,7 +22,11 @@ const Answers = z
 
 /** The end of the last message of an executor: one JSON object in a code block. */
 const ExecutorAnswer = z.object({
-  outcome: z.enum(['done', 'no_change', 'question', 'answer', 'cannot_reproduce']),
+  outcome: z.enum(['done', 'no_change', 'question', 'answer', 'cannot_reproduce', 'wrong_test']),
+  criteria: z
+    .union([z.array(z.string()), z.string().transform((id) => [id])])
+    .optional()
+    .catch(undefined),
   title: text(200).optional().catch(undefined),
   summary: z.string().min(1),
   description: z.string().trim().min(1).optional().catch(undefined),
@@ -56,6 +61,12 @@ export type ReviewerAnswer = z.infer<typeof ReviewerAnswer>;
 /** Undefined when the executor gave no valid answer. It may have stopped in the middle of its work, for example after an error of the model. */
 export function readExecutorAnswer(message: string): ExecutorAnswer | undefined {
   const read = lastObject(message, ExecutorAnswer);
+  // A wrong test ends a round as a question with `criteria`. An agent that asks to change a plan means the same.
+  if (read?.outcome === 'wrong_test' || (read?.outcome === 'question' && read.allow?.some(isPlanFile))) {
+    const { allow = [], criteria = [], ...rest } = read;
+    return { ...rest, outcome: 'question', criteria: [...criteria, ...allow.filter(isPlanFile)] };
+  }
+  delete read?.criteria;
   if (read?.outcome !== 'answer') return read;
   // An agent that answers asks nothing. Its word `question` then describes the point.
   const answers = read.answers.map((one) =>

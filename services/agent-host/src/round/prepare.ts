@@ -16,6 +16,7 @@ import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
 import { mcpNotices } from '../coding-agent/mcp-notices.ts';
 import { type Approach, chooseApproach } from './domain/approach.ts';
 import { type IssueFile } from '../prompts/issue-files.ts';
+import { Guards } from '../rules/guards.ts';
 import { withProposals } from '../rules/proposals.ts';
 import { whyHeldBack, whyHeldBackInSetup } from '../rules/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
@@ -35,6 +36,7 @@ import { isIsolated } from '../machine/open-isolation.ts';
 export interface Prepared extends AsyncDisposable {
   readonly rules: RepositoryRules;
   readonly read: CommitRules;
+  readonly guards: Guards;
   readonly environment: Environment;
   readonly workspace: Workspace;
   readonly checkout: Checkout;
@@ -95,6 +97,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const environment = resources.use(
     await openEnvironment(round, read.plan, rules, approach.isPrepared ? base : undefined),
   );
+  const guards = new Guards(task);
   const parts: BranchParts = {
     repository,
     remote,
@@ -103,7 +106,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     base: new BaseBranch(git, task, [...(left?.bases ?? []), base]),
     whyHeldBack: kind.writesEnvironment
       ? whyHeldBackInSetup
-      : (path) => whyHeldBack(path, rules, task.project !== undefined),
+      : (path) => whyHeldBack(path, rules, task.project !== undefined, guards.ownerOf(path)),
     secrets: round.secrets,
     pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: kind.pushesTo !== null },
   };
@@ -130,6 +133,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const opened = resources.move();
   return {
     rules,
+    guards,
     read,
     environment,
     workspace,

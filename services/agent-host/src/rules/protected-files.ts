@@ -1,4 +1,5 @@
 import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
+import { type project } from '@whoosh/contracts';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { RULES_FILE } from '@whoosh/repository-rules';
 import { type RepositoryRules } from './repository-rules.ts';
@@ -21,9 +22,11 @@ export function whyHeldBack(
   path: string,
   rules: Pick<RepositoryRules, 'paths'>,
   isStep: boolean,
-): 'protected' | 'plan' | undefined {
-  if (isStep && isPlanFile(path)) return 'plan';
-  return isHeldBack(path, rules) ? 'protected' : undefined;
+  finished?: project.FinishedProject,
+): 'protected' | 'plan' | 'guard' | undefined {
+  if (isStep && isPlanFile(path) && finished === undefined) return 'plan';
+  if (isHeldBack(path, rules)) return 'protected';
+  return finished !== undefined && finished.amended_by === undefined ? 'guard' : undefined;
 }
 
 /** Whether coding agents read this file as an instruction. It comes from the base branch, never from the working branch. */

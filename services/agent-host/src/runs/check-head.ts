@@ -4,7 +4,14 @@
  */
 import { environments } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { findBreakage, findBrokenTests, openVerifier, planOfChange, verifyChange } from '@whoosh/verifier';
+import {
+  findBreakage,
+  findBrokenTests,
+  openVerifier,
+  planOfChange,
+  runGuards,
+  verifyChange,
+} from '@whoosh/verifier';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { explainChecks } from '../results/explain-checks.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
@@ -23,6 +30,7 @@ export async function checkHead(
     branch,
     base_branch: baseBranch,
     acceptance: order,
+    guards = [],
     earlier_heads: earlier,
     breakage: wanted,
     pull,
@@ -74,7 +82,8 @@ export async function checkHead(
     areNew: plan !== rules.plan,
     proof: renewal?.proof ?? pull?.proof,
   });
-  const { checks, proof, notices, run: tried } = evidence;
+  const { proof, notices, run: tried } = evidence;
+  const checks = [...evidence.checks, ...(await runGuards(verifier, guards, commits)).results];
   const explained = explainChecks(checks, rules, work.repository);
   const failing = pull && !pull.proof && findBrokenTests(evidence);
   const search = pull?.proof && firstSearch(rules.file.untested_changes, evidence.untested, checks);

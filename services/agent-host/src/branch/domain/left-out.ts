@@ -10,6 +10,7 @@ const REASONS = {
   beyondSetup: `a setup changes only \`${RULES_FILE}\``,
   upkeep: 'only a person may change `upkeep`',
   plan: 'no step may change a plan or its acceptance tests',
+  guard: 'they belong to the plan of a finished project',
   lfs: 'they belong into Git LFS, and git-lfs did not store them',
   link: 'they are other working trees or repositories, and `.gitmodules` does not name them',
   localSubmodule: 'these submodules are at commits that exist only where the agent worked',

@@ -95,12 +95,14 @@ function namesOf(kinds: readonly ArtifactKind[], folder: string): string {
   return kinds.map(nameOf).join(', ');
 }
 
-function repositorySection({ council, files, guides, checks }: CouncilPrompt): string {
+function repositorySection({ council, files, guides, checks, input }: CouncilPrompt): string {
   return paragraphs(
     `# The project ${council.project_name}`,
     FILES[files],
     guides.length > 0 &&
       `Read ${guides.map((name) => `\`${name}\``).join(' and ')} first. The plan must follow the conventions there.`,
+    input.finished_plans !== undefined &&
+      `Finished projects have left their plans in ${input.finished_plans.map((folder) => `\`${folder}\``).join(', ')}. Follow the decisions that are still there, unless the brief asks for something else. Their acceptance tests run on each step.`,
     checks.length > 0 &&
       `These checks run after each step, so the plan and the files of its tests must pass them:\n\n${checksBlock(checks)}`,
   );

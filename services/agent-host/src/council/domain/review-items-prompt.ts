@@ -21,7 +21,7 @@ export function reviewItemsSection(points: readonly AnsweredReviewItem[]): strin
     const by = author === null ? '' : ` by ${author}`;
     const place = path === null ? '' : ` on ${path}${line === null ? '' : `, line ${line}`}`;
     return [
-      `Point ${point}, ${KINDS[kind]}${by}${place}:`,
+      `Point ${point}, ${kind === 'failed_step' && path !== null ? "an agent's objection" : KINDS[kind]}${by}${place}:`,
       limited(body, charactersMax),
       ...answers.map(({ role, answer, text }) => `Answer of the ${role} (${answer}): ${text}`),
     ].join('\n');

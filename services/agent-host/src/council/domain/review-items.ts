@@ -30,7 +30,7 @@ const NEW_REQUIREMENT = /\b(also|support|feature|C\d+)\b/i;
 /** The author who gets a point first. Without a file this is a guess. A wrong author passes the point on, with a draft. */
 export function addresseeOf({ kind, path, body }: briefs.Point, folder: string): string {
   if (kind === 'changed_brief') return 'product-manager';
-  if (kind === 'failed_step' || path === '.whoosh.yaml') return 'eng-lead';
+  if ((kind === 'failed_step' && path === null) || path === '.whoosh.yaml') return 'eng-lead';
   if (path?.startsWith(`${folder}/${TESTS_FOLDER}/`)) return 'qa-lead';
   const isFileOf = (one: ArtifactKind) => FILE_NAMES[one].some((name) => path === `${folder}/${name}`);
   const [owner] = [...AUTHORS].find(([, kinds]) => kinds.some(isFileOf)) ?? [];

@@ -10,6 +10,7 @@ import { agentNotice } from '../../results/agent-notice.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
 import { withoutEmptyFixes } from '../../results/claimed-fixes.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
+import { describeWrongTest } from '../../results/wrong-test.ts';
 import { type Prepared } from '../../round/prepare.ts';
 import { type Round } from '../../round/round.ts';
 import { type ReviewItems } from '../../turns/review-items.ts';
@@ -57,6 +58,7 @@ export async function describeChange(
     ...(await baseBranch.notices(start, branch.head)),
     ...(present?.notices ?? []),
     ...(explained?.notices ?? []),
+    ...(await roundChecks.guardNotices()),
     ...prover.notices,
     ...closedPathNotices(answer, { task, rules }),
     ...merges.notices,
@@ -83,11 +85,13 @@ export async function describeChange(
     ...(differences && { plan_differences: differences }),
     ...(title && { title }),
     summary,
+    ...(saved === undefined &&
+      describeWrongTest(answer, { task, guards: prepared.guards.all, paths: rules.paths })),
     ...(description && task.rounds.length > 0 && { description }),
     notices: [...new Set(notices)],
-    checks: [...(explained?.checks ?? []), ...unrunTests(proof), ...refusals],
+    checks: [...(explained?.checks ?? []), ...roundChecks.guarded, ...unrunTests(proof), ...refusals],
     ...(tested && head === branch.head && { acceptance: [...tested] }),
-    has_checks: plan.checks.length > 0 || refusals.length > 0,
+    has_checks: plan.checks.length > 0 || roundChecks.guarded.length > 0 || refusals.length > 0,
     ...(recognised.length > 0 && { recognised }),
     answers: withoutEmptyFixes(answers, hasOwnChange || hasNewTitle),
     feedback: points.newestRead,

@@ -144,7 +144,7 @@ class Executor {
   /** Lets the agent work, and commits what it changed. */
   async #take(prompt: string, points: readonly work.Feedback[] = []): Promise<void> {
     assert(this.#conversation, 'the agent has started');
-    const { branch, checkout } = this.#prepared;
+    const { branch, checkout, guards } = this.#prepared;
     const before = branch.head;
     const failures = await this.#setUpAgain();
     await this.#saveProgress();
@@ -155,6 +155,7 @@ class Executor {
     if (returned !== undefined) return await this.#take(returned, points);
     const message = this.#commitMessage(said);
     this.#prover.hear(this.#answer);
+    if (guards.all.length > 0) guards.follow(await this.#round.readTask());
     const refusal = await branch.commit(message, this.#hooks);
     if (refusal !== undefined && this.#turns.take('hooks', `${(await checkout.snapshot()).tree} ${message}`))
       return await this.#take(hookPrompt(refusal, message));
@@ -352,7 +353,11 @@ class Executor {
 
   /** A person's branch gets only finished work that fails no check. */
   get #isSound(): boolean {
-    const checks = [...(this.#roundChecks.present?.results ?? []), ...Object.values(this.#refusals)];
+    const checks = [
+      ...(this.#roundChecks.present?.results ?? []),
+      ...this.#roundChecks.guarded,
+      ...Object.values(this.#refusals),
+    ];
     return this.#isDone && checks.every((check) => check?.status !== 'failed');
   }
 

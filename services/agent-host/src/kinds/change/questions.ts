@@ -9,6 +9,7 @@ import { followUp } from '../../prompts/follow-ups.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
 import { askForConsent, type Unallowed } from '../../results/consent.ts';
 import { RoundFailure } from '../../round/round.ts';
+import { amendLine, Guards } from '../../rules/guards.ts';
 import { whyHeldBack } from '../../rules/protected-files.ts';
 import { type RepositoryRules } from '../../rules/repository-rules.ts';
 
@@ -61,6 +62,7 @@ export class Questions {
 
   /** The answer that people get. */
   withOffer(answer: ExecutorAnswer, task: work.TaskWork): ExecutorAnswer {
+    if (answer.criteria !== undefined) return answer;
     const asked = answer.outcome === 'question' ? this.#askable(answer.allow ?? [], task) : [];
     const paths = [...new Set([...asked, ...(this.#unallowed?.paths ?? [])])];
     if (paths.length === 0) return { ...answer, allow: undefined };
@@ -75,14 +77,17 @@ export class Questions {
 }
 
 /** Says what a person can do about each protected path that a consent or a question names. */
-export function closedPathNotices({ outcome, summary }: ExecutorAnswer, about: Rules): string[] {
-  const named = outcome === 'question' ? (summary.match(PATH) ?? []).filter((word) => /[./]/.test(word)) : [];
+export function closedPathNotices({ outcome, summary, criteria }: ExecutorAnswer, about: Rules): string[] {
+  const named = outcome === 'question' && criteria === undefined ? (summary.match(PATH) ?? []).filter((word) => /[./]/.test(word)) : [];
   return describeClosed([...(about.task.consents ?? []).flatMap(({ paths }) => paths), ...named], about);
 }
 
 function describeClosed(paths: readonly string[], { task, rules }: Rules): string[] {
   return [...new Set(paths)].flatMap((path) => {
-    const reason = whyHeldBack(path, rules, task.project !== undefined);
+    const finished = new Guards(task).ownerOf(path);
+    const reason = whyHeldBack(path, rules, task.project !== undefined, finished);
+    if (reason === 'guard')
+      return finished ? `Only the line \`${amendLine(finished)}\` lets an agent change ${pathList([path])}.` : [];
     return reason ? `No comment lets an agent change ${pathList([path])}. ${WAYS_OUT[reason]}.` : [];
   });
 }

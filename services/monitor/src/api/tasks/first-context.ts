@@ -9,6 +9,7 @@ import { withConversation } from '../../conversation/read-conversation.ts';
 import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { readLinked } from '../../conversation/read-linked.ts';
 import * as issueTextStore from '../../intake/issue-text-store.ts';
+import { readFinishedProjects } from '../../projects/criteria/finished-projects.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { hiddenOrderComment, hiddenTextComment } from '../../tasks/domain/hidden-text.ts';
@@ -58,5 +59,11 @@ export async function readFirstContext(
     linksComment(links.leftOut),
   ];
   for (const notice of notices) if (notice) await deps.comments.ensure(key, notice);
-  return { ...context, comments, ...(links.linked.length > 0 && { linked: links.linked }) };
+  const finished = await readFinishedProjects(deps, home.id, work.baseBranch);
+  return {
+    ...context,
+    comments,
+    ...(finished.length > 0 && { finished }),
+    ...(links.linked.length > 0 && { linked: links.linked }),
+  };
 }

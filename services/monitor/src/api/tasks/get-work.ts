@@ -14,6 +14,7 @@ import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
+import { withAmenders } from '../../conversation/with-amenders.ts';
 import { readFirstContext } from './first-context.ts';
 import { readBase } from './read-base.ts';
 import { readFollowed } from '../../tasks/earlier-results.ts';
@@ -29,6 +30,7 @@ const TAKES = {
   takes_base: true,
   takes_times: true,
   takes_allow: true,
+  takes_wrong_tests: true,
 } as const;
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
@@ -106,6 +108,7 @@ export function getWork(deps: Shared) {
       ...(claims && { claims }),
       files_max: filesMax,
       ...(project && { project }),
+      ...(context.finished && { finished_projects: await withAmenders(deps, key, context.finished) }),
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(results.map(roundRecord)),

@@ -30,7 +30,6 @@ import * as workStore from '../../tasks/work-store.ts';
 import { earlierCosts } from '../../pull-requests/cost-of.ts';
 import { planComments } from '../../pull-requests/requests/domain/plan-text.ts';
 import { withConsents } from '@whoosh/contracts/consent';
-import { readConsents } from '../../tasks/consent-store.ts';
 
 export interface SubmitWorkDeps extends Shared {
   /** Starts the job that creates and updates pull requests. */
@@ -100,6 +99,7 @@ type Submitted = Omit<workStore.NewResult, 'taskId' | 'at'> &
   Pick<RequestResult, 'is_answer' | 'suggestion'> & {
     readonly feedback: number;
     readonly allow?: string[] | undefined;
+    readonly wrong_tests?: string[] | undefined;
     readonly cause?: contract.FailureCause | undefined;
   };
 
@@ -132,6 +132,11 @@ async function submit(
       throw new CallError(
         'invalid_argument',
         'A plan or a reproduction needs the outcome `no_change`, and a plan its request.',
+      );
+    if (submitted.wrong_tests && (submitted.outcome !== 'question' || task.step === undefined))
+      throw new CallError(
+        'invalid_argument',
+        '`wrong_tests` needs the outcome `question`, and a step of a project.',
       );
     const before =
       plan && (await workStore.results(unit.trx, { taskId, attempt })).findLast((each) => each.plan)?.plan;

@@ -11,6 +11,7 @@ import { type Task } from '../../tasks/domain/task.ts';
 import { holdsSeat } from '../../tasks/provider-waits/domain/wait.ts';
 import * as taskStore from '../../tasks/store.ts';
 import { readBriefText } from '../brief-text.ts';
+import { listGuards } from '../criteria/finished-projects.ts';
 import { type BriefKey, makeDue } from '../store.ts';
 import { planFolder } from './domain/plan-files.ts';
 import { questionView } from './domain/planning.ts';
@@ -68,6 +69,7 @@ export function getPlanningInput(deps: CallDeps) {
     const brief = await readBriefText(db, key);
     const kickoff = await findKickoff(db, key);
     const { comments } = await readAcceptedComments(db, key, 'proposed');
+    const finished = (await listGuards(db, task.repositoryId)).map(({ folder }) => folder);
     return {
       attempt: task.attempt,
       plan_number: planNumber,
@@ -80,6 +82,7 @@ export function getPlanningInput(deps: CallDeps) {
       points: points.map(({ number: _number, ...point }) => point),
       ...(comments.length > 0 && { comments }),
       question: stored.question && questionView(stored.question),
+      ...(finished.length > 0 && { finished_plans: finished }),
       may_ask: deps.isCommenting && stored.question === null && kickoff === undefined,
       steps: kickoff?.mergedAt == null ? [] : await readProgress(db, key),
     };

@@ -1,7 +1,7 @@
 /** Turns what people say on a brief and on the pull requests of its plan into points, and shows each author that it has arrived. */
 import { type Emoji } from '@whoosh/forge';
 import { type Instant, visibleMarkdown } from '@whoosh/stdx';
-import { mentions } from '../../conversation/domain/own-words.ts';
+import { addressesOthers, mentions, ownWords } from '../../conversation/domain/own-words.ts';
 import {
   feedbackOf,
   type Judged,
@@ -27,6 +27,8 @@ import { partlyReadText } from './domain/replies.ts';
 import { adoptEdit } from './follow-edit.ts';
 import { hasEndedWithoutPlan, reply, type Run } from './run.ts';
 import { saveQuestion } from './store.ts';
+import { readJudgedSteps } from '../progress/read-steps.ts';
+import { testsPath } from './domain/plan-files.ts';
 
 /** The earlier comments that a reply brings along. */
 const THREAD_MAX = 3;
@@ -114,10 +116,29 @@ async function collectOne(
     await saveQuestion(db, due, run.question);
     return 'eyes';
   }
+  const dispute = isOnBrief && before === undefined ? await findAnsweredDispute(run, comment, names) : '';
+  if (dispute !== '') {
+    const body = `${comment.body}\n\n[This is about a disputed test, unless it says otherwise. The person's decision is final. ${dispute}]`;
+    await storeReviewItem(run, all, { ...comment, body, path: testsPath(run.folder) }, 0);
+    return 'eyes';
+  }
   const judgement = judgeReviewItem(comment, listeningAt(run, comment.number, names), before);
   if (judgement !== 'feedback') return judgement === 'thanks' ? '+1' : undefined;
   await storeReviewItem(run, all, comment, before?.versions ?? 0);
   return 'eyes';
+}
+
+/** While the brief asks who is right about a test, an answer needs no mention. Returns both reasons, or an empty text. */
+async function findAnsweredDispute(
+  { db, due }: Run,
+  { body }: UserComment,
+  names: readonly string[],
+): Promise<string> {
+  const words = ownWords(body);
+  if (words === '' || (addressesOthers(words) && !mentions(body, names))) return '';
+  return (await readJudgedSteps(db, due))
+    .flatMap(({ next, marks }) => (next === 'dispute' ? (marks.dispute?.asked ?? []) : []))
+    .join(' ');
 }
 
 /** While the plan is open for changes, every comment counts. Afterwards people talk to each other, unless they mention WHOOSH. */

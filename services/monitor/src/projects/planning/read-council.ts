@@ -7,7 +7,7 @@ import { type OpenReviewItem } from './domain/review-item.ts';
 import { answersText, lastAnswers, type Outcome } from './domain/replies.ts';
 import { followedReviewItems } from './domain/accepted-comments.ts';
 import { replyForCouncil, type Run } from './run.ts';
-import { listOpenReviewItems } from './store.ts';
+import { listOpenReviewItems, saveAnswer } from './store.ts';
 
 /** Newer councils than the wanted one belong to later attempts, and then it is not needed. */
 const COUNCILS_LISTED = 20;
@@ -74,6 +74,10 @@ export async function writeAnswers(
   if (open.length === 0) return { answered: [], followed: [] };
   const answers = lastAnswers((await bus.call(councils.listAnswers, { council_id: councilId })).items);
   const answered = open.filter(({ point }) => answers.some((answer) => answer.point === point));
+  for (const [point, own] of Map.groupBy(answers, (answer) => answer.point)) {
+    const texts = own.map(({ role, text }) => `${role}: ${text}`);
+    await saveAnswer(db, due, point, maskSecrets(texts.join('\n\n'), tokens()));
+  }
   const { lastPoint } = record.state;
   const shown = open.filter((point) => answered.includes(point) || point.point <= lastPoint);
   if (shown.length > 0)

@@ -171,6 +171,31 @@ export async function listOpenReviewItems(db: Connection, key: BriefKey): Promis
     .execute();
 }
 
+export async function saveAnswer(
+  db: Connection,
+  key: BriefKey,
+  point: number,
+  answer: string,
+): Promise<void> {
+  await db
+    .updateTable('brief_points')
+    .where(ofAttempt(key))
+    .where('point', '=', point)
+    .set({ answer: cleanText(answer) })
+    .execute();
+}
+
+/** The points about one file, oldest first. */
+export function listReviewItemsOn(db: Connection, key: BriefKey, path: string) {
+  return db
+    .selectFrom('brief_points')
+    .select(['point', 'source', 'author', 'body', 'number', 'answer'])
+    .where(ofAttempt(key))
+    .where('path', '=', path)
+    .orderBy('point')
+    .execute();
+}
+
 export async function settleReviewItems(
   db: Connection,
   key: BriefKey,

@@ -52,7 +52,8 @@ export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFa
     await setStuck(deps, unit, due, null);
     const needs = storable(judgement.needs);
     await save(deps, unit, present, { brief, needs, finalKeys, label: facts.label, isComplete: true });
-    if (judgement.attention === 'ended') await endBrief(unit.trx, due, clock.now());
+    if (judgement.attention === 'ended')
+      await endBrief(unit.trx, due, clock.now(), judgement.stage === 'done');
     return judgement.attention === 'watched';
   });
 }

@@ -63,10 +63,10 @@ export async function countByStage(db: Connection): Promise<Map<string, number>>
   return new Map(rows.map(({ stage, count }) => [stage, Number(count)]));
 }
 
-/** After this, nothing makes the brief due. */
-export async function endBrief(db: Connection, key: BriefKey, at: Instant): Promise<void> {
+/** After this, nothing makes the brief due. A project that is done guards later tasks. */
+export async function endBrief(db: Connection, key: BriefKey, at: Instant, isDone: boolean): Promise<void> {
   await updateBrief(db, key)
-    .set({ ended_at: new Date(at), due_at: null })
+    .set({ ended_at: new Date(at), due_at: null, is_guard: isDone })
     .execute();
 }
 

@@ -5,6 +5,7 @@ import { type JudgedStep, stepViews } from '../progress/domain/progress.ts';
 import { findMilestone } from '../progress/milestone.ts';
 import { findHolds, openAmendment, reportFailures } from './amendments.ts';
 import { createIssues, linkTasks } from './create-issues.ts';
+import { followDisputes } from './disputes.ts';
 import { stepNeeds } from './domain/needs.ts';
 import { closeEndedSteps, confirmRemovals, findPeoplesMerges } from './end-steps.ts';
 import { addBlockers, removeBlockers, storePlanSteps, updateIssues } from './follow-plan.ts';
@@ -25,6 +26,7 @@ export async function runSteps(run: StepRun, planning: PlanningFacts): Promise<S
   const { db, clock } = run.deps;
   await run.read();
   const { holdOf, hasReported = false, budget } = await advance(run, planning);
+  const disputes = await followDisputes(run);
   const errors = await run.settleErrors();
   const steps = run.steps.map((step) => ({
     ...step,
@@ -40,9 +42,10 @@ export async function runSteps(run: StepRun, planning: PlanningFacts): Promise<S
   return {
     steps: stepViews(steps.map((step) => ({ ...step, reason: step.hold ?? step.reason }))),
     milestoneUrl: (await findMilestone(db, run.context.due))?.url ?? null,
-    isMoving: hasReported || budget === 'unknown' || steps.some(moves),
+    isMoving: hasReported || disputes.hasReported || budget === 'unknown' || steps.some(moves),
     needs: [
       ...stepNeeds(steps, { mergesSteps, isAmending, budget: budget === 'unknown' ? undefined : budget }),
+      ...disputes.needs,
       ...errors.needs,
     ],
     dueAt: times.length === 0 ? undefined : Math.min(...times),

@@ -10,6 +10,7 @@ import { isDone, type StepCriteria } from '../domain/evidence.ts';
 import { type LaterHead } from '../domain/later-head.ts';
 import { newlyUnmet, type Demands } from '../domain/step-criteria.ts';
 import { type PublishDeps, type PullContext } from '../pull-context.ts';
+import { readGuards } from './read-guards.ts';
 
 interface Head {
   readonly pull: PullRequest;
@@ -41,6 +42,9 @@ export async function readCriteria(
     tested.has(criterion),
   );
   const results = isRunning ? 'running' : (outcome ?? 'missing');
+  const planFiles = await readPlanFiles(context, pull, isRunning);
+  // A step can amend a finished project. The agent host commits that only with the line of a maintainer.
+  const guards = planFiles.length === 0 ? [] : await readGuards(db, due);
   const criteria: StepCriteria = {
     count: demands?.criteria.length ?? 0,
     own: demands?.own.filter((id) => tested.has(id)) ?? [],
@@ -50,7 +54,7 @@ export async function readCriteria(
       results,
     }),
     results,
-    planFiles: await readPlanFiles(context, pull, isRunning),
+    planFiles: planFiles.filter((path) => !guards.some(({ folder }) => path.startsWith(`${folder}/`))),
   };
   const feedback = feedbackOfCriteria(
     criteria,

@@ -21,8 +21,10 @@ export function resultComment(
     notices,
     answers,
     head,
+    wrong_tests: wrongTests,
   }: Pick<ResultText, 'round' | 'outcome' | 'agent' | 'summary' | 'notices' | 'answers'> & {
     readonly head?: string | null;
+    readonly wrong_tests?: readonly string[] | undefined;
   },
   feedback: readonly work.Feedback[],
 ): StatusComment | undefined {
@@ -31,6 +33,11 @@ export function resultComment(
     .join('\n\n');
   const topic = `round_${round}` as const;
   const saved = `Its work so far is kept in commit ${head}. `;
+  if (wrongTests !== undefined)
+    return {
+      topic,
+      body: `**The acceptance test of ${wrongTests.map(code).join(', ')} is wrong**, says ${code(agent)}:\n\n${text}\n\nYou need not answer. WHOOSH asks the council for an amendment, and its merge resumes this step.`,
+    };
   switch (outcome) {
     case 'question':
       return {

@@ -27,6 +27,7 @@ import {
 import { type PullContext } from '../pull-context.ts';
 import { needsRenewal, readPresentInputs, readRoundInputs } from './read-inputs.ts';
 import * as laterHeadStore from './store.ts';
+import { readGuards } from '../criteria/read-guards.ts';
 
 export interface LaterHeadDeps extends Pick<Service, 'db' | 'clock'> {
   /** Starts the job that gives a new run its agent host. */
@@ -221,12 +222,14 @@ async function startRun(
   before?: StoredHead,
 ): Promise<StoredHead> {
   const { task, due, remote, order, branch, present, submitted } = reading;
+  const guards = await readGuards(db, due);
   const wanted = {
     commit: head.commit,
     branch,
     base_branch: present.baseBranch,
     earlier_heads: listEarlierHeads(head, submitted.newest.head, before),
     ...(order && { acceptance: order }),
+    ...(guards.length > 0 && { guards }),
     ...(workRules(task).writesEnvironment && { is_setup: true }),
     ...(head.renewal && { renewal: { proof: proofOrder(reading, head.renewal) } }),
   };

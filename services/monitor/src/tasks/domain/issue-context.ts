@@ -1,5 +1,5 @@
 /** What agents read besides the issue's text: comments of users with write access, and files. Both are from before the trigger event. */
-import { tasks, work } from '@whoosh/contracts';
+import { type project, tasks, work } from '@whoosh/contracts';
 import { type Instant, isoTime, truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { hasMarker } from '../../base/domain/marker.ts';
 import { type StatusComment } from './status-comment.ts';
@@ -15,6 +15,7 @@ export interface DatedComment {
 }
 
 export interface IssueContext {
+  readonly finished?: readonly project.FinishedProject[];
   readonly comments: readonly work.IssueComment[];
   /** The comments as one text, when `comments` does not have all of them completely. */
   readonly allComments?: string;

@@ -90,7 +90,9 @@ export function roundResult({
   is_answer: isAnswer,
   plan,
   reproduction,
+  wrong_tests: wrongTests,
 }: {
+  readonly wrong_tests?: string[] | undefined;
   readonly round: number;
   readonly outcome: work.RoundRecord['outcome'];
   readonly summary: string;
@@ -111,6 +113,7 @@ export function roundResult({
     ...(outcome === 'failed' && cause !== undefined && { cause }),
     ...(isAnswer === true && { is_answer: true }),
     ...(plan && { has_plan: true }),
+    ...(wrongTests && { wrong_tests: wrongTests }),
     ...(reproduction && { reproduction: reproduction.verdict }),
   };
 }

@@ -53,6 +53,7 @@ function reasonWhileIdle(task: Task): tasks.StateReason {
   if (pull?.state === 'closed') return 'pull_request_closed';
   if (hasLostRound(task)) return 'round_lost';
   if (result?.outcome === 'failed') return 'round_failed';
+  if (result?.wrong_tests !== undefined) return 'wrong_test';
   if (result?.outcome === 'question') return 'question';
   if (result?.has_plan === true) return 'task_plan';
   if (pull?.draft_reason !== undefined) return 'held_draft';

@@ -65,6 +65,8 @@ function describeReason(task: Task, teamWaitsFor: string | undefined): string {
       return 'The council plans.';
     case 'question':
       return `**The agent has a question.**\n\n${result?.reason ?? ''}`;
+    case 'wrong_test':
+      return `**The agent says that an acceptance test is wrong.** Its project shows what follows.\n\n${result?.reason ?? ''}`;
     case 'task_plan':
       return '**The plan waits for you.** Write to the agent to revise it, or start the work.';
     case 'held_draft':

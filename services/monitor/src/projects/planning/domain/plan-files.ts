@@ -1,6 +1,12 @@
 /** The branches and the folder of a plan, and what a further council changes there. */
 import { type Commit } from '@whoosh/forge';
-import { type DocumentKind, type PlanFile, PLANS_FOLDER, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
+import {
+  type DocumentKind,
+  FILE_NAMES,
+  type PlanFile,
+  PLANS_FOLDER,
+  TESTS_FOLDER,
+} from '@whoosh/repository-rules/plans';
 import { branchName } from '../../../base/domain/branch-name.ts';
 
 /** The texts of files by their paths. */
@@ -23,6 +29,10 @@ export function amendmentBranch(
 /** `docs/kickoff/7-link-shortener`. Each attempt has its own folder, because the repository may have the files of an earlier plan. */
 export function planFolder(issue: number, title: string, attempt: number): string {
   return `${PLANS_FOLDER}/${branchName(issue, projectName(title), attempt, '')}`;
+}
+
+export function testsPath(folder: string): string {
+  return `${folder}/${FILE_NAMES.gate_tests[0]}`;
 }
 
 /** The title of a Design Brief without these words. */

@@ -14,6 +14,7 @@ export type Next =
   | 'agents'
   | 'merge'
   | 'answer'
+  | 'dispute'
   | 'amendment'
   | 'budget'
   | 'person';
@@ -107,6 +108,7 @@ function duringWork(task: StepTask, work: StepWork): Progress {
   if (result?.round !== team.round)
     return needsPerson('in_work', `Its last round has ended without a result: ${team.reason ?? 'no reason'}`);
   if (result.outcome === 'failed') return failed(result.reason, cause, team.isReviewRound);
+  if (result.wrong_tests !== undefined) return disputes(result.wrong_tests);
   if (result.outcome === 'question') return asks(result.reason);
   if (pull !== null) return inReview(pull, work);
   return hasChangedNothing(work) ? unchanged(work) : inWork(task);
@@ -142,6 +144,11 @@ function unchanged({ result }: StepWork): Progress {
 
 function asks(question: string | null): Progress {
   return { status: 'in_work', next: 'answer', reason: `Its agent asks: ${question ?? ''}` };
+}
+
+function disputes(criteria: readonly string[]): Progress {
+  const reason = `Its agent says that the acceptance test of ${criteria.join(', ')} is wrong.`;
+  return { status: 'in_work', next: 'dispute', reason };
 }
 
 function inWork({ queued, status }: StepTask): Progress {

@@ -15,6 +15,19 @@ export interface StepDefinition {
   readonly criteria: readonly string[];
 }
 
+/** A result in which the agent says that acceptance tests are wrong. */
+export interface Dispute {
+  readonly attempt: number;
+  readonly round: number;
+  readonly criteria: readonly string[];
+  /** The key of its point for the council. */
+  readonly source: string;
+  /** The number of the newest feedback that this point covers. */
+  readonly feedback: number;
+  /** Set once a person must decide: both reasons, for the council that gets the decision. */
+  readonly asked?: string;
+}
+
 /** What WHOOSH has done for a step. Each mark follows its effect, and each effect can be repeated. Attempts are those of the step's task. */
 export interface Marks {
   /** The digests of the text that its issue got last, and of all that the plan said about the step then. */
@@ -41,6 +54,9 @@ export interface Marks {
   readonly mergedByPerson?: number;
   /** The `removedAt` of its task for which Gitea has confirmed that the issue is deleted. */
   readonly confirmedRemoval?: number;
+  readonly dispute?: Dispute;
+  /** The newest two commits that were found to have the same plan. */
+  readonly samePlan?: string;
   /** In a row. */
   readonly failures?: number;
 }

@@ -78,7 +78,7 @@ function issuesOf(...steps: readonly JudgedStep[]): number[] {
   return steps.flatMap(({ issue }) => issue ?? []);
 }
 
-function nameOf({ step, issue, title }: JudgedStep): string {
+export function nameOf({ step, issue, title }: JudgedStep): string {
   return `${issue === null ? step : `#${issue}`} “${sanitizeLine(title, TITLE_CHARACTERS_MAX)}”`;
 }
 
