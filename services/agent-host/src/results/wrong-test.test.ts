@@ -18,7 +18,10 @@ test.each([
   [{ criteria: ['C2', 'C9'] }, { wrong_tests: ['C2'] }],
   [{ criteria: 'acceptance/C2.sh' }, { wrong_tests: ['C2'] }],
   [{ outcome: 'question', allow: ['docs/kickoff/9-b/acceptance/C2.sh'] }, { wrong_tests: ['C2'] }],
-  [{ outcome: 'question', allow: ['docs/kickoff/7-a/x.sh'] }, { summary: expect.stringContaining('amend #7') }],
+  [
+    { outcome: 'question', allow: ['docs/kickoff/7-a/x.sh'] },
+    { summary: expect.stringContaining('amend #7') },
+  ],
   [{}, { wrong_tests: ['C1'] }],
   [{ outcome: 'done', criteria: ['C2'] }, {}],
   [{ criteria: ['#7 C2'] }, { summary: expect.stringContaining('\n@whoosh amend #7\n') }],

@@ -20,7 +20,9 @@ export function describeWrongTest(
 ): { readonly wrong_tests?: string[]; readonly summary?: string } {
   if (criteria === undefined) return {};
   const briefs = new Set(criteria.map((name) => Number(/#(\d+)/.exec(name)?.[1])));
-  const named = guards.filter(({ brief, folder }) => briefs.has(brief) || criteria.some((name) => name.startsWith(`${folder}/`)));
+  const named = guards.filter(
+    ({ brief, folder }) => briefs.has(brief) || criteria.some((name) => name.startsWith(`${folder}/`)),
+  );
   const tested = [...new Set(task.project?.acceptance?.tests.map(({ criterion }) => criterion))];
   if (named.length === 0 && tested.length > 0) {
     const words = criteria.flatMap((name) => [name, ...name.split(/\W+/)]);

@@ -78,7 +78,10 @@ export class Questions {
 
 /** Says what a person can do about each protected path that a consent or a question names. */
 export function closedPathNotices({ outcome, summary, criteria }: ExecutorAnswer, about: Rules): string[] {
-  const named = outcome === 'question' && criteria === undefined ? (summary.match(PATH) ?? []).filter((word) => /[./]/.test(word)) : [];
+  const named =
+    outcome === 'question' && criteria === undefined
+      ? (summary.match(PATH) ?? []).filter((word) => /[./]/.test(word))
+      : [];
   return describeClosed([...(about.task.consents ?? []).flatMap(({ paths }) => paths), ...named], about);
 }
 
@@ -87,7 +90,9 @@ function describeClosed(paths: readonly string[], { task, rules }: Rules): strin
     const finished = new Guards(task).ownerOf(path);
     const reason = whyHeldBack(path, rules, task.project !== undefined, finished);
     if (reason === 'guard')
-      return finished ? `Only the line \`${amendLine(finished)}\` lets an agent change ${pathList([path])}.` : [];
+      return finished
+        ? `Only the line \`${amendLine(finished)}\` lets an agent change ${pathList([path])}.`
+        : [];
     return reason ? `No comment lets an agent change ${pathList([path])}. ${WAYS_OUT[reason]}.` : [];
   });
 }
