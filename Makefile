@@ -117,7 +117,7 @@ build: ## The page, and bin/ with every service and the command whoosh
 pack: ## What others install: tarballs of WHOOSH, the SDK, hlc-ts and raft-ts in .whoosh/pack
 	$(DEVKIT)/pack.ts
 
-docker: ## Build all images (VERSION=, REGISTRY=, PUSH=true, NODE_IMAGE=, AGENT_PACKAGES=)
+docker: ## Build all images (VERSION=, REGISTRY=, PUSH=true, NODE_IMAGE=, AGENT_PACKAGES=, AGENT_BROWSER=true)
 	$(WHOOSH) stack build
 
 docker-push: ## Build all images and push them (VERSION=, REGISTRY=)

@@ -144,7 +144,7 @@ export default defineConfig({
         test: {
           name: 'page',
           ...native,
-          include: ['services/gateway/test/**/*.browser.test.ts', 'test/page/**/*.browser.test.ts'],
+          include: ['services/*/test/**/*.browser.test.ts', 'test/page/**/*.browser.test.ts'],
           exclude,
           globalSetup,
           testTimeout: 240_000,

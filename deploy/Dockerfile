@@ -110,6 +110,14 @@ WORKDIR /work
 ENTRYPOINT ["/app/deploy/agent.sh"]
 HEALTHCHECK --interval=5s --timeout=250s --start-period=120s --retries=6 CMD exec /app/deploy/healthy.sh --watch $ADMIN_PORT
 
+# AGENT_BROWSER=true chooses this stage for agents.
+FROM agent AS agent-browser
+USER root
+RUN apt-get update \
+ && apt-get install -y --no-install-recommends chromium-headless-shell fonts-liberation fonts-noto-color-emoji \
+ && rm -rf /var/lib/apt/lists/*
+USER node
+
 FROM with-git AS sample
 USER node
 WORKDIR /app/packages/sample-gitea

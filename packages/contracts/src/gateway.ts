@@ -185,6 +185,12 @@ export interface HealthDetails {
   readonly sandbox?: SandboxHealth;
 }
 
+/** In the details of an orchestrator: the Chromium of its machine, or the image of agents in containers. */
+export interface BrowserHealth {
+  readonly program?: string | undefined;
+  readonly image?: string;
+}
+
 export interface SandboxHealth {
   readonly is_on: boolean;
   readonly memory_mib_max: number;

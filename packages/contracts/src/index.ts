@@ -35,6 +35,7 @@ export * as work from './work.ts';
 export * as claimedWork from './claimed-work.ts';
 export * as taskSummary from './task-summary.ts';
 export * as planChoices from './plan-choices.ts';
+export * as previews from './previews.ts';
 export * as proof from './proof.ts';
 export * as reproduction from './reproduction.ts';
 export * as taskPlans from './task-plans.ts';

@@ -10,7 +10,7 @@ export const PROOF_ITEM_CHARACTERS_MAX = 300;
 export const PROOF_NOTE_CHARACTERS_MAX = 1_000;
 export const PROOF_FAILURE_CHARACTERS_MAX = 200;
 export const SCREENSHOTS_MAX = 10;
-export const SCREENSHOTS_PER_ATTEMPT_MAX = 50;
+export const SCREENSHOTS_PER_ATTEMPT_MAX = 200;
 /** In Base64, it must fit into one message of NATS. */
 export const SCREENSHOT_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -84,4 +84,11 @@ export const attachScreenshot = call('monitor', 'task.attach_screenshot', {
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description:
     'Stores a screenshot of the current attempt of a task in Gitea, for its result. The same content again has no further effect',
+});
+
+export const listScreenshots = call('monitor', 'task.list_screenshots', {
+  request: z.strictObject({ id: Id }),
+  reply: z.object({ items: z.array(z.object({ id: z.string(), name: z.string(), bytes: z.int().min(0) })) }),
+  errors: ['not_found', 'failed_precondition'],
+  description: 'The pictures that WHOOSH has stored in Gitea for the current attempt of a task',
 });

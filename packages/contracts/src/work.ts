@@ -6,6 +6,7 @@ import { ClaimBasis } from './claimed-work.ts';
 import { Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
 import { FinishedProject, ProjectWork } from './project.ts';
+import { Preview } from './previews.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
 import { FAILURE_CAUSES, PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
@@ -162,6 +163,8 @@ export const RoundRecord = z.object({
   proof: Proof.optional(),
   untested: UntestedChanges.optional(),
   acceptance: CriterionResults.optional(),
+  preview: Preview.optional(),
+  screenshots: z.array(Screenshot).optional(),
   findings: z.array(Finding),
   answers: z
     .array(z.object(Answer.shape))
@@ -229,6 +232,7 @@ export const TaskWork = z.object({
   takes_times: z.boolean().optional().describe('The same for `times`'),
   takes_search: z.boolean().optional().describe('The same for `search`'),
   takes_wrong_tests: z.boolean().optional().describe('The same for `wrong_tests`'),
+  takes_preview: z.boolean().optional().describe('The same for `preview`'),
   takes_candidate: z
     .boolean()
     .optional()
@@ -389,6 +393,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
     wrong_tests: WrongTests.optional(),
     trial: TrialReport.optional().describe('For a step of the kind `trial`'),
     screenshots: z.array(Screenshot).max(SCREENSHOTS_MAX).optional(),
+    preview: Preview.optional(),
     notices: z
       .array(text(NOTICE_CHARACTERS_MAX))
       .max(WORK_ITEMS_MAX)

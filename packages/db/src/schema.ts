@@ -1071,6 +1071,7 @@ export interface TaskResults {
   outcome: string;
   plan: Json | null;
   plan_differences: Json | null;
+  preview: Json | null;
   proof: Json | null;
   published_at: Timestamp | null;
   recognised: Generated<Json>;

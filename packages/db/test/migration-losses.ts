@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  90: ['task_results.preview'],
   89: ['brief_points.answer', 'briefs.is_guard'],
   88: ['task_attempts.consents'],
   87: ['pull_outcomes.brief_attempt', 'pull_outcomes.brief_id'],

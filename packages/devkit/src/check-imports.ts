@@ -12,6 +12,7 @@ const FLOORS: Floors = {
     'find-proof.ts',
     'reproduction',
     'untested',
+    'preview',
     'choice',
     'proof',
     'checks',

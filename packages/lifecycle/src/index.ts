@@ -3,6 +3,7 @@ export { hasBearerToken } from './bearer-token.ts';
 export { deleteFolder } from './delete-folder.ts';
 export { diskProblem } from './disk-problem.ts';
 export { ElapsedTime } from './elapsed-time.ts';
+export { findBrowser } from './find-browser.ts';
 export { isInstalled } from './is-installed.ts';
 export { readJson, sendJson } from './json-http.ts';
 export { newId } from './new-id.ts';

@@ -1,7 +1,7 @@
 /** Why a part of a workflow is left out. Each clause can follow the word "because". */
 export const LEFT_OUT_REASONS = {
   docker: 'it needs Docker, which WHOOSH does not give to tests',
-  browser: 'it needs a browser, which WHOOSH does not give to tests',
+  browser: 'it needs a browser, and WHOOSH takes no such step from a workflow',
   secret: 'it needs a secret',
   publishes: 'it deploys or publishes',
   action: 'WHOOSH does not run this action',

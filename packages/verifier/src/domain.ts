@@ -25,3 +25,5 @@ export { findWeakeningFiles } from './proof/domain/change/weakening-files.ts';
 export { type Claim, kindOf } from './proof/domain/kind.ts';
 export { storedName } from './reproduction/domain/failures.ts';
 export { type SetupVerdict } from './setup/domain/judge-setup.ts';
+export { hasNoCode } from './environment/domain/new-project.ts';
+export { type CommitPictures } from './preview/domain/shots.ts';

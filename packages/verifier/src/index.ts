@@ -39,6 +39,7 @@ export {
   type Subject,
   verifyCheckout,
 } from './local/verify-checkout.ts';
+export { takePictures } from './preview/take-pictures.ts';
 export { type Findings, withoutRuns } from './proof/prove.ts';
 export { type Commits, readChange } from './proof/read-change.ts';
 export { type OnPassed, startEarly } from './proof/start-early.ts';
@@ -46,6 +47,6 @@ export { findBreakage } from './reproduction/find-breakage.ts';
 export { reproduce } from './reproduction/reproduce.ts';
 export { InvalidInput, VerifierError } from './verifier-error.ts';
 export { findBrokenTests, openVerifier, verifyChange } from './verify.ts';
-export { examineSetup, verifySetup } from './setup/verify-setup.ts';
 export { planUntested } from './untested/domain/parts.ts';
 export { findUntested } from './untested/find-untested.ts';
+export { examineSetup, unreviewedOptions, verifySetup } from './setup/verify-setup.ts';

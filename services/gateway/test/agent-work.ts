@@ -1,4 +1,4 @@
-import { agents, CallError, git, tasks, work as contract } from '@whoosh/contracts';
+import { agents, CallError, git, proof, tasks, work as contract } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { type RunningGateway, token } from './running-gateway.ts';
 
@@ -12,6 +12,7 @@ const AT = '2026-01-01T00:00:00Z';
 export interface AgentWork {
   seat: agents.AgentSeat;
   task: tasks.TaskWithBody;
+  rounds: contract.RoundRecord[];
   attachments: contract.Attachment[];
   feedback: contract.Feedback[];
   /** The repositories that the monitor allows besides that of the task. */
@@ -55,6 +56,7 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       updated_at: AT,
     },
     attachments: [],
+    rounds: [],
     feedback: [],
     submodules: [],
   };
@@ -65,6 +67,8 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       throw new CallError('permission_denied', `This agent may not read ${name}.`);
     return Promise.resolve({ repository: name });
   });
+  other.serve(proof.listScreenshots, () => Promise.resolve({ items: [] }));
+  other.serve(proof.attachScreenshot, () => Promise.resolve({ id: TASK }));
   other.serve(git.getPushRefusal, async () => Promise.resolve({ refusal: work.pushRefusal ?? null }));
   other.serve(contract.getWork, async () => {
     const { id, attempt, repository, number, url, title, body, branch } = work.task;
@@ -82,7 +86,7 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       ...(work.git && { git: work.git }),
       pull_request: null,
       feedback: [],
-      rounds: [],
+      rounds: work.rounds,
     });
   });
   other.serve(contract.listFeedback, async ({ after }) =>

@@ -240,10 +240,36 @@ describe('a file of an issue', () => {
     expect([answer.status, await answer.text()]).toEqual([status, expect.stringContaining(reason)]);
   });
 
+  test('reaches no agent whose result only names it as a screenshot', async () => {
+    const id = await attach('acme/vault');
+    const result = {
+      round: 1,
+      head: null,
+      summary: '',
+      checks: [],
+      findings: [],
+      submitted_at: work.task.created_at,
+    };
+    work.rounds = [{ ...result, outcome: 'done', screenshots: [{ id, name: 'a.png' }] }];
+    expect((await read(id)).status).toBe(403);
+  });
+
   test('that was deleted in Gitea is not found', async () => {
     work.attachments = [{ id: 'gone', name: 'a.png', bytes: 1 }];
     expect((await read('gone')).status).toBe(404);
   });
+});
+
+test('a trial uploads pictures, and an answer does not', async () => {
+  const upload = async (kind: WorkKind) => {
+    work.task = { ...work.task, ...viewFields(kind) };
+    const headers = { Authorization: `Basic ${btoa(`agent:${agent}`)}` };
+    return (
+      await fetch(`${run.url}/git/acme/orders.git/screenshots/a`, { method: 'PUT', headers, body: 'a' })
+    ).status;
+  };
+  expect(await upload('trial')).toBe(200);
+  expect(await upload('answer')).toBe(403);
 });
 
 test('an agent has at most 8 requests at once, and another agent is not affected', async () => {

@@ -62,6 +62,15 @@ test('the same image is stored once, and is neither a file of the issue nor feed
   });
 });
 
+test('only the pictures that WHOOSH has stored are listed', async () => {
+  const { bus, admin } = on.environment;
+  const own = await attach('cart.png', PNG);
+  const other = await admin.attach(REPO, { issue: 1 }, { name: 'other.png', content: PNG });
+  const { items } = await bus.call(proof.listScreenshots, { id: (await on.task()).id });
+  expect(items).toContainEqual(expect.objectContaining({ id: own, bytes: PNG.length }));
+  expect(items.map(({ id }) => id)).not.toContain(other);
+});
+
 test.each(['<svg xmlns="http://www.w3.org/2000/svg"/>', ''])('%j is no screenshot', async (text) => {
   await expect(attach('a.png', Buffer.from(text))).rejects.toThrow('It is no PNG');
 });

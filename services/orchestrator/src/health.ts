@@ -4,7 +4,7 @@ import { programProblem } from '@whoosh/agent-profiles/program';
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type deployments, type gateway } from '@whoosh/contracts';
 import { type Database, databaseHealth } from '@whoosh/db';
-import { diskProblem, isInstalled } from '@whoosh/lifecycle';
+import { diskProblem, findBrowser, isInstalled } from '@whoosh/lifecycle';
 import { sandboxMemoryMib } from '@whoosh/lifecycle/config';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
@@ -20,6 +20,8 @@ export interface HealthOptions {
   readonly runtime: ChosenRuntime;
   readonly profiles: () => readonly Pick<AgentProfile, 'id' | 'command'>[];
   readonly sandbox?: gateway.SandboxHealth;
+  /** The image of agents in containers. */
+  readonly image?: string;
   /** The data folder and the folder in which agents work. The report says when their disk is nearly full. */
   readonly folders?: readonly string[];
 }
@@ -64,6 +66,7 @@ export function healthReporter({
   profiles,
   sandbox,
   folders = [],
+  image,
 }: HealthOptions): () => Promise<HealthReport> {
   return async () => {
     const runtimeState = await stateOf(runtime);
@@ -89,6 +92,9 @@ export function healthReporter({
         database: statistics,
         outbox_lag_seconds: relay.lagSeconds(),
         inbox: events,
+        ...(runtime.runtime && {
+          browser: runtime.runtime.kind === 'process' && !compose ? { program: findBrowser() } : { image },
+        }),
         ...(runtimeState === 'process' && { sandbox: sandbox && { ...containers, ...sandbox } }),
       },
     };

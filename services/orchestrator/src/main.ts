@@ -75,6 +75,7 @@ await runService({
     const isCompose = env.WHOOSH_AGENT_RUNTIME === 'compose';
     const runsHere = runtime.runtime?.kind === 'process' && !isCompose;
     const { profiles, warnings: ofProfiles } = agentProfiles(env);
+    const image = env.WHOOSH_AGENT_IMAGE ?? `whoosh-agent:${version}`;
     const usage = usageSettings(env);
     for (const warning of [...ofProfiles, ...unusedPrices(usage.prices, profiles)]) warnings.add(warning);
     const orchestrator = await startOrchestrator({
@@ -100,7 +101,7 @@ await runService({
       discovery: discoverySettings(env),
       keys,
       signatures: claimSignatures(signatures),
-      image: env.WHOOSH_AGENT_IMAGE ?? `whoosh-agent:${version}`,
+      image,
       repositoryImages: env.WHOOSH_REPOSITORY_IMAGES,
       jwtSecret,
       profiles,
@@ -114,12 +115,11 @@ await runService({
     const { relay, inbox } = resources.use(orchestrator);
     const description = 'Registers agents and runs the agents that councils and teams need';
     const parts = { bus, db, relay, inbox, runtime, profiles: orchestrator.profiles };
-    const health = healthReporter({ ...parts, ...localState(env) });
     bus.serveDiscovery({
       warnings: warnings.all,
       version,
       description,
-      health,
+      health: healthReporter({ ...parts, ...localState(env), image }),
       metricsRelay: metricsRelay(env),
     });
   },

@@ -1,5 +1,6 @@
 /** Turns the state of WHOOSH into findings: what works, what does not, and what to do. */
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
+import { browserFinding } from './browser-finding.ts';
 import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
 import { sandboxFinding } from './sandbox-finding.ts';
@@ -49,6 +50,7 @@ export function diagnose(observed: Observed): Finding[] {
     ...repositoryFindings(observed.repositories, findGiteaOutage(observed)),
     runtimeFinding(components.docker_swarm),
     ...sandboxFinding(health.sandbox),
+    ...browserFinding(health.services),
     agentFinding(observed.profiles),
     ...modelFindings(observed.models),
     ...settingFindings(health),

@@ -12,6 +12,7 @@ export {
   versionInRange,
 } from './common/tool-needs.ts';
 export { type BuildCacheFacts, type Ecosystem, type HomeLayer } from './ecosystem.ts';
+export * from './general/browser.ts';
 export { TOOL_VERSIONS } from './general/general.ts';
 export { RECOGNISED } from './list.ts';
 export * from './queries/build-formats.ts';

@@ -5,7 +5,7 @@ import { envSchema, integer, number, readEnv } from '@whoosh/lifecycle/config';
 import { packagesOf } from '../agents/install-agent.ts';
 import { type Home } from '../home/home.ts';
 import { type Env } from '../run/dev-settings.ts';
-import { type ImageOptions, readImageOptions } from '../stack/images.ts';
+import { AGENT_IMAGE, type ImageOptions, imageReference, readImageOptions } from '../stack/images.ts';
 import { isLoopback } from '../up/domain/addresses.ts';
 import { type ProjectOptions } from './domain/project.ts';
 
@@ -49,7 +49,7 @@ export function readComposeSettings(env: Env, version: string): ComposeSettings 
     images,
     agentVersion,
     agents: {
-      image: env['WHOOSH_AGENT_IMAGE'] || `${images.registry}whoosh-agent:${agentVersion}`,
+      image: env['WHOOSH_AGENT_IMAGE'] || imageReference(AGENT_IMAGE, { ...images, version: agentVersion }),
       count: limits.COMPOSE_AGENTS,
       memoryMib: limits.WHOOSH_AGENT_MEMORY_MAX_MIB,
       cpus: limits.WHOOSH_AGENT_CPUS_MAX,

@@ -25,3 +25,12 @@ test('only the image of agents gets the coding agents, and the official Node is 
   const local = readImageOptions({ NODE_IMAGE: 'local/node:26' }, '1');
   expect(buildArguments(IMAGES[0]!, local)).toContain('NODE_IMAGE=local/node:26');
 });
+
+test('AGENT_BROWSER changes the stage and the name of the image of agents, and of no other', () => {
+  const options = readImageOptions({ AGENT_BROWSER: 'true' }, '1');
+  const lines = IMAGES.map((image) => buildArguments(image, options).join(' '));
+  expect(lines.filter((line) => line.includes('browser'))).toEqual([
+    expect.stringContaining('--target agent-browser --tag whoosh-agent-browser:1'),
+  ]);
+  expect(() => readImageOptions({ AGENT_BROWSER: 'firefox' }, '1')).toThrow('AGENT_BROWSER');
+});

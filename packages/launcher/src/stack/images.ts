@@ -1,4 +1,5 @@
 /** The images of WHOOSH. All are built from `deploy/Dockerfile`. */
+import { readSwitch } from '@whoosh/lifecycle/config';
 
 export interface Image {
   readonly name: string;
@@ -15,6 +16,8 @@ export interface ImageOptions {
   readonly nodeImage: string | undefined;
   /** The npm packages of coding agents, separated by blanks. */
   readonly agentPackages: string;
+  /** Agents get the larger image with Chromium. */
+  readonly hasBrowser?: boolean;
 }
 
 const service = (name: string, program: string, adminPort: number): Image => ({
@@ -22,6 +25,8 @@ const service = (name: string, program: string, adminPort: number): Image => ({
   target: 'service',
   buildArguments: { PROGRAM: program, ADMIN_PORT: String(adminPort) },
 });
+
+export const AGENT_IMAGE: Image = { name: 'whoosh-agent', target: 'agent', buildArguments: {} };
 
 export const IMAGES: readonly Image[] = [
   service('whoosh-gateway', 'services/gateway', 8090),
@@ -35,13 +40,17 @@ export const IMAGES: readonly Image[] = [
   service('backbeat-reverb', 'services/reverb', 8082),
   service('backbeat-agent-sim', 'services/agent-sim', 8095),
   { name: 'whoosh-setup', target: 'job', buildArguments: { PROGRAM: 'packages/setup' } },
-  { name: 'whoosh-agent', target: 'agent', buildArguments: {} },
+  AGENT_IMAGE,
   { name: 'whoosh-sample', target: 'sample', buildArguments: {} },
 ];
 
 /** The whole name of an image, such as `registry.example.com/team/whoosh-gateway:0.1.0`. */
-export function imageReference({ name }: Image, { registry, version }: ImageOptions): string {
-  return `${registry}${name}:${version}`;
+export function imageReference(image: Image, options: ImageOptions): string {
+  return `${options.registry}${image.name}${variant(image, options)}:${options.version}`;
+}
+
+function variant({ target }: Image, { hasBrowser }: ImageOptions): string {
+  return target === 'agent' && hasBrowser ? '-browser' : '';
 }
 
 /** The arguments of `docker build` for one image, without the network. */
@@ -55,7 +64,7 @@ export function buildArguments(image: Image, options: ImageOptions): readonly st
     '--file',
     'deploy/Dockerfile',
     '--target',
-    image.target,
+    `${image.target}${variant(image, options)}`,
     '--tag',
     imageReference(image, options),
     ...Object.entries(values).flatMap(([name, value]) => ['--build-arg', `${name}=${value}`]),
@@ -65,7 +74,7 @@ export function buildArguments(image: Image, options: ImageOptions): readonly st
 const REGISTRY_FORM = /^(?:[a-z0-9][a-z0-9._:-]*\/)*$/;
 const VERSION_FORM = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
-/** Reads `REGISTRY`, `NODE_IMAGE` and `AGENT_PACKAGES`. Throws when Docker would reject a name made of them. */
+/** Reads `REGISTRY`, `NODE_IMAGE`, `AGENT_PACKAGES` and `AGENT_BROWSER`. Throws when Docker would reject a name made of them. */
 export function readImageOptions(
   env: Readonly<Record<string, string | undefined>>,
   version: string,
@@ -77,5 +86,6 @@ export function readImageOptions(
   if (!VERSION_FORM.test(version) || version === 'latest')
     throw new Error('VERSION has letters, digits, dots and dashes only, and is not "latest"');
   const nodeImage = env['NODE_IMAGE'] || undefined;
-  return { version, registry, nodeImage, agentPackages: env['AGENT_PACKAGES'] ?? '' };
+  const hasBrowser = readSwitch(env, 'AGENT_BROWSER', false);
+  return { version, registry, nodeImage, hasBrowser, agentPackages: env['AGENT_PACKAGES'] ?? '' };
 }

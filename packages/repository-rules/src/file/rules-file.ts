@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { text, untested, work } from '@whoosh/contracts';
+import { previews, text, untested, work } from '@whoosh/contracts';
 import { chooseServer, SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { UpkeepRules } from '../upkeep/upkeep-rules.ts';
 
@@ -106,6 +106,22 @@ const Check = z.strictObject({
     ),
 });
 
+const Preview = z.strictObject({
+  // People know `{port}` from the services.
+  start: Command.overwrite((command) => command.replaceAll(/(?<!\$)\{port\}/g, '$PORT')).describe(
+    'Serves the application over HTTP, on the port in the variable PORT',
+  ),
+  port: z.int().min(1_024).max(65_535).optional().describe('For an application with a fixed port'),
+  pages: z
+    .array(previews.PagePath)
+    .min(1)
+    .max(previews.PAGES_MAX)
+    .optional()
+    .describe(
+      'The main pages, for the trial of a project. The default is `/`. For a change, the agent names the pages',
+    ),
+});
+
 export const BranchPrefix = z
   .string()
   .max(BRANCH_PREFIX_CHARACTERS_MAX)
@@ -193,6 +209,7 @@ export const RulesFile = z
       .max(CHECKS_MAX)
       .optional()
       .describe('Commands that must succeed on the pushed commit. With an empty list, WHOOSH guesses none'),
+    preview: Preview.optional().describe('How WHOOSH starts a web application, to take pictures of it'),
     branch_prefix: BranchPrefix.optional().describe('The beginning of the names of new branches'),
     agent: z.string().min(1).max(32).optional().describe('The profile that works in this repository'),
     review: z

@@ -21,6 +21,19 @@ const VALID = {
 };
 const withSteps = (steps: unknown[], more = {}) => ({ scaffold_plan: stringify({ steps, ...more }) });
 
+test('a plan may propose a preview, whose pages are paths of the application', () => {
+  const read = (page: string) =>
+    readPlan({
+      ...VALID,
+      ...withSteps(STEPS, { environment: { preview: { start: 'serve', pages: [page] } } }),
+    });
+  expect(read('/cart')).toMatchObject({
+    problems: [],
+    plan: { rulesFile: expect.stringContaining('start: serve') as string },
+  });
+  expect(JSON.stringify(read('//example.com').problems)).toContain('such as `/cart`');
+});
+
 test('a valid plan has its graph, its tests and the proposed file', () => {
   const { plan, problems } = readPlan(VALID);
   expect(problems).toEqual([]);

@@ -11,7 +11,16 @@ import { duplicates, listOf, readStructured } from './structured.ts';
 export type Steps = Pick<Plan, 'form' | 'steps' | 'rulesFile'>;
 
 /** The keys of `.whoosh.yaml` that a plan may propose. The others give rights, or choose who works. */
-export const ENVIRONMENT_KEYS = ['tools', 'install', 'setup', 'services', 'env', 'path', 'checks'] as const;
+export const ENVIRONMENT_KEYS = [
+  'tools',
+  'install',
+  'setup',
+  'services',
+  'env',
+  'path',
+  'checks',
+  'preview',
+] as const;
 
 const StepId = z.preprocess(
   (id) => (typeof id === 'number' ? String(id) : id),

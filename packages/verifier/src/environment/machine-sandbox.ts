@@ -18,6 +18,7 @@ import { FIRST_PROCESS, type SandboxBackend } from '../isolation/backend.ts';
 import { bubblewrap } from '../isolation/bubblewrap/bubblewrap.ts';
 import { type MachineFiles, findMachineFiles } from '../isolation/bubblewrap/machine-files.ts';
 import { noSandbox } from '../isolation/isolation.ts';
+import { browserFiles } from './browser.ts';
 import { toolEnvironment, toolchainFolders } from './machine.ts';
 import { findProgram } from './programs.ts';
 
@@ -66,6 +67,7 @@ function machineFiles({ path: further, programs = [], privateFolders }: MachineS
     paths: [
       ...CODE_PARTS.map((name) => join(CODE, name)),
       ...toolchainFolders(variables),
+      ...browserFiles(),
       process.env['NODE_COMPILE_CACHE'] ?? '',
     ],
     certificates: [

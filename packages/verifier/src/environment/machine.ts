@@ -3,6 +3,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { MACHINE, machineVariables } from '@whoosh/ecosystems';
+import { findBrowser } from '@whoosh/lifecycle';
 import { type Isolation } from '../isolation/isolation.ts';
 import { imageVariables } from './domain/image-variables.ts';
 import { type Variables } from './domain/variables.ts';
@@ -51,6 +52,7 @@ export function describeMachine(options: Pick<EnvironmentOptions, 'variables' | 
   };
   const programs = MACHINE.mainPrograms
     .flatMap((name) => findProgram(name, path) ?? [])
+    .concat(findBrowser() ?? [])
     .map((program) => [realpathSync(program), statSync(program).size]);
   return [process.platform, process.arch, path, variables, programs];
 }

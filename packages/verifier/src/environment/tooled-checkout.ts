@@ -3,6 +3,7 @@ import { realpath, stat } from 'node:fs/promises';
 import { HOME_LAYERS, MACHINE } from '@whoosh/ecosystems';
 import { fill } from '@whoosh/stdx';
 import { type Isolation } from '../isolation/isolation.ts';
+import { offerBrowser } from './browser.ts';
 import { type Variables, workspaceVariables } from './domain/variables.ts';
 import { createHome, writeGitConfig } from './home.ts';
 import { toolchainFolders, toolEnvironment } from './machine.ts';
@@ -54,6 +55,7 @@ export async function equipCheckout(
   const base: Variables = {
     ...request.defaults,
     ...toolEnvironment(home, isolation),
+    ...(await offerBrowser(isolation.files, home)),
     ...Object.fromEntries(MACHINE.checkoutVariables.map((name) => [name, checkout])),
     ...Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, fill(value, values)])),
   };

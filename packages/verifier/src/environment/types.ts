@@ -29,6 +29,14 @@ export interface CommandResult {
   readonly isCut?: boolean;
 }
 
+/** Dispose kills all its processes. */
+export interface RunningCommand extends AsyncDisposable {
+  /** Returns the exit code of the shell, or null at the time limit. */
+  wait(timeoutMs: number): Promise<number | null>;
+  countProcesses(): Promise<number>;
+  readOutput(): Promise<Omit<CommandResult, 'exitCode'>>;
+}
+
 /** What preparing a checkout has done. */
 export interface Step {
   /** `tools`, `install`, `service NAME` or `setup`. */
@@ -63,6 +71,8 @@ export interface Workspace extends AsyncDisposable {
   readonly steps: readonly Step[];
   /** Runs a shell line in the checkout, shows it in the transcript, and ends what it has started. */
   run(name: string, line: string, options?: RunOptions): Promise<CommandResult>;
+  /** Starts a server in the checkout. */
+  start(line: string, variables: Readonly<Record<string, string>>): RunningCommand;
   /** After the files have changed: installs when the key has changed, and runs `setup` again. */
   refresh(): Promise<void>;
   /** Fills the build caches, if `BuildUse` allows it. This removes files, so no command may follow. */

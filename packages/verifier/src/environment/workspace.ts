@@ -1,5 +1,6 @@
 import { type Command as SetupCommand } from '@whoosh/repository-rules';
 import { type Isolation } from '../isolation/isolation.ts';
+import { completeDownloads } from './browser.ts';
 import { type BuildCache } from './builds/build-cache.ts';
 import { variablesForMocks } from './http-mocks.ts';
 import { type Installer } from './install/installer.ts';
@@ -58,6 +59,10 @@ export class PreparedWorkspace implements Workspace {
     this.#hasBuilds = true;
     if (mayContinue()) steps.push(...(await services.start(tooled)));
     if (setup !== undefined && mayContinue()) steps.push(await this.#setUp(setup));
+    if ((install ?? setup) && mayContinue())
+      await completeDownloads(this.isolation.files, tooled).catch((err: unknown) =>
+        this.#options.log.warn({ err }, 'browser not offered to installed tools'),
+      );
     this.steps = await Promise.all(steps.map((step) => withUsedVersions(step, tools, tooled.commands)));
     const forMocks = Object.entries(await variablesForMocks(tooled.commands));
     this.#forMocks = Object.fromEntries(forMocks.filter(([name]) => !Object.hasOwn(env, name)));
@@ -74,6 +79,14 @@ export class PreparedWorkspace implements Workspace {
     return this.#show({ name, run: line }, () =>
       runCommand(this.#parts.services.withHosts(line), context, timeoutMs),
     );
+  }
+
+  start(line: string, variables: Workspace['variables']): Command {
+    const { tooled, services } = this.#parts;
+    const environment = { ...this.variables, ...variables };
+    const command = new Command(services.withHosts(line), { ...tooled.commands, environment });
+    command.endWithParent();
+    return command;
   }
 
   async saveBuilds(): Promise<void> {

@@ -5,6 +5,7 @@ import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { Cache } from '../cache/cache.ts';
 import { neededFor } from '../checks/domain/static-checks.ts';
 import { type CommitRun, type RunRequest } from '../checks/types.ts';
+import { type EnvironmentOptions } from '../environment/types.ts';
 import { type FileChange, GONE } from '../git/domain/diff.ts';
 import { type Repository } from '../git/repository.ts';
 import { roleOf } from '../proof/domain/change/file-roles.ts';
@@ -62,14 +63,21 @@ export async function examineSetup(
   return judgeSetup(plan, run, (await readTestFiles(repository, commit)).files);
 }
 
-async function runAlone(options: SetupOptions, request: RunRequest): Promise<CommitRun> {
+/** Without a default branch, no install gets a secret. */
+export function unreviewedOptions(
+  options: Omit<EnvironmentOptions, 'cache' | 'defaultBranch'>,
+): EnvironmentOptions {
   const cache = new Cache({
     folder: join(options.folder, 'cache'),
     isShared: false,
     mibMax: Infinity,
     log: options.log,
   });
-  await using verifier = openVerifier({ ...options, cache, defaultBranch: undefined, store: undefined });
+  return { ...options, cache, defaultBranch: undefined };
+}
+
+async function runAlone(options: SetupOptions, request: RunRequest): Promise<CommitRun> {
+  await using verifier = openVerifier({ ...options, ...unreviewedOptions(options), store: undefined });
   return await verifier.checks.runOn({ ...request, skipsInstallCache: true }, verifier.background);
 }
 

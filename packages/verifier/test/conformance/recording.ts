@@ -106,6 +106,9 @@ export function replay(sample: FoundSample): OpenEnvironment {
         steps: [],
         saveBuilds: done,
         refresh: done,
+        start() {
+          throw new Error('A recording has no servers.');
+        },
         [Symbol.asyncDispose]: done,
         async run(_, line, runOptions) {
           const question = await readQuestion(sample, options, workspace, line, runOptions);

@@ -1,8 +1,16 @@
 /** The runs of a round that sets a repository up: that of the present environment plan, and those of the agent's file. */
 import { join } from 'node:path';
+import { type previews } from '@whoosh/contracts';
 import { proposedRulesFile, RULES_FILE } from '@whoosh/repository-rules';
 import { findForbiddenEdits } from '@whoosh/repository-rules/plans';
-import { examineSetup, listUncovered, readCommitRules, verifySetup } from '@whoosh/verifier';
+import {
+  createEnvironment,
+  examineSetup,
+  listUncovered,
+  readCommitRules,
+  unreviewedOptions,
+  verifySetup,
+} from '@whoosh/verifier';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type SetupStart } from '../prompts/setup.ts';
@@ -10,6 +18,7 @@ import { type SetupEvidence, setupEvidence } from '../results/setup-evidence.ts'
 import { environmentOptions } from '../round/open-environment.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
+import { takePreview } from './preview.ts';
 import { RoundChecks } from './round-checks.ts';
 
 /** A file that is refused before its run has only problems. */
@@ -68,11 +77,34 @@ export class SetupChecks implements AsyncDisposable {
       folder: this.#folder,
     };
     const verdict = await this.#verdicts.getOrInsertComputed(head, () => verifySetup(options, head));
-    const evidence = setupEvidence(before.plan, read.plan, {
-      ...verdict,
-      warnings: [...verdict.warnings, ...read.notices],
-    });
+    const evidence = setupEvidence(
+      before.plan,
+      read.plan,
+      {
+        ...verdict,
+        warnings: [...verdict.warnings, ...read.notices],
+      },
+      read.file.preview?.start,
+    );
     return { problems: verdict.problems, verdict, evidence };
+  }
+
+  /** Tries the `preview` of the verified file, as far from secrets and shared caches as its checks. */
+  async previewHead(): Promise<previews.Preview | undefined> {
+    const {
+      branch: { head },
+      rules,
+      workspace,
+    } = this.#prepared;
+    const read = await readCommitRules(this.#round.git.repository, head);
+    if (typeof read === 'string' || read.file.preview === undefined) return undefined;
+    const options = await environmentOptions(this.#round, read.plan, rules, undefined);
+    await using environment = createEnvironment(unreviewedOptions({ ...options, folder: this.#folder }));
+    return await takePreview(
+      this.#round,
+      { read, rules, workspace, environment },
+      { head, hasOwnRules: true },
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -37,7 +37,9 @@ export async function setupRound(round: Round): Promise<ExecutorResult> {
   const hasWishes = round.task.feedback.length > 0 || round.task.request?.comment !== undefined;
   if (start?.isSetUp && !hasWishes) return alreadySetUp(start);
   await using turns = await startTurns(round, prepared, 'executing');
-  return await new SetupWriter(round, prepared, checks, turns).work(start);
+  const result = await new SetupWriter(round, prepared, checks, turns).work(start);
+  const preview = result.outcome === 'done' ? await checks.previewHead() : undefined;
+  return { ...result, ...(preview && { preview }) };
 }
 
 function alreadySetUp({ verdict: { checks, reach } }: SetupStart): ExecutorResult {

@@ -56,6 +56,8 @@ export interface ReviewSubject {
   readonly notices: readonly string[];
   /** The checks that WHOOSH has recognised, or that the repository declares. */
   readonly checks?: readonly Check[];
+  /** The paragraphs about the pictures of the change, and about the browser. */
+  readonly pictures?: readonly string[];
   /** The last review of this pull request, when there is one. */
   readonly earlier: work.RoundRecord | undefined;
   /** The checkout has the base branch, because the code of the pull request must not run here. */
@@ -80,6 +82,7 @@ export function reviewPrompt({
   notices,
   checks = [],
   isPartial = false,
+  pictures = [],
 }: ReviewSubject): string {
   const done = task.rounds.findLast(({ outcome }) => outcome === 'done');
   const result = task.candidate ?? done;
@@ -113,6 +116,7 @@ export function reviewPrompt({
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
     ...(done?.head === to ? untestedPrompt(task, 'reviewer') : []),
+    ...pictures,
     ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
     ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
     END_WITH_RESULT,

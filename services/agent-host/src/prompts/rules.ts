@@ -17,6 +17,8 @@ export interface Surroundings {
   readonly pushWarning: string | undefined;
   /** The folder whose images the pull request shows. */
   readonly screenshots?: string;
+  /** The paragraphs about the browser and the preview. */
+  readonly browser?: readonly string[];
 }
 
 /** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
@@ -28,7 +30,7 @@ export function rulesPrompt(
     readonly project?: project.ProjectWork | undefined;
     readonly finished_projects?: readonly project.FinishedProject[] | undefined;
   },
-  { rules, plan, problems, pushWarning, screenshots }: Surroundings,
+  { rules, plan, problems, pushWarning, screenshots, browser = [] }: Surroundings,
   place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH begins each merge of its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
@@ -41,6 +43,7 @@ export function rulesPrompt(
       : [
           `If your change can be seen, save screenshots in the folder \`${screenshots}\`, which is not committed. The pull request shows up to ${proof.SCREENSHOTS_MAX}: PNG, JPEG, GIF or WebP, each of at most ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB. Their names are the captions, and \`cart-before.png\` stands beside \`cart-after.png\`.`,
         ]),
+    ...browser,
     ...preparationOf(plan),
     ...problems,
     ...(pushWarning === undefined

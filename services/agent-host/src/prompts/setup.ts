@@ -48,9 +48,10 @@ checks:
     run: cd web && COMMAND
     paths: ['web/**'] # optional: only changes of these files need it
     report: web/out/*.xml # optional: JUnit XML or TAP, for an unusual runner
+preview: {start: 'COMMAND --port $PORT', pages: [/]} # for each web application: serves it after setup, so that WHOOSH can take pictures
 \`\`\`
 
-The order is tools, install, services, setup, checks. Each command runs in its own \`sh -c\` in the root of the checkout, so join commands with \`&&\`. There is no Docker, no root and no secret, and the network may reach only package registries. Without \`install\`, WHOOSH guesses install and setup. Leave tests that need Docker or the internet to CI.
+The order is tools, install, services, setup, checks. Each command runs in its own \`sh -c\` in the root of the checkout, so join commands with \`&&\`. There is no Docker, no root and no secret, and the network may reach only package registries. Without \`install\`, WHOOSH guesses install and setup. Leave tests that need Docker or the internet to CI. Where the machine has Chromium, tests find it in \`$CHROME_BIN\`.
 
 # Verification
 

@@ -36,6 +36,10 @@ const ExecutorAnswer = z.object({
     .catch(undefined),
   plan: WrittenPlan.optional().catch(undefined),
   kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
+  pages: z
+    .union([z.array(z.string()), z.string().transform((path) => [path])])
+    .optional()
+    .catch(undefined),
   answers: Answers.catch([]),
 });
 export type ExecutorAnswer = z.infer<typeof ExecutorAnswer>;

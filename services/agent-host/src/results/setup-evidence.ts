@@ -20,6 +20,7 @@ export function setupEvidence(
   before: Plan,
   plan: Plan,
   { steps, checks, reach, warnings }: SetupVerdict,
+  preview?: string,
 ): SetupEvidence {
   const lost = before.checks.flatMap(({ name, run, paths, isGuessed }) => {
     const kept = plan.checks.find((check) => check.run.trim() === run.trim());
@@ -54,6 +55,7 @@ export function setupEvidence(
         ...plan.checks.map(
           ({ run, paths }) => `# check${paths ? ` for ${paths.join(', ')}` : ''}\n${run.trim()}`,
         ),
+        ...(preview === undefined ? [] : [`# preview\n${preview.trim()}`]),
       ],
       tests: reach.tests,
       files: reach.files,

@@ -88,6 +88,7 @@ export class Conversation {
     this.#last = {
       ...answer,
       summary: explain(answer.summary),
+      pages: answer.pages ?? this.#last?.pages,
       title: answer.title ?? this.#last?.title,
       description: answer.description === undefined ? this.#last?.description : explain(answer.description),
     };

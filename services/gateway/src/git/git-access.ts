@@ -36,10 +36,15 @@ interface Grant {
   readonly hasIssue: boolean;
   /** The branch belongs to a person's pull request, so the monitor decides about each push. */
   readonly isPersonsBranch: boolean;
+  /** Whether the result of this work shows pictures. */
+  readonly showsPictures?: boolean;
 }
 
 /** A request that names a repository which its agent may read. */
-export interface GitRequest extends Pick<Grant, 'taskId' | 'branch' | 'hasIssue' | 'isPersonsBranch'> {
+export interface GitRequest extends Pick<
+  Grant,
+  'taskId' | 'branch' | 'hasIssue' | 'isPersonsBranch' | 'showsPictures'
+> {
   readonly request: Request;
   readonly response: Response;
   readonly signal: AbortSignal;
@@ -70,6 +75,7 @@ export function forAgent(
           repository: grant.repository,
           branch: grant.branch,
           hasIssue,
+          showsPictures: grant.showsPictures === true,
           isSubmodule: false,
         });
       const repository = await findSubmodule(bus, grant, wanted, requestId);
@@ -126,7 +132,7 @@ async function readGrant(bus: Bus, principal: Principal, requestId: string): Pro
     };
   const { task } = await readAgentWork(bus, principal, requestId);
   const { id: taskId, repository, repository_id: repositoryId } = task;
-  const { pushesTo } = workRules(task);
+  const { pushesTo, reportsToProject } = workRules(task);
   const branch = pushesTo === null ? null : (task.branch ?? null);
   return {
     repository,
@@ -136,6 +142,7 @@ async function readGrant(bus: Bus, principal: Principal, requestId: string): Pro
     branch,
     hasIssue: task.branch != null,
     isPersonsBranch: pushesTo === 'persons_branch',
+    showsPictures: branch !== null || reportsToProject,
   };
 }
 

@@ -3,7 +3,7 @@ import { type IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { type Request, type Response } from 'express';
 import { type Bus } from '@whoosh/bus';
-import { CallError, type ErrorCode, work } from '@whoosh/contracts';
+import { CallError, type ErrorCode, previews, proof, work } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
 import { pushProblem, rejectedPush } from '../domain/git-push.ts';
 import { findPushRefusal, type GitRequest, requireBranch } from './git-access.ts';
@@ -56,7 +56,7 @@ export async function attachment(
   { bus, content, credentials }: GitUpstreamOptions & { readonly bus: Bus },
   { request, response, signal, taskId: id, hasIssue }: GitRequest,
 ): Promise<void> {
-  const isWanted = (each: work.Attachment) => each.id === request.params['id'];
+  const isWanted = (each: Pick<work.Attachment, 'id'>) => each.id === request.params['id'];
   const wanted = id === null || !hasIssue ? undefined : await findAttachment(bus, id, isWanted);
   if (wanted === undefined) {
     throw new CallError('permission_denied', 'The issue of this agent has no such attachment.');
@@ -65,14 +65,21 @@ export async function attachment(
   response.type('application/octet-stream').send(file);
 }
 
-/** Searches the files of the issue, and then those of later comments. */
+/** Searches the files of the issue, the pictures of its results, and the files of later comments. */
 async function findAttachment(
   bus: Bus,
   id: string,
-  isWanted: (attachment: work.Attachment) => boolean,
+  isWanted: (attachment: Pick<work.Attachment, 'id'>) => boolean,
 ): Promise<work.Attachment | undefined> {
-  const ofIssue = (await bus.call(work.getWork, { id })).attachments?.find(isWanted);
+  const task = await bus.call(work.getWork, { id });
+  const ofIssue = task.attachments?.find(isWanted);
   if (ofIssue !== undefined) return ofIssue;
+  const pictures = task.rounds.flatMap(({ preview, screenshots = [] }) => [
+    ...previews.listPictures(preview),
+    ...screenshots,
+  ]);
+  // A result can name any id, so only what the monitor has stored counts.
+  if (pictures.some(isWanted)) return (await bus.call(proof.listScreenshots, { id })).items.find(isWanted);
   for (let after = 0; ;) {
     const { items } = await bus.call(work.listFeedback, { id, after });
     const found = items.flatMap(({ attachments = [] }) => attachments).find(isWanted);

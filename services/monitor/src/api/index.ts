@@ -14,7 +14,7 @@ import { servePatterns } from './organisations/patterns.ts';
 import { previewPattern } from './organisations/preview.ts';
 import { resumeRefused } from './retries/resume-refused.ts';
 import { serveTokens } from './sign-in/tokens.ts';
-import { attachScreenshot } from './screenshots/attach-screenshot.ts';
+import { attachScreenshot, listScreenshots } from './screenshots/attach-screenshot.ts';
 import { wireSignIn } from './sign-in/wiring.ts';
 import { getSubmodule } from './submodules/get-submodule.ts';
 import { serveTasks, type TaskCallDeps } from './tasks/wiring.ts';
@@ -36,6 +36,7 @@ export async function wireApi(deps: Deps): Promise<void> {
   bus.serve(changeable.resumeTasks, resumeRefused(deps));
   bus.serve(needs.claimNeeds, claimNeeds(db));
   bus.serve(git.getSubmodule, getSubmodule(deps));
+  bus.serve(proof.listScreenshots, listScreenshots(deps));
   bus.serve(proof.attachScreenshot, attachScreenshot({ ...deps, mayComment: settings.commenting }));
   bus.serve(
     history.listMonitorHistory,

@@ -1,6 +1,7 @@
 /** Results and feedback of attempts. The monitor is the only writer of `task_results`. */
 import {
   type acceptance,
+  type previews,
   type proof,
   type reproduction,
   type taskPlans,
@@ -34,6 +35,7 @@ export interface NewResult extends AttemptKey {
   readonly search?: untested.Search | undefined;
   readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
+  readonly preview?: previews.Preview | undefined;
   readonly plan?: taskPlans.TaskPlan | undefined;
   readonly planDifferences?: taskPlans.PlanDifferences | undefined;
   readonly reproduction?: reproduction.Reproduction | undefined;
@@ -101,6 +103,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       plan: optionalJson(result.plan),
       plan_differences: optionalJson(result.planDifferences),
       reproduction: optionalJson(result.reproduction),
+      preview: optionalJson(result.preview),
       screenshots: JSON.stringify(result.screenshots ?? []),
       notices: JSON.stringify(result.notices),
       checks: JSON.stringify(result.checks),
@@ -160,6 +163,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     plan: (row.plan as taskPlans.TaskPlan | null) ?? undefined,
     planDifferences: (row.plan_differences as taskPlans.PlanDifferences | null) ?? undefined,
     reproduction: (row.reproduction as reproduction.Reproduction | null) ?? undefined,
+    preview: (row.preview as previews.Preview | null) ?? undefined,
     screenshots: row.screenshots as proof.Screenshot[],
     notices: row.notices as string[],
     checks: row.checks as contract.CheckResult[],

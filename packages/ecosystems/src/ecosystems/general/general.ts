@@ -33,7 +33,7 @@ export const general: PartialEcosystem = {
     variables: [
       'PATH HOME USER LOGNAME LANG LANGUAGE TZ HTTP_PROXY HTTPS_PROXY NO_PROXY',
       'SSL_CERT_FILE SSL_CERT_DIR NIX_SSL_CERT_FILE CURL_CA_BUNDLE GIT_SSL_CAINFO',
-      'ASDF_DIR MISE_CONFIG_DIR CONDA_CHANNEL_ALIAS',
+      'ASDF_DIR MISE_CONFIG_DIR CONDA_CHANNEL_ALIAS CHROMIUM_BIN',
     ].flatMap((line) => line.split(' ')),
     toolchains: ['ASDF_DATA_DIR', 'MISE_DATA_DIR'],
     foldersInHome: {

@@ -25,7 +25,7 @@ ${block(
 
 const DECISIONS = `The simplest design that meets the manifest, under "## Context", "## Decision", "## Alternatives" and "## Consequences". Build on the code of the checkout, if it has any. Every step's agent gets this file, and the tests are written from it. So fix each interface exactly: commands, output, exit codes, file formats, and the functions that one step calls in another.`;
 
-const ENVIRONMENT = `"environment" becomes the repository's .whoosh.yaml: "tools" (conda-forge packages) and "checks" (the project's own tests and linters), if needed also "install", "setup", "services", "env" and "path". They must succeed from the first step on, and in each parallel branch. The acceptance tests are no checks.`;
+const ENVIRONMENT = `"environment" becomes the repository's .whoosh.yaml: "tools" (conda-forge packages) and "checks" (the project's own tests and linters), if needed also "install", "setup", "services", "env" and "path". They must succeed from the first step on, and in each parallel branch. The acceptance tests are no checks. A product with web pages also needs "preview", such as {start: COMMAND, pages: [/]}, so that WHOOSH can take pictures. COMMAND serves it on the port in the variable PORT, once a step has built that.`;
 
 function steps({ hasRulesFile }: FormatFacts): string {
   const environment = `environment:

@@ -2,6 +2,7 @@ import { work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { pause } from '@whoosh/lifecycle';
 import { type Hooks } from '../../branch/hooks.ts';
+import { pagesOfChange } from '../../evidence/preview.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
 import { truncateText } from '../../results/fit-submission.ts';
 import { type Prepared } from '../../round/prepare.ts';
@@ -41,6 +42,7 @@ export class CandidateOffer {
       return;
     await pause(SLOW_SUITE_MS, suiteEnded);
     if (suiteEnded.aborted || (await hooks.watchPushes()) || !(await this.#isWanted(feedback))) return;
+    if (await this.#hasPictures(answer)) return;
     this.#isMade = true;
     const pushed = await publisher.pushDraft(head, this.#saveProgress);
     await this.#saveProgress();
@@ -53,6 +55,15 @@ export class CandidateOffer {
       summary,
       feedback,
     });
+  }
+
+  /** The reviewer gets pictures only with the result. */
+  async #hasPictures({ pages }: ExecutorAnswer): Promise<boolean> {
+    const { isolation, folder } = this.#round;
+    return (
+      pagesOfChange(this.#round, this.#prepared, pages).length > 0 ||
+      (await isolation.files.list(folder.screenshots)).length > 0
+    );
   }
 
   /** False when no reviewer follows, and when a person has changed something that the agent must take in first. */

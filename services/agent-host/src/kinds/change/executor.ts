@@ -5,6 +5,7 @@ import { VerifierError } from '@whoosh/verifier';
 import { conflictPrompt, type MergeConflicts } from '../../branch/domain/conflicts.ts';
 import { sanitizeCommitText } from '../../branch/domain/sanitize-commit-text.ts';
 import { Hooks } from '../../branch/hooks.ts';
+import { previewChange } from '../../evidence/preview.ts';
 import { Prover } from '../../evidence/prover.ts';
 import { RoundChecks } from '../../evidence/round-checks.ts';
 import { clearScreenshots, uploadScreenshots } from '../../evidence/screenshots.ts';
@@ -46,11 +47,14 @@ export async function executeRound(round: Round): Promise<ExecutorResult> {
   await using prepared = await prepare(round, { willPush: true });
   if (prepared.session === undefined) await clearScreenshots(round);
   await using roundChecks = new RoundChecks(round, prepared);
-  const result = await handOver(round, prepared, await new Executor(round, prepared, roundChecks).work());
+  const executor = new Executor(round, prepared, roundChecks);
+  const result = await handOver(round, prepared, await executor.work());
   if (result.outcome === 'failed' || prepared.onlyReads) return result;
   const { screenshots, notices } = await uploadScreenshots(round);
+  const preview = await previewChange(round, prepared, result, executor.pages);
   return {
     ...result,
+    ...(preview && { preview }),
     ...(screenshots.length > 0 && { screenshots }),
     notices: [...(result.notices ?? []), ...notices],
   };
@@ -96,6 +100,11 @@ class Executor {
     this.#points = new ReviewItems(round);
     this.#task = round.task;
     this.#hasOwnChange = prepared.branch.head !== prepared.start;
+  }
+
+  /** The pages on which the change can be seen, as the agent says. */
+  get pages(): ExecutorAnswer['pages'] {
+    return this.#answer.pages;
   }
 
   async work(): Promise<ExecutorResult> {

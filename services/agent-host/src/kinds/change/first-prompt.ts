@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
+import { browserPrompt, previewPrompt } from '../../prompts/browser.ts';
 import { CANNOT_REPRODUCE, earlierWorkPrompt } from '../../prompts/plan.ts';
 import { executorPrompt } from '../../prompts/task.ts';
 import { TEMPLATE_PATHS } from '../../prompts/pull-request-template.ts';
@@ -20,12 +21,14 @@ export async function firstPrompt(
   const { rules, read, hasCommits, branch, base, files, missing, workspace, pushWarning } = prepared;
   const template = await git.repository.readFirst(base, TEMPLATE_PATHS);
   const proposals = await branch.proposals();
+  const mayPush = workRules(task).pushesTo !== null;
   const surroundings = {
     rules,
     plan: read.plan,
     problems: [...missing, ...failedStepsPrompt(workspace.steps)],
     pushWarning,
-    ...(workRules(task).pushesTo !== null && { screenshots: folder.screenshots }),
+    browser: [...browserPrompt(workspace.variables), ...(mayPush ? previewPrompt(read.file.preview) : [])],
+    ...(mayPush && { screenshots: folder.screenshots }),
   };
   const change = await readPullChange(round, prepared);
   if (change) return fixPrompt(task, change, { surroundings, proposals, feedback, files });

@@ -11,6 +11,7 @@ test.each<[string, object, number, boolean]>([
   ['has another commit', { head: 'b' }, 0, false],
   ['has read further feedback', {}, 1, false],
   ['is a question', { outcome: 'question' }, 0, false],
+  ['has pictures', { preview: { commit: 'a', pages: [] } }, 0, false],
   ['fails a check', { checks: [{ ...check, status: 'failed' }] }, 0, false],
   ['weakens a test', { proof: { ...proof, weakened: ['b'] } }, 0, false],
   ['is a fix without proof', { proof: { ...proof, verdict: 'passes_without' } }, 0, false],

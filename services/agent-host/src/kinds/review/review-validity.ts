@@ -12,6 +12,7 @@ export function isReviewValid(
     return false;
   const { checks, proof, acceptance, answers = [] } = result;
   return (
+    (result.preview ?? result.screenshots) === undefined &&
     checks.filter(isNeeded).every(({ status }) => status === 'passed' || status === 'failed_before') &&
     proof?.weakened.length === 0 &&
     (proof.verdict === 'proven' || proof.kind !== 'fix') &&

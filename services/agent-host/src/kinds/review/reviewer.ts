@@ -7,6 +7,7 @@ import {
   readReviewerAnswer,
   reviewerMistakes,
 } from '../../results/answer.ts';
+import { browserPrompt } from '../../prompts/browser.ts';
 import { cutDiffNotices } from '../../prompts/diff.ts';
 import { leftOutNotices, type SortedFindings, sortFindings } from '../../prompts/earlier-findings.ts';
 import { type ReviewResult } from '../../results/fit-submission.ts';
@@ -18,6 +19,7 @@ import { prepare, type Prepared } from '../../round/prepare.ts';
 import { findTheirCommit } from '../../round/pull-request.ts';
 import { type Round, RoundFailure } from '../../round/round.ts';
 import { startTurns } from '../../turns/start-turns.ts';
+import { savePictures } from './save-pictures.ts';
 
 const NO_MODEL =
   'The built-in agent is a script without a model, so it cannot review this change. An operator can choose a coding agent with `whoosh up --agent NAME`.';
@@ -48,6 +50,10 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     earlier,
     isPartial,
     onlyReads,
+    pictures: [
+      ...(await savePictures(round, to)),
+      ...browserPrompt(onlyReads ? {} : prepared.workspace.variables),
+    ],
     checks: prepared.read.plan.checks,
     answeredFeedback: round.answeredFeedback,
     notices: [...missing, ...failedStepNotices(steps)],

@@ -2,7 +2,7 @@
  * Screenshots become attachments of one comment of WHOOSH on the issue, because the pull request may not exist yet. An attachment of the
  * issue itself would count as an edit of its text, and would reach the next agent as a part of its task.
  */
-import { type CallContext } from '@whoosh/bus';
+import { type CallContext, type HandlerOf } from '@whoosh/bus';
 import { CallError, proof, type ReplyOf, type RequestOf } from '@whoosh/contracts';
 import { Semaphore } from '@whoosh/lifecycle';
 import { marker } from '../../base/domain/marker.ts';
@@ -18,7 +18,7 @@ export interface ScreenshotDeps extends Shared {
 
 type Call = typeof proof.attachScreenshot;
 
-export function attachScreenshot({ db, forge, installation, mayComment }: ScreenshotDeps) {
+export function attachScreenshot(deps: ScreenshotDeps) {
   // A repeated request must see what the first one has stored.
   const oneAtATime = new Semaphore(1);
   return async (request: RequestOf<Call>, { principal, signal }: CallContext): Promise<ReplyOf<Call>> => {
@@ -27,20 +27,10 @@ export function attachScreenshot({ db, forge, installation, mayComment }: Screen
     const content = Buffer.from(request.content, 'base64');
     const file = screenshotName(request.name, content);
     if (file === undefined) throw new CallError('invalid_argument', 'It is no PNG, JPEG, GIF or WebP image.');
-    if (!mayComment)
+    if (!deps.mayComment)
       throw new CallError('failed_precondition', 'It needs a comment, and WHOOSH_GITEA_COMMENTS is false.');
-    const { attempt, work, repositoryId, number } = await taskStore.get(db, request.id);
-    if (work === null || repositoryId === null || number === null)
-      throw new CallError('failed_precondition', 'No agent works on this task.');
-    const { giteaId } = await repositoryStore.get(db, repositoryId);
-    const { issues } = forge.within(signal).repository(giteaId);
-    const mark = marker(installation, attempt, 'screenshots');
     return await oneAtATime.run(async () => {
-      // Everybody can write the marker, so the author must match too.
-      const own = await forge.getOwnUser();
-      const comment = (await issues.listComments(number)).find(
-        ({ body, author }) => own !== undefined && author?.id === own.id && body.includes(mark),
-      );
+      const { issues, number, mark, comment } = await findComment(deps, request.id, signal);
       const attached = comment?.attachments ?? [];
       const known = attached.find(({ name }) => name.endsWith(file.suffix));
       if (known !== undefined) return { id: known.id };
@@ -48,8 +38,30 @@ export function attachScreenshot({ db, forge, installation, mayComment }: Screen
         throw new CallError('failed_precondition', `This work has ${attached.length} screenshots already.`);
       const id =
         comment?.id ??
-        (await issues.createComment(number, `The agent has saved these screenshots.\n\n${mark}`));
+        (await issues.createComment(number, `This comment stores the pictures of this work.\n\n${mark}`));
       return { id: await issues.attachToComment(id, { name: file.name, content }) };
     });
   };
+}
+
+export function listScreenshots(deps: Shared): HandlerOf<typeof proof.listScreenshots> {
+  return async (request, { signal }) => {
+    const { comment } = await findComment(deps, request.id, signal);
+    return { items: (comment?.attachments ?? []).map(({ id, name, bytes }) => ({ id, name, bytes })) };
+  };
+}
+
+async function findComment({ db, forge, installation }: Shared, taskId: string, signal: AbortSignal) {
+  const { attempt, work, repositoryId, number } = await taskStore.get(db, taskId);
+  if (work === null || repositoryId === null || number === null)
+    throw new CallError('failed_precondition', 'No agent works on this task.');
+  const { giteaId } = await repositoryStore.get(db, repositoryId);
+  const { issues } = forge.within(signal).repository(giteaId);
+  const mark = marker(installation, attempt, 'screenshots');
+  // Everybody can write the marker, so the author must match too.
+  const own = await forge.getOwnUser();
+  const comment = (await issues.listComments(number)).find(
+    ({ body, author }) => own !== undefined && author?.id === own.id && body.includes(mark),
+  );
+  return { issues, number, mark, comment };
 }

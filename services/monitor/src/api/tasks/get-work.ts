@@ -31,6 +31,7 @@ const TAKES = {
   takes_times: true,
   takes_allow: true,
   takes_wrong_tests: true,
+  takes_preview: true,
 } as const;
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
@@ -137,6 +138,8 @@ function roundRecord(result: workStore.StoredResult): contract.RoundRecord {
     ...(proof && { proof }),
     ...(result.search?.found && { untested: result.search.found }),
     ...(acceptance && { acceptance: [...acceptance] }),
+    ...(result.preview && { preview: result.preview }),
+    ...(result.screenshots?.[0] && { screenshots: [...result.screenshots] }),
     findings: [...findings],
     ...(answers.length > 0 && {
       answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),

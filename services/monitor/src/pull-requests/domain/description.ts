@@ -1,5 +1,5 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
-import { type proof, type taskPlans, type untested, type work } from '@whoosh/contracts';
+import { type previews, type proof, type taskPlans, type untested, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
@@ -19,6 +19,7 @@ import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { criteriaDetails } from './criteria-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
+import { previewText } from './preview-text.ts';
 import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
@@ -39,6 +40,7 @@ export interface DescribedResult extends ResultText {
   readonly search?: untested.Search | undefined;
   readonly setup?: work.VerifiedSetup | undefined;
   readonly planDifferences?: taskPlans.PlanDifferences | undefined;
+  readonly preview?: previews.Preview | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
 }
 
@@ -72,6 +74,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
     setupText(newest),
     ...story(done),
     laterHeadNote(evidence),
+    preview(done, evidence),
     screenshots(done, evidence),
     ...details(evidence),
     recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
@@ -85,6 +88,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
 export function tableComment(parts: DescriptionParts): string {
   return paragraphs(
     ...summary(parts),
+    preview(parts.results.filter(isDone), parts.evidence),
     screenshots(parts.results.filter(isDone), parts.evidence),
     ...details(parts.evidence),
     'A person has edited the text of this pull request, so WHOOSH keeps this table current instead of the one there.',
@@ -167,6 +171,12 @@ function laterHeadNote({ head, change, submitted }: Evidence): string {
   return change === submitted
     ? `Commit ${present} only merges the base branch into the agent's commit ${described}.`
     : `**This text describes commit ${described}.** It does not cover what was pushed since then.`;
+}
+
+function preview(done: readonly DescribedResult[], { change }: Evidence): string {
+  const newest = done.findLast((result) => result.preview)?.preview;
+  if (newest === undefined || newest.commit === change) return previewText(newest);
+  return foldedSection(`Pictures of the earlier commit ${shortCommit(newest.commit)}`, previewText(newest));
 }
 
 function screenshots(done: readonly DescribedResult[], { change }: Evidence): string {

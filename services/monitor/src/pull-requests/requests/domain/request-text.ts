@@ -15,6 +15,7 @@ import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
 import { isFinal, type Task, type TeamHappened } from '../../../tasks/domain/task.ts';
 import { type Work } from '../../../tasks/domain/work.ts';
 import { type DescribedResult } from '../../domain/description.ts';
+import { previewText } from '../../domain/preview-text.ts';
 import { screenshotList } from '../../domain/screenshots.ts';
 import { answerList } from '../../domain/pull-request-text.ts';
 import { checksVerdict, proofVerdict, weakenedVerdict } from '../../domain/verdicts.ts';
@@ -127,6 +128,7 @@ function evidence(result: RequestResult): string[] {
   return [
     notCheckedLead(result.checks),
     table.join('\n'),
+    previewText(result.preview),
     screenshotList(result.screenshots ?? []),
     checkDetails(result.checks),
   ];

@@ -1,0 +1,157 @@
+/** Starts the application of one commit in a fresh checkout, and takes pictures of its pages. */
+import { mkdir, realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { previews, proof } from '@whoosh/contracts';
+import { deleteFolder, findBrowser } from '@whoosh/lifecycle';
+import { describeStep } from '../checks/domain/preparation.ts';
+import { BROWSER_FLAGS, browserProgram } from '../environment/browser.ts';
+import { shellWord } from '../environment/programs.ts';
+import { runCommand } from '../environment/run-command.ts';
+import { lockPort, reservePort } from '../environment/services/ports.ts';
+import { endsPreparation } from '../environment/shown-command.ts';
+import { type Environment, type EnvironmentOptions, type RunningCommand } from '../environment/types.ts';
+import { type CameraRequest, type CommitPictures, Shot, type TakenShot } from './domain/shots.ts';
+
+const CAMERA = fileURLToPath(new URL('./inside/camera.ts', import.meta.url));
+const COMMIT_TIMEOUT_MS = 10 * 60_000;
+const START_TIMEOUT_MS = 2 * 60_000;
+const POLL_MS = 100;
+const NO_BROWSER =
+  'The machine or the image of the agent has no Chromium. `whoosh doctor` says how to get it.';
+
+export interface PictureOptions extends Pick<
+  EnvironmentOptions,
+  'isolation' | 'source' | 'folder' | 'run' | 'signal' | 'timeoutMs'
+> {
+  readonly environment: Environment;
+}
+
+export interface PictureRequest {
+  readonly commit: string;
+  readonly start: string;
+  readonly port?: number | undefined;
+  readonly pages: readonly string[];
+  readonly label: string;
+}
+
+export async function takePictures(
+  options: PictureOptions,
+  request: PictureRequest,
+): Promise<CommitPictures> {
+  const browser = findBrowser();
+  if (browser === undefined) return failed(NO_BROWSER);
+  const limit = AbortSignal.timeout(COMMIT_TIMEOUT_MS);
+  try {
+    return await inFreshCheckout(
+      { ...options, signal: AbortSignal.any([options.signal, limit]) },
+      request,
+      browser,
+    );
+  } catch (cause) {
+    if (!limit.aborted) throw cause;
+    return failed(`It was stopped after ${COMMIT_TIMEOUT_MS / 60_000} minutes.`);
+  }
+}
+
+async function inFreshCheckout(
+  options: PictureOptions,
+  request: PictureRequest,
+  browser: string,
+): Promise<CommitPictures> {
+  const { environment, isolation, source, folder, signal } = options;
+  await using resources = new AsyncDisposableStack();
+  const port = request.port ?? resources.use(await reservePort()).port;
+  if (request.port !== undefined && !isolation.ownNetwork)
+    while (resources.use(await lockPort(port)) === undefined) await wait(POLL_MS, undefined, { signal });
+  await deleteFolder(folder);
+  await mkdir(folder, { recursive: true });
+  resources.defer(() => deleteFolder(folder));
+  const root = await realpath(folder);
+  const [checkout, home] = [join(root, 'checkout'), join(root, 'home')];
+  resources.use(await isolation.openSandbox({ writable: [root], usesFixedPath: true }));
+  await source.checkOut(checkout, request.commit);
+  const isOpen = () => isolation.sandboxOf(checkout).accepts(port);
+  // Otherwise the pictures would show that program.
+  if (await isOpen())
+    return failed(`Another program uses port ${port}. Without \`preview.port\`, WHOOSH chooses a free one.`);
+
+  const builds = { checkedCommit: undefined };
+  const workspace = resources.use(
+    await environment.open({ checkout, home, signal, builds, label: request.label }),
+  );
+  const blocking = workspace.steps.find(endsPreparation);
+  if (blocking) return failed(describeStep(blocking), blocking.output);
+  const application = resources.use(workspace.start(request.start, { PORT: String(port) }));
+  const problem = await untilListening(application, isOpen, Math.min(options.timeoutMs, START_TIMEOUT_MS));
+  if (problem === undefined)
+    return await runCamera(options, join(home, 'tmp/camera'), { browser, port, pages: request.pages });
+  const steps = workspace.steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
+  const where = request.port === undefined ? 'the port in `PORT`' : `port ${port}`;
+  return failed(
+    [`\`preview.start\` ${problem} without listening on ${where}.`, ...steps.map(describeStep)].join(' '),
+    (await application.readOutput()).output,
+  );
+}
+
+/** Returns what the command has done instead. */
+async function untilListening(
+  command: RunningCommand,
+  isOpen: () => Promise<boolean>,
+  limitMs: number,
+): Promise<string | undefined> {
+  const endMs = performance.now() + limitMs;
+  while (!(await isOpen())) {
+    const exitCode = await command.wait(0);
+    // A command can end and leave its server running.
+    if (exitCode !== null && (exitCode !== 0 || (await command.countProcesses()) === 0))
+      return `has ended with exit code ${exitCode}`;
+    if (performance.now() > endMs) return `has run for ${Math.round(limitMs / 1_000)} s`;
+    await wait(POLL_MS);
+  }
+  return undefined;
+}
+
+/** The camera gets no variable of the repository. */
+async function runCamera(
+  { isolation, run, signal }: PictureOptions,
+  folder: string,
+  {
+    browser,
+    port,
+    pages,
+  }: { readonly browser: string; readonly port: number; readonly pages: readonly string[] },
+): Promise<CommitPictures> {
+  const { files, temporary } = isolation;
+  const request: CameraRequest = {
+    program: browserProgram(browser),
+    flags: BROWSER_FLAGS,
+    port,
+    bytesMax: proof.SCREENSHOT_BYTES_MAX,
+    shots: pages.flatMap((path) => previews.DEVICES.map((device) => ({ path, device }))),
+  };
+  await files.makeFolder(folder);
+  const environment = { PATH: process.env['PATH'] ?? '', HOME: folder, TMPDIR: temporary.find(folder) };
+  const { exitCode, output } = await runCommand(
+    [process.execPath, CAMERA].map(shellWord).join(' '),
+    { folder, isolation, environment, run, signal, input: JSON.stringify(request) },
+    COMMIT_TIMEOUT_MS,
+  );
+  if (exitCode !== 0) return failed('Chromium has failed.', output);
+  const written = JSON.parse(String(await files.read(join(folder, 'shots.json')))) as unknown[];
+  const shots: TakenShot[] = [];
+  for (const [index, wanted] of request.shots.entries()) {
+    const shot = Shot.parse(written[index]);
+    const content =
+      shot.failure === undefined
+        ? await files.readOwn(join(folder, String(index)), request.bytesMax)
+        : undefined;
+    shots.push({ ...wanted, ...shot, content });
+  }
+  return { shots };
+}
+
+function failed(text: string, output = ''): CommitPictures {
+  return { shots: [], problem: { text, ...(output.trim() !== '' && { output }) } };
+}

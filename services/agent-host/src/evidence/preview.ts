@@ -1,0 +1,108 @@
+/** The pictures that the host takes itself. A failure is a part of the result, and never ends the round. */
+import { join } from 'node:path';
+import { type previews } from '@whoosh/contracts';
+import { RestError } from '@whoosh/deployed-agent';
+import { planOfChange, takePictures } from '@whoosh/verifier';
+import { hasNoCode } from '@whoosh/verifier/domain';
+import { choosePages, describePreview, type Side, type StoredShot } from '../results/describe-preview.ts';
+import { type ExecutorResult } from '../results/fit-submission.ts';
+import { openEnvironment } from '../round/open-environment.ts';
+import { type Prepared } from '../round/prepare.ts';
+import { endOfWork, type Round } from '../round/round.ts';
+
+type Needs = Pick<Prepared, 'read' | 'rules' | 'environment' | 'workspace'>;
+
+interface Wanted {
+  readonly head: string;
+  readonly base?: string;
+  readonly pages?: readonly string[] | undefined;
+  /** The rules are those of `head`, so only their environment may run it. */
+  readonly hasOwnRules?: boolean;
+}
+
+/** The pages of earlier rounds still belong to the change, so their pictures are renewed. */
+export function pagesOfChange({ task }: Round, { read }: Needs, named: readonly string[] = []): string[] {
+  const earlier = task.rounds.findLast(({ preview }) => preview)?.preview?.pages ?? [];
+  return read.file.preview ? [...named, ...earlier.map(({ path }) => path)] : [];
+}
+
+/** Returns undefined unless the change is finished, pushed and visible. */
+export async function previewChange(
+  round: Round,
+  prepared: Prepared,
+  { outcome, head }: ExecutorResult,
+  named: Wanted['pages'],
+): Promise<previews.Preview | undefined> {
+  const pages = pagesOfChange(round, prepared, named);
+  if (outcome !== 'done' || head === null || pages.length === 0) return undefined;
+  return await takePreview(round, prepared, { head, base: await prepared.branch.origin(head), pages });
+}
+
+/** Returns undefined when `.whoosh.yaml` has no `preview`. Call it after the agent's last turn. */
+export async function takePreview(
+  round: Round,
+  prepared: Needs,
+  wanted: Wanted,
+): Promise<previews.Preview | undefined> {
+  const { git, isolation, run, signal, log } = round;
+  const { read, rules } = prepared;
+  const { preview } = read.file;
+  if (preview === undefined || !round.task.takes_preview) return undefined;
+  const named = wanted.pages?.length ? wanted.pages : (preview.pages ?? ['/']);
+  const pages = choosePages(named);
+  if (pages.length === 0) return describePreview(named, { commit: wanted.head, shots: [] });
+  round.report({ state: 'executing', notes: 'takes pictures' });
+
+  const take = async (commit: string, side: previews.Picture['side']): Promise<Side> => {
+    try {
+      if (!isolation.ownNetwork)
+        await Promise.all([round.endPrograms(), prepared.workspace.stopBackground()]);
+      if (side === 'before' && hasNoCode(await git.repository.paths(commit)))
+        return { commit, shots: [], problem: { text: 'It has no application yet.' } };
+      // A change can bring the first manifest, and so the first install.
+      const plan =
+        side === 'before' || wanted.hasOwnRules
+          ? read.plan
+          : await planOfChange(git.repository, commit, read, true);
+      await using own = plan === read.plan ? undefined : await openEnvironment(round, plan, rules, undefined);
+      const options = {
+        isolation,
+        run,
+        environment: own ?? prepared.environment,
+        source: git.source,
+        folder: join(round.folder.path, 'preview'),
+        timeoutMs: rules.limits.turnMinutes * 60_000,
+        signal: endOfWork(round),
+      };
+      const label = side === 'before' ? 'for the pictures of the base' : 'for the pictures';
+      const taken = await takePictures(options, { ...preview, commit, pages, label });
+      return {
+        ...taken,
+        commit,
+        shots: await Array.fromAsync(taken.shots, (shot) => upload(round, shot, side)),
+      };
+    } catch (cause) {
+      if (signal.aborted) throw cause;
+      log.warn({ err: cause, commit }, 'preview failed');
+      return { commit, shots: [], problem: { text: cause instanceof Error ? cause.message : String(cause) } };
+    }
+  };
+  return await round.timer.measure('checks', async () => {
+    const head = await take(wanted.head, 'after');
+    const base = wanted.base === undefined || head.problem ? undefined : await take(wanted.base, 'before');
+    return describePreview(named, head, base);
+  });
+}
+
+async function upload(round: Round, shot: StoredShot, side: previews.Picture['side']): Promise<StoredShot> {
+  const { content, path, device, status } = shot;
+  // A new page has nothing to be compared with.
+  if (content === undefined || (side === 'before' && status === 404)) return shot;
+  const name = `${side}-${device}${path.replaceAll(/\W+/g, '-').slice(0, 40)}`;
+  try {
+    return { ...shot, id: await round.uploadScreenshot(name, content) };
+  } catch (cause) {
+    if (round.signal.aborted || !(cause instanceof RestError)) throw cause;
+    return { ...shot, failure: `A picture was not stored. ${cause.message}` };
+  }
+}
