@@ -23,7 +23,7 @@ preview: {start: node server.js}
   'server.js': `require('node:http').createServer(async (_, response) => {
   response.end(require('node:fs').readFileSync('built.html') + (await (await fetch(process.env.STOCK)).text()));
 }).listen(process.env.PORT, '127.0.0.1');\n`,
-  'review.sh': `seen=$(for file in $(grep -o '/[^ ]*/picture-[0-9]*.png' "$1"); do sha256sum < "$file" | cut -c1-64; done | xargs)
+  'review.sh': `seen=$(grep -o '/.*/picture-[0-9]*.png' "$1" | while read -r file; do sha256sum < "$file" | cut -c1-64; done | xargs)
 grep -q 'a new error in the console.*paint' "$1" && printf ', "summary": "Seen: %s"' "$seen" > ~/fields\n`,
 };
 

@@ -32,5 +32,5 @@ test('a failure shows its reason and its output', () => {
 test('the errors of a folded page stay visible, and all texts of the application stay text', () => {
   const text = textOf({ pages: [PAGE, PAGE, { ...PAGE, path: '/a|b', errors: ['``` <img>'] }] });
   expect(text).toContain('| Desk: `/a\\|b` |');
-  expect(text.split('</details>')[1]).toContain('````text\n``` <img>\n````');
+  expect(text.split('<details>')[0]).toContain('````text\n``` <img>\n````');
 });

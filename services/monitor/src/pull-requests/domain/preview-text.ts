@@ -21,10 +21,10 @@ export function previewText(preview: previews.Preview | undefined): string {
   const rest = all.slice(PAGES_SHOWN_MAX);
   const compared = base === undefined || ofBase ? '' : `the base ${shortCommit(base)} and `;
   return [
+    ...pages.flatMap(findings),
     all.length > 0 && `Pictures by WHOOSH, of ${compared}commit ${shortCommit(commit)}:`,
     ...all.slice(0, PAGES_SHOWN_MAX),
     rest.length > 0 && foldedSection(`${rest.length} more`, rest.join('\n\n')),
-    ...pages.flatMap(findings),
     ofBase && `The base has no pictures. ${describeProblem(ofBase)}`,
     pages.some(({ after }) => after.is_cut) && 'The pictures of a long page end after two screens.',
     blocked && `The browser opens only the application, so it has loaded nothing from ${list(blocked)}.`,
@@ -55,7 +55,7 @@ function figure({ path, before, after }: previews.Page): string {
   return alone + (isSame ? `\n\nThe pictures of ${name} are **the same before and after**.` : note);
 }
 
-/** These are never folded. */
+/** These stand above the pictures, which fill several screens. */
 function findings({ path, before, after, errors }: previews.Page): string[] {
   const name = code(path);
   return [
