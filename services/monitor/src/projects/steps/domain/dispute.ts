@@ -51,6 +51,10 @@ function claimOf({ work: attempt }: JudgedStep): { readonly ids: string; readonl
 /** @param comments what people have written on the step */
 export function disputeReviewItem(step: JudgedStep, comments: readonly work.Feedback[]): string {
   const { ids, reason } = claimOf(step);
+  const rule =
+    comments.length > 0
+      ? 'If a maintainer has decided about the test, follow that. Otherwise check the claim against the brief and the criterion.'
+      : 'The claim can be false, so check it against the brief and the criterion.';
   return [
     `The agent of the step "${step.id}" says that the acceptance test of ${ids} is wrong: ${reason}`,
     ...comments
@@ -59,10 +63,8 @@ export function disputeReviewItem(step: JudgedStep, comments: readonly work.Feed
         ({ author, body }) =>
           `The maintainer ${author} has written: ${beginningOf(body, TEXT_CHARACTERS_MAX)}`,
       ),
-    comments.length > 0
-      ? 'If a maintainer has decided about the test, follow that. Otherwise check the claim against the brief and the criterion.'
-      : 'The claim can be false, so check it against the brief and the criterion.',
-    'If the test is wrong, correct it, and the same mistake in other tests. Keep the step. If the test is right, change nothing, and answer "declined" with your reason.',
+    // The quote for people leaves out a note of this form.
+    `[This is about a disputed test. ${rule} If the test is wrong, correct it, and the same mistake in other tests. Keep the step. If the test is right, change nothing, and answer "declined" with your reason.]`,
   ].join('\n\n');
 }
 
