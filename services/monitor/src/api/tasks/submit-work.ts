@@ -12,6 +12,7 @@ import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
+import { readConsents } from '../../tasks/consent-store.ts';
 import { isAnswer, isQuiet } from '../../tasks/domain/request.ts';
 import {
   refusalOfCount,
