@@ -20,6 +20,10 @@ export interface Script {
   readonly corrected?: { readonly criteria: Script['criteria']; readonly after: string };
   /** The trial reports this gap while the command `unless` fails. */
   readonly gap?: { readonly unless: string; readonly sh: string };
+  /** Further fields of the trial's report. */
+  readonly report?: object;
+  /** Runs for a task without a script of its own. */
+  readonly otherwise?: string;
   /** Shell commands at the beginning of a turn, to hold the project in a stage. */
   readonly before?: { readonly council?: string; readonly trial?: string };
 }

@@ -36,7 +36,9 @@ function takeTurn(): [kind: string, answer: object] {
   }
   if (prompt.startsWith('You try a finished product')) return ['trial', tryProduct()];
   if (prompt.startsWith('You are a reviewer')) return ['reviewer', { outcome: 'approved', summary: 'Read.' }];
-  const outcome = succeeds(/```sh\n([^]*?)```/.exec(order)?.[1] ?? 'false') ? 'done' : 'question';
+  const outcome = succeeds(/```sh\n([^]*?)```/.exec(order)?.[1] ?? script.otherwise ?? 'false')
+    ? 'done'
+    : 'question';
   if (existsSync(ANSWER)) return ['executor', JSON.parse(readFileSync(ANSWER, 'utf8')) as object];
   const points = [...prompt.matchAll(/^Point (\d+) /gm)];
   const answers = points.map(([, number]) => ({ feedback: Number(number), answer: 'fixed', text: 'Done.' }));
@@ -109,6 +111,7 @@ function tryProduct(): object {
       verdict: succeeds(command) ? 'met' : 'not_met',
       evidence: `Ran ${command}`,
     })),
+    ...script.report,
     gaps: gap && !succeeds(gap.unless) ? [{ title: 'Close the gap', description: fenced(gap.sh) }] : [],
   };
 }

@@ -12,6 +12,14 @@ export const STEP_DESCRIPTION_CHARACTERS_MAX = 32_000;
 export const EVIDENCE_CHARACTERS_MAX = 2_000;
 /** The gaps of one trial. */
 export const GAPS_MAX = 10;
+/** The remarks of one trial, and those of reviewers and earlier trials that it gets. */
+export const TRIAL_REMARKS_MAX = 10;
+export const REMARKS_MAX = 100;
+export const REMARK_CHARACTERS_MAX = 600;
+/** The commands that start a product, and those of its transcript. */
+export const COMMANDS_MAX = 6;
+export const COMMAND_CHARACTERS_MAX = 400;
+export const COMMAND_OUTPUT_CHARACTERS_MAX = 1_000;
 
 export const CriterionId = z.string().regex(/^[A-Za-z][A-Za-z0-9_.-]{0,19}$/);
 
@@ -66,6 +74,18 @@ export const Gap = z.object({
 });
 export type Gap = z.infer<typeof Gap>;
 
+export const ChangedCriteria = z
+  .array(CriterionId)
+  .max(CRITERIA_MAX)
+  .describe("With `no_change`: a request on a project's result contradicts these, so the council gets it");
+
+export const RecordedCommand = z.object({
+  command: text(COMMAND_CHARACTERS_MAX),
+  output: text(COMMAND_OUTPUT_CHARACTERS_MAX),
+  exit_code: z.int().nullable().describe('Null when it was stopped at its time limit'),
+});
+export type RecordedCommand = z.infer<typeof RecordedCommand>;
+
 /** What an agent has found when it used the product as the brief describes. */
 export const TrialReport = z.object({
   commit: z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/),
@@ -79,5 +99,21 @@ export const TrialReport = z.object({
     )
     .max(CRITERIA_MAX),
   gaps: z.array(Gap).max(GAPS_MAX),
+  start: z
+    .array(text(COMMAND_CHARACTERS_MAX))
+    .max(COMMANDS_MAX)
+    .optional()
+    .describe('The commands that install and start the product'),
+  transcript: z
+    .array(RecordedCommand)
+    .max(COMMANDS_MAX)
+    .optional()
+    .describe('The agent has chosen the commands, and the host has run them in a fresh checkout'),
+  remarks: z.array(text(REMARK_CHARACTERS_MAX)).max(TRIAL_REMARKS_MAX).optional(),
+  settled: z
+    .array(text(64))
+    .max(REMARKS_MAX)
+    .optional()
+    .describe('The ids of earlier remarks that no longer apply'),
 });
 export type TrialReport = z.infer<typeof TrialReport>;

@@ -1,9 +1,20 @@
 /** The life of a Design Brief, from its council to the verified product. Its id is that of its task. */
 import * as z from 'zod';
-import { CriterionId } from './acceptance.ts';
+import { CriterionId, RecordedCommand } from './acceptance.ts';
 import { ById, Id, ListRequest, pageOf, RepositoryFilter, Revision, Timestamp } from './common.ts';
 import { call, entityEvents } from './define.ts';
-import { AdoptedComment, BriefStage, BriefSummary, Criterion, StepKind, StepStatus } from './project.ts';
+import { Preview } from './previews.ts';
+import { Screenshot } from './proof.ts';
+import {
+  AdoptedComment,
+  BriefStage,
+  BriefSummary,
+  CorrectionCause,
+  Criterion,
+  Remark,
+  StepKind,
+  StepStatus,
+} from './project.ts';
 import { PullRequestView, TaskOrder } from './tasks.ts';
 import { text } from './text.ts';
 
@@ -17,6 +28,7 @@ export const StepView = z.object({
   step: z.int().min(1),
   id: z.string().describe('As in the plan'),
   kind: StepKind,
+  corrects: CorrectionCause.optional(),
   title: z.string(),
   depends_on: z.array(z.int()).describe('The numbers of steps'),
   criteria: z.array(CriterionId),
@@ -69,6 +81,35 @@ export const ProposedPlan = z.object({
 });
 export type ProposedPlan = z.infer<typeof ProposedPlan>;
 
+/** What a person needs to judge the result, beside its criteria. */
+export const Product = z.object({
+  commit: z.string(),
+  branch: z.string(),
+  summary: z.string().nullable(),
+  trial: z
+    .object({
+      issue: z.int(),
+      commit: z.string(),
+      start: z.array(z.string()),
+      transcript: z.array(RecordedCommand),
+      preview: Preview.optional(),
+      screenshots: z.array(Screenshot).describe("The agent's own"),
+    })
+    .nullable()
+    .describe('The newest one with a report'),
+  table: z.array(
+    z.object({
+      name: z.string(),
+      state: z.enum(['success', 'pending', 'failure']),
+      lines: z.array(z.string()).describe('Markdown'),
+    }),
+  ),
+  remarks: z.array(
+    Remark.extend({ is_settled: z.boolean().describe('The trial has found that it no longer applies') }),
+  ),
+});
+export type Product = z.infer<typeof Product>;
+
 export const BriefView = z.object({
   id: Id,
   attempt: z.int().min(1),
@@ -86,6 +127,7 @@ export const BriefView = z.object({
   proposed: ProposedPlan.optional().describe('While a plan or an amendment waits for its merge'),
   project_branch: z.string().nullable().describe('Null: a person merges each step'),
   result: PullRequestView.nullable().describe('The pull request of the project branch'),
+  product: Product.optional().describe('After the trial'),
   milestone_url: z.string().nullable(),
   steps: z.array(StepView),
   criteria: z.array(CriterionView),
@@ -124,6 +166,13 @@ export const getBrief = call('monitor', 'brief.get', {
   reply: BriefView,
   errors: ['not_found'],
   description: 'The stage, the steps and the criteria of a Design Brief. Its id is that of its task',
+});
+
+export const getPicture = call('monitor', 'brief.get_picture', {
+  request: z.strictObject({ id: Id, picture_id: Screenshot.shape.id }),
+  reply: z.object({ content: z.string().describe('The image, in Base64') }),
+  errors: ['not_found', 'permission_denied'],
+  description: 'A picture that `product.trial` of a Design Brief names',
 });
 
 /** Something that the council must consider and answer. */

@@ -49,11 +49,31 @@ export const StepStatus = z
   );
 export type StepStatus = z.infer<typeof StepStatus>;
 
+export const CorrectionCause = z
+  .enum(['request', 'conflict', 'checks'])
+  .describe('With `gap`: the step answers this feedback on the pull request of the project branch');
+export type CorrectionCause = z.infer<typeof CorrectionCause>;
+
+/** What a reviewer or a trial has noticed, and nobody had to change. */
+export const Remark = z.object({
+  id: z.string(),
+  from: z.enum(['review', 'trial']),
+  number: z.int().describe('The pull request or issue where it was made'),
+  path: z.string().nullable(),
+  text: z.string(),
+});
+export type Remark = z.infer<typeof Remark>;
+
 export const StepLink = z.object({
   brief_id: Id.describe('The task of the brief'),
   brief_attempt: z.int().min(1),
   step: z.int().min(1),
   kind: StepKind,
+  corrects: CorrectionCause.optional(),
+  merges: z
+    .string()
+    .optional()
+    .describe('For a conflict: the step brings this branch into the project branch'),
 });
 export type StepLink = z.infer<typeof StepLink>;
 
@@ -107,6 +127,7 @@ export const ProjectWork = z.object({
         status: StepStatus,
         criteria: z.array(CriterionId),
         kind: StepKind.optional(),
+        corrects: CorrectionCause.optional(),
         description: z
           .string()
           .optional()
@@ -115,6 +136,8 @@ export const ProjectWork = z.object({
       }),
     )
     .describe('The other steps'),
+  remarks: z.array(Remark).optional().describe('For a trial, and for a request on the result'),
+  failures: z.string().optional().describe('For failed checks of the result: their report'),
   acceptance: AcceptanceOrder.optional().describe('Missing when the plan has no tests'),
 });
 export type ProjectWork = z.infer<typeof ProjectWork>;

@@ -17,7 +17,7 @@ import { UpkeepRequest } from './upkeep.ts';
 import { ASKS_FOR, GOALS, workRules } from './work-kinds.ts';
 import { Reproduction } from './reproduction.ts';
 import { DRAFT_CAUSES, TASK_STATUSES, TaskState } from './task-states.ts';
-import { WrongTests } from './acceptance.ts';
+import { WrongTests, ChangedCriteria } from './acceptance.ts';
 
 export * from './task-states.ts';
 
@@ -155,6 +155,7 @@ export const RoundResult = z.object({
     .optional()
     .describe('With `is_answer`: the answer is a plan, which waits for a person'),
   reproduction: Reproduction.shape.verdict.optional(),
+  changes_criteria: ChangedCriteria.optional(),
   head: z.string().optional().describe('The pushed or reviewed commit'),
   declines_finding: z
     .boolean()

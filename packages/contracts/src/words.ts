@@ -58,3 +58,20 @@ export function timeParts(times: TaskTimes): { readonly name: string; readonly m
 export function authorName(by: string): string {
   return by.replace(/^user:/, '');
 }
+
+/** Commands with their output, as a terminal shows them. */
+export function transcriptText(
+  commands: readonly {
+    readonly command: string;
+    readonly output: string;
+    readonly exit_code: number | null;
+  }[],
+): string {
+  return commands
+    .flatMap(({ command, output, exit_code: code }) => [
+      `$ ${command.replaceAll('\n', '\n> ')}`,
+      ...(output === '' ? [] : [output]),
+      ...(code === 0 ? [] : [code === null ? '[stopped at the time limit]' : `[exit code ${code}]`]),
+    ])
+    .join('\n');
+}

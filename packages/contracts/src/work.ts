@@ -1,6 +1,6 @@
 /** The work of agents on a task: what they read before they begin, and the results and reviews that they submit. */
 import * as z from 'zod';
-import { CriterionResults, TrialReport, WrongTests } from './acceptance.ts';
+import { ChangedCriteria, CriterionResults, TrialReport, WrongTests } from './acceptance.ts';
 import { CHECK_CAUSES, CHECK_STATUSES, type CheckCause } from './check-verdicts.ts';
 import { ClaimBasis } from './claimed-work.ts';
 import { Id, Timestamp } from './common.ts';
@@ -383,6 +383,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .describe('In a later round: the whole change as it is now, for the text of the pull request'),
     is_answer: z.boolean().optional().describe('With `no_change`: the summary answers a question'),
     allow: ConsentFiles.optional().describe('With `question`: it asks for consent to change these files'),
+    changes_criteria: ChangedCriteria.optional(),
     suggestion: Suggestion.optional(),
     plan: TaskPlan.optional().describe('With `is_answer`, when the request asks for a plan'),
     plan_differences: PlanDifferences.optional().describe('For work with a `plan`: about `head`'),

@@ -311,13 +311,15 @@ export interface Merging {
   findBaseChange(number: number): Promise<Instant | undefined>;
   /** Whether the forge has a key for the commits that it makes. */
   canSign(): Promise<boolean>;
+  /** Whether `merge` can use the style `merge`, also when it is not the default. */
+  allowsMergeCommits(): Promise<boolean>;
   /** Merges the base into the branch of a pull request, or rebases it. A branch that is up to date gives `busy`. */
   updateBranch(number: number, way?: 'merge' | 'rebase'): Promise<MergeOutcome>;
   /**
-   * Merges in the `mergeStyle` of the repository, if the pull request still has this head. Only a branch protection looks at CI and reviews. A
+   * Merges in `style`, or else in the `mergeStyle` of the repository, if the pull request still has this head. Only a branch protection looks at CI and reviews. A
    * style that rebases gives `conflict` for a conflict that a merge commit of the branch has resolved.
    */
-  merge(number: number, head: string): Promise<MergeOutcome>;
+  merge(number: number, head: string, style?: 'merge'): Promise<MergeOutcome>;
 }
 
 /** Each method rejects with `forbidden` when the token's user does not administer the repository. That is normal for a bot. */

@@ -1,6 +1,7 @@
 import { type project } from '@whoosh/contracts';
 import { expect, onTestFinished, test } from 'vitest';
 import { playRound } from './play-round.ts';
+import { bubblewrap, openMachine } from './sandbox/user-machine.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const PROJECT: project.ProjectWork = {
@@ -78,4 +79,44 @@ test('a trial starts after a failed setup, and fails without a report', async ()
     expect.stringContaining('has failed in the current folder with exit code 3'),
     expect.stringMatching(/^Your last message has no report of the trial\./),
   ]);
+});
+
+test.runIf(bubblewrap)(
+  "the host records the transcript in a sandbox without the agent's changes",
+  async () => {
+    const gateway = await openTrial('touch ready');
+    const demo = ['cat README.md; ls ready > list', 'cat list; exit 3', 'x'.repeat(500)];
+    const transcript = [{ command: 'true', output: 'Invented.', exit_code: 0 }];
+
+    const { trial, notices } = await (
+      await openMachine()
+    ).play(gateway, [
+      { run: 'echo changed > README.md', says: { ...REPORT, demo, transcript, start: 'sh notes' } },
+    ]);
+
+    expect(trial).toMatchObject({
+      start: ['sh notes'],
+      transcript: [
+        { command: demo[0], output: '# Notes', exit_code: 0 },
+        { command: demo[1], output: 'ready', exit_code: 3 },
+      ],
+    });
+    expect(notices).toContainEqual(expect.stringContaining('Commands are left out'));
+  },
+);
+
+test('the agent for a request on the result names the criteria that it would change', async () => {
+  const gateway = await openTrial('touch ready');
+  gateway.task = {
+    ...gateway.task,
+    request: undefined,
+    project: { ...PROJECT, kind: 'gap', corrects: 'request' },
+  };
+
+  const result = await playRound(gateway, [
+    { says: { outcome: 'no_change', summary: 'C1 wants it.', changes_criteria: ['c1', 'C9'] } },
+  ]);
+
+  expect(result).toMatchObject({ outcome: 'no_change', head: null, changes_criteria: ['C1'] });
+  expect(result.prompts[0]).toContain('"changes_criteria"');
 });

@@ -1,7 +1,7 @@
 /** Joins the floors of the monitor. The `index.ts` of each one says what it offers and what it needs. */
 import { type HealthReport } from '@whoosh/bus';
 import { FORGE, type Forge } from '@whoosh/forge';
-import { giteaWebhooks } from '@whoosh/forge/gitea';
+import { giteaContent, giteaWebhooks } from '@whoosh/forge/gitea';
 import { supervise } from '@whoosh/lifecycle';
 import { Inbox } from '@whoosh/outbox';
 import { wireApi, wireInsights } from './api/index.ts';
@@ -88,6 +88,7 @@ export async function wireFloors(
   const started = Promise.withResolvers<Intake>();
   const projects: Projects = wireProjects({
     ...shared,
+    ciLimits: settings.ciLimits,
     createsIssues: settings.createsIssues,
     questionWaitMs: settings.questionWaitMs,
     recordIssue: async (id, number) => (await started.promise).recordIssue(id, number),
@@ -116,6 +117,15 @@ export async function wireFloors(
   });
   const { problems, isRequested } = intake;
   const { councilChanged } = projects;
-  await wireApi({ ...shared, settings, inbox, publicUrl, isRequested, reconcileNow, councilChanged });
+  await wireApi({
+    content: giteaContent,
+    ...shared,
+    settings,
+    inbox,
+    publicUrl,
+    isRequested,
+    reconcileNow,
+    councilChanged,
+  });
   return { forge, health: () => monitorHealth({ db, forge, problems, relay, inbox, connection }) };
 }

@@ -1,4 +1,4 @@
-import { briefs } from '@whoosh/contracts';
+import { briefs, work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { openIntakeEnvironment, REPO } from './running-monitor.ts';
 import { RunningProject } from './running-project.ts';
@@ -27,15 +27,27 @@ test('steps are merged into the project branch, and the project is done when a p
   expect(await on.dev.pull(REPO, result!.number)).toMatchObject({
     title: 'Project: Notes',
     base: { ref: 'main' },
-    body: expect.stringMatching(/Only a person can judge `P`[^]*Ran c\.[^]*Cost: \$1\.50/),
+    body: expect.stringMatching(
+      /^\*\*What was built[^]*Cost \| \$1\.50[^]*only a person can judge[^]*<details>[^]*Ran c\./,
+    ),
   });
   expect(await on.dev.askedReviewers(REPO, result!.number)).toEqual(['dev']);
 
   await on.dev.setStatus(REPO, await project.tipOf(BRANCH), 'ci/build', 'failure');
+  await project.makeDue();
+  const repair = await project.untilStarted(`checks:${await project.tipOf(BRANCH)}`);
+  expect((await on.bus.call(work.getWork, { id: repair.id })).project?.failures).toContain('ci/build');
+  await project.submit(repair, { summary: 'The runner had no disk.' });
+  await project.untilComment(result!.number, 'The runner had no disk.');
+  await project.untilComment(result!.number, 'CI fails on the result');
+  await on.admin.allowOnly(REPO, 'squash');
   await project.pushToBase({ 'c.txt': 'other' });
-  await project.untilNeed('CI fails on the result');
-  await project.untilNeed('conflicts with `main`** in `c.txt`');
+  await project.untilNeed('conflicts with `main`** in `c.txt`. An agent resolves it once');
   await on.dev.commit(REPO, { branch: 'main', files: { 'c.txt': 'c' } });
+  await on.admin.allowOnly(REPO, 'merge');
+  await on.dev.setStatus(REPO, await project.tipOf(BRANCH), 'ci/build', 'success');
+  await project.makeDue();
+  await project.untilNeed('Please review and merge');
   await on.dev.merge(REPO, result!.number);
 
   expect(await project.untilBrief((brief) => brief.stage === 'done' && brief)).toMatchObject({
@@ -43,6 +55,58 @@ test('steps are merged into the project branch, and the project is done when a p
     result: { state: 'merged' },
     criteria: [{}, {}, {}, { status: 'passed', evidence: expect.stringContaining('dev has accepted it') }],
   });
+});
+
+test('feedback on the result is answered there, and only a request that changes a criterion reaches the council', async () => {
+  await using on = await openIntakeEnvironment();
+  const project = new RunningProject(on);
+  await using _monitor = await on.startMonitor();
+  await project.openBrief([LABEL]);
+  await project.mergePlan({ steps: { a: [] } });
+  await project.build('a');
+  await project.tryProduct('trial:1');
+  const { number } = (await project.untilNeed('Please review and merge')).result!;
+  const ask = async (body: string) =>
+    project.untilStarted(`request:comment:${(await on.dev.comment(REPO, number, body)).id}`);
+  const points = async () => (await on.sql.query<{ body: string }>('select body from brief_points')).rows;
+
+  await (await on.forge.createUser('visitor')).comment(REPO, number, '@whoosh add a logo');
+  await on.dev.comment(REPO, number, 'I will look at it tomorrow.');
+  await on.dev.comment(REPO, number, '@whoosh allow test/a.snap');
+  await project.untilComment(number, '`visitor` has no write access');
+  await project.untilComment(number, '**Nothing allowed**');
+  const question = await ask('@whoosh where is it stored?');
+  await project.submit(question, { outcome: 'question', summary: 'Do you mean the notes?' });
+  await project.untilComment(number, 'Do you mean the notes?');
+  expect(await on.dev.pull(REPO, number)).toMatchObject({ draft: true });
+  await on.dev.comment(REPO, number, 'Yes');
+  await project.untilBrief(async () =>
+    (await on.bus.call(work.getWork, { id: question.id })).feedback[0]?.body.endsWith('Yes'),
+  );
+  await project.submit(question, { round: 2, feedback: 1, is_answer: true, summary: 'In a.txt.' });
+  expect(await project.untilComment(number, 'In a.txt.')).toContain('**Answer**');
+
+  const unwanted = await ask('@whoosh add colours');
+  await on.dev.editIssue(REPO, unwanted.number!, { state: 'closed' });
+  await project.untilComment(number, '**Dropped**');
+  const { steps } = await project.untilNeed('Please review and merge');
+  expect(steps.map(({ kind, corrects }) => corrects ?? kind)).toEqual([
+    'planned',
+    'trial',
+    'request',
+    'request',
+  ]);
+  expect(await points()).toEqual([]);
+
+  await project.submit(await ask('@whoosh remove a.txt'), { changes_criteria: ['A'] });
+  await project.untilComment(number, '**Passed to the council**');
+  expect(await points()).toEqual([{ body: expect.stringContaining('remove a.txt') }]);
+  expect(JSON.stringify(await on.dev.comments(REPO, number))).not.toContain('Not started');
+
+  await on.dev.editIssue(REPO, number, { state: 'closed' });
+  await project.untilBrief(({ result }) => result?.state === 'closed');
+  await on.dev.comment(REPO, number, '@whoosh add a title');
+  await project.untilComment(number, '**Not started**');
 });
 
 test("a person's title and text of the result stay, and its news go into a comment", async () => {
@@ -60,6 +124,11 @@ test("a person's title and text of the result stay, and its news go into a comme
 
   await project.untilComment(number, 'It has changed, and is not verified again yet.');
   expect(await on.dev.pull(REPO, number)).toMatchObject({ title: 'WIP: Notes 1.0', body: 'As discussed.' });
+  const byHand = await project.tipOf(BRANCH);
+  const { table } = await project.untilBrief(
+    ({ product }) => product?.commit === byHand && product.table[1]?.state === 'success' && product,
+  );
+  expect(table.at(-1)).toMatchObject({ name: 'Review', state: 'pending' });
 });
 
 test("only a maintainer's present label merges, only into the project branch, and not against a request for changes", async () => {

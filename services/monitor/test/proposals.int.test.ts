@@ -1,7 +1,7 @@
-import { environments } from '@whoosh/contracts';
+import { environments, upkeep, usage } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type GiteaPull } from '@whoosh/testkit';
+import { type GiteaPull, until } from '@whoosh/testkit';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
 
 const FILE = 'checks: [make test]\n';
@@ -75,6 +75,26 @@ test('the same file has one pull request, and another file replaces it', async (
 
   // The branch of the closed one is still there.
   expect(await propose(id)).toMatchObject({ is_new: true, replaced: [later.number] });
+});
+
+test('a request for changes on a proposal asks for the setup by an agent, and gets its answer', async () => {
+  const tokens = { input: 0, cache_read: 0, cache_write: 0, output: 0 };
+  environment.bus.serve(usage.usageSummary, async () => ({
+    calls: 0,
+    tokens,
+    cost_usd: 0,
+    items: [],
+    budgets: [],
+  }));
+  environment.bus.serve(upkeep.getConditions, async () => ({
+    is_isolated: true,
+    budget: { spent_usd: 0, limit_usd: 20 },
+  }));
+  const { number } = await propose(await endedRun({}));
+  await environment.dev.review(REPO, number, { event: 'REQUEST_CHANGES', body: 'Use `make check`.' });
+  const answer = await until(async () => (await environment.dev.comments(REPO, number))[0]);
+  expect(answer.body).toContain('**Setup started**');
+  expect((await environment.dev.issue(REPO, number + 1)).body).toContain('Use `make check`.');
 });
 
 test('a run without a file, or with a token in it, opens nothing', async () => {

@@ -53,6 +53,7 @@ function valuesByName(ids: Ids): Readonly<Record<string, readonly string[]>> {
     entityID: Object.values(withHistory),
     assignmentID: unowned,
     operationID: unowned,
+    pictureID: unowned,
     id: ['1'],
     taskNumber: ['1'],
     name: ['NPM_TOKEN'],

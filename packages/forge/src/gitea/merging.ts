@@ -65,7 +65,12 @@ export function giteaMerging(scope: RepositoryScope): Merging {
       }
     },
 
-    async merge(number: number, head: string): Promise<MergeOutcome> {
+    async allowsMergeCommits(): Promise<boolean> {
+      const settings = await api.get(`/repositories/${scope.id}`, z.object({ allow_merge_commits: Flag }));
+      return settings.allow_merge_commits;
+    },
+
+    async merge(number: number, head: string, wanted?: 'merge'): Promise<MergeOutcome> {
       const { mergeStyle: style, default_delete_branch_after_merge: deletes } = await api.get(
         `/repositories/${scope.id}`,
         RepositoryDocument.and(SettingsDocument),
@@ -73,7 +78,7 @@ export function giteaMerging(scope: RepositoryScope): Merging {
       if (style === null) return { state: 'refused', reason: 'The repository allows no merge style' };
       try {
         await post(`pulls/${number}/merge`, {
-          Do: style,
+          Do: wanted ?? style,
           head_commit_id: head,
           delete_branch_after_merge: deletes,
         });

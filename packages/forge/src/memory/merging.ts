@@ -79,6 +79,7 @@ export function memoryMerging(context: Context): Merging {
       return files && sha256Hex(canonicalJson(Object.fromEntries(files)));
     },
     canSign: () => context.open() && false,
+    allowsMergeCommits: () => context.open().facts.mergeStyle === 'merge',
     updateBranch(number, way = 'merge') {
       const { pull } = storedPull(context.open(), number);
       const base = tipOf(context.open(), pull.base);
@@ -92,7 +93,7 @@ export function memoryMerging(context: Context): Merging {
       push(context, pull.head, merged);
       return { state: 'done' };
     },
-    merge(number, commit) {
+    merge(number, commit, style) {
       const stored = storedPull(context.open(), number);
       const { issue, pull } = stored;
       const base = tipOf(context.open(), pull.base);
@@ -105,6 +106,8 @@ export function memoryMerging(context: Context): Merging {
       if (!hasApprovals(context, stored)) return readRefusal('Does not have enough approvals');
       if (memoryBlockers(context).listBlockers(number).length > 0) return INTERNAL_ERROR;
       if (pull.headCommit.id !== commit) return { state: 'busy', reason: 'head out of date' };
+      if (style !== undefined && style !== context.open().facts.mergeStyle)
+        return readRefusal('The repository does not allow this merge style');
       const merged = mergeInStyle(context, base, pull.headCommit);
       if ('state' in merged) return merged;
       push(context, pull.base, merged);

@@ -1,5 +1,6 @@
 /** What the executor and the reviewer of a step read about its project. */
 import { type project, type work } from '@whoosh/contracts';
+import { correctionSections } from './correction.ts';
 import { limited, marked } from './marked.ts';
 import { preferencesSection } from './preferences.ts';
 
@@ -50,6 +51,7 @@ export function projectPrompt(
     ...criteriaSection(known, body, namesTests),
     ...otherCriteriaSection(known),
     ...stepsSection(known),
+    ...correctionSections(known, !namesTests),
   ];
 }
 

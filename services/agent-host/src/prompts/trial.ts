@@ -1,9 +1,12 @@
 /** The prompts of a trial. They leave out what the agents of the steps have said, so that it cannot mislead the agent. */
 import { acceptance, type project, type work } from '@whoosh/contracts';
+import { remarkList } from './correction.ts';
 import { marked } from './marked.ts';
 import { scopeSection } from './project.ts';
 import { reviewItemsOf } from './task.ts';
 import { preferencesSection } from './preferences.ts';
+
+export const DEMO_SECONDS_MAX = 60;
 
 const EXAMPLE = {
   summary: 'How you installed the product, and what you tried.',
@@ -15,6 +18,9 @@ const EXAMPLE = {
       criteria: [],
     },
   ],
+  remarks: ['A note of 500 characters breaks the columns of `notes list`.'],
+  start: ['npm ci', 'node notes.js --help'],
+  demo: ['node notes.js add milk', 'node notes.js list'],
 };
 
 const REPORT = `End with one message that has only this JSON object in a code block:
@@ -25,7 +31,10 @@ ${JSON.stringify(EXAMPLE, undefined, 2)}
 
 - "criteria" has one entry for each criterion. "met": you ran it, and it did what the criterion says. "not_met": you ran it, and it did not. "not_tried": you could not try it here. "evidence" is the command and what you saw, or why you could not try it. Never write "met" after only reading code.
 - "gaps" has at most ${acceptance.GAPS_MAX} entries, the most important first, and is empty when everything works. A gap is something that the brief asks for and the product does not do. Your own wishes are no gaps. Write one gap for each cause, with the ids of the criteria that it breaks.
-- Each gap becomes an issue for an agent that has not seen your work. Give it a title of at most ${acceptance.STEP_TITLE_CHARACTERS_MAX} characters that says what to do. In the description, quote the brief, and give the commands, what happened, and what should happen.`;
+- Each gap becomes an issue for an agent that has not seen your work. Give it a title of at most ${acceptance.STEP_TITLE_CHARACTERS_MAX} characters that says what to do. In the description, quote the brief, and give the commands, what happened, and what should happen.
+- "remarks" has at most ${acceptance.TRIAL_REMARKS_MAX} flaws that you saw and that are no gaps, each in one sentence. The maintainer gets them with the result.
+- "start" has the shell commands with which a person installs and starts the product in a new checkout, at most ${acceptance.COMMANDS_MAX}. Name only what has worked for you. For a server, add its address as a comment: \`npm start  # http://localhost:3000\`.
+- "demo" has at most ${acceptance.COMMANDS_MAX} shell commands of up to ${acceptance.COMMAND_CHARACTERS_MAX} characters that show the main use. WHOOSH runs them in order in a fresh checkout that is prepared like this one, and shows the maintainer their real output. Your files are not there. Each command has a shell of its own, and must end by itself within ${DEMO_SECONDS_MAX} seconds, so start and call a server in the same command. Leave it empty when pictures show the product.`;
 
 export const REPORT_PROMPT = `Your last message has no report of the trial. Try what you have not tried yet. ${REPORT}`;
 
@@ -36,12 +45,17 @@ export interface Context {
   readonly problems: readonly string[];
   readonly feedback: readonly work.Feedback[];
   readonly turnMinutes: number;
+  /** What the agent reads about the browser. Empty without one. */
+  readonly browser?: readonly string[];
+  /** The folder for its own pictures. */
+  readonly screenshots?: string;
+  readonly hasPreview?: boolean;
 }
 
 export function trialPrompt(
   task: Pick<work.TaskWork, 'repository' | 'base_branch'>,
   known: project.ProjectWork,
-  { prepared, problems, feedback, turnMinutes }: Context,
+  { prepared, problems, feedback, turnMinutes, browser = [], screenshots, hasPreview }: Context,
 ): string {
   const { brief, decisions, criteria, folder } = known;
   return [
@@ -51,7 +65,7 @@ export function trialPrompt(
 1. Install and start the product as a new user would: by its README, or else as the brief says. If that does not work, it is a gap.
 2. List every command, option, example and statement of the brief, also those that no criterion covers.
 3. Try each of them by running the product, with your own inputs. Also try an empty start and wrong input, where the brief says what happens then.
-4. Try each criterion. For one that only a person can judge, describe what you see, and write "not_tried".
+4. Try each criterion. For one that only a person can judge, write "not_tried", and as its evidence two sentences that help this person: what you saw, and where to look.
 
 Do not rely on the tests of the repository, or on those of the plan: WHOOSH runs them itself. You find what they miss.`,
     `# Rules
@@ -72,6 +86,14 @@ Do not rely on the tests of the repository, or on those of the plan: WHOOSH runs
     ...scopeSection(known),
     `# Criteria\n\n${criteria.length === 0 ? 'The plan has none, so only the brief counts.' : criteria.map(criterionLine).join('\n')}`,
     ...gapsSection(known),
+    ...requestsSection(known),
+    ...remarksSection(known),
+    ...browser,
+    ...(browser.length === 0 || screenshots === undefined
+      ? []
+      : [
+          `${hasPreview ? 'WHOOSH takes pictures of the product directly after its start. ' : ''}If the product has a page, save one or two pictures of it in use, with realistic data, as PNG files in ${screenshots}. Show what only a person can judge. The name of a file is its caption, such as \`list-with-five-items-on-a-phone.png\`.`,
+        ]),
     ...reviewItemsOf(feedback),
     ...(prepared.length === 0
       ? []
@@ -93,11 +115,27 @@ export function laterFeedbackPrompt(feedback: readonly work.Feedback[]): string 
 /** A fresh agent may not think of these cases again. */
 function gapsSection({ steps }: project.ProjectWork): string[] {
   const gaps = steps
-    .filter(({ kind }) => kind === 'gap')
+    .filter(({ kind, corrects }) => kind === 'gap' && corrects === undefined)
     .map(({ title, description = '' }) => `## ${title}\n\n${description}`);
   if (gaps.length === 0) return [];
   return [
     `# Earlier gaps\n\nEarlier trials have found these. Try each again, besides everything else.\n\n${marked('gaps', gaps.join('\n\n'))}`,
+  ];
+}
+
+/** Without them, the trial would report a requested change as a gap, and a further step would undo it. */
+function requestsSection({ steps }: project.ProjectWork): string[] {
+  const requests = steps.filter(({ corrects, status }) => corrects === 'request' && status === 'merged');
+  if (requests.length === 0) return [];
+  return [
+    `# Requested changes\n\nMaintainers have asked for these after an earlier trial. They belong to the brief, and the later text wins where two differ. Try each.\n\n${marked('requests', requests.map(({ description }) => description).join('\n\n'))}`,
+  ];
+}
+
+function remarksSection({ remarks = [] }: project.ProjectWork): string[] {
+  if (remarks.length === 0) return [];
+  return [
+    `# Earlier remarks\n\nReviewers and earlier trials have noticed these. Check each. If the product breaks the brief there, report a gap. Add \`"settled": ["ID"]\` to the report with those that you have found to be no longer true. The maintainer gets all others, so do not repeat them in "remarks".\n\n${remarkList(remarks)}`,
   ];
 }
 

@@ -34,6 +34,7 @@ const ExecutorAnswer = z.object({
   allow: work.ConsentFiles.transform((paths) => paths.map((path) => path.replace(/^\.?\//, '')))
     .optional()
     .catch(undefined),
+  changes_criteria: z.array(z.string()).optional().catch(undefined),
   plan: WrittenPlan.optional().catch(undefined),
   kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
   pages: z

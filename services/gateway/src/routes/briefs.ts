@@ -17,6 +17,13 @@ export const BRIEF_ROUTES: readonly Route[] = [
     limited: { read: 'task' },
     message: 'Brief',
   }),
+  callRoute('get', '/api/v1/briefs/{briefID}/pictures/{pictureID}', briefs.getPicture, {
+    params: { briefID: 'id', pictureID: 'picture_id' },
+    who: 'any',
+    operation: 'getBriefPicture',
+    limited: { read: 'task' },
+    message: 'Picture',
+  }),
   callRoute('get', '/api/v1/briefs/{briefID}/planning-input', briefs.getPlanningInput, {
     ...ofBrief,
     who: 'agent',

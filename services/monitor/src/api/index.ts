@@ -2,7 +2,8 @@
  * The top floor: the calls and events of other services that need several floors. It offers nothing to the rest of the monitor, except the
  * insights, which listen to it.
  */
-import { git, history, needs, organisations, proof, settings as changeable } from '@whoosh/contracts';
+import { briefs, git, history, needs, organisations, proof, settings as changeable } from '@whoosh/contracts';
+import { type ForgeContent } from '@whoosh/forge';
 import { listHistory } from '@whoosh/outbox/entities';
 import { type MonitorSettings } from '../config.ts';
 import { type Intake } from '../intake/index.ts';
@@ -20,8 +21,10 @@ import { getSubmodule } from './submodules/get-submodule.ts';
 import { serveTasks, type TaskCallDeps } from './tasks/wiring.ts';
 
 export { wireInsights } from './insights/wiring.ts';
+import { getPicture } from './screenshots/get-picture.ts';
 
 interface Deps extends TaskCallDeps, Pick<Repositories, 'connection'>, Pick<Intake, 'isRequested'> {
+  readonly content: ForgeContent;
   readonly settings: Pick<MonitorSettings, 'signIn' | 'gitea' | 'commenting' | 'labels'>;
 }
 
@@ -35,6 +38,7 @@ export async function wireApi(deps: Deps): Promise<void> {
   bus.serve(organisations.introduceRepository, introduceRepository(deps, settings.labels));
   bus.serve(changeable.resumeTasks, resumeRefused(deps));
   bus.serve(needs.claimNeeds, claimNeeds(db));
+  bus.serve(briefs.getPicture, getPicture(deps, deps.content));
   bus.serve(git.getSubmodule, getSubmodule(deps));
   bus.serve(proof.listScreenshots, listScreenshots(deps));
   bus.serve(proof.attachScreenshot, attachScreenshot({ ...deps, mayComment: settings.commenting }));

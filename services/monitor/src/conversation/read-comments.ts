@@ -21,6 +21,21 @@ export async function readComments(
   return (await issues.listComments(number)).flatMap((comment) => ofComment(comment, number, own));
 }
 
+/** The comments, reviews and comments on lines of a pull request, in no order. */
+export async function readPullComments(
+  remote: ForgeRepository,
+  number: number,
+  own: OwnUsers,
+): Promise<UserComment[]> {
+  const comments = await readComments(remote, number, own);
+  const reviews = await remote.pulls.listReviews(number);
+  return [
+    ...comments,
+    ...reviewComments(reviews, number, own),
+    ...(await readLineComments(remote, reviews, number, own)),
+  ];
+}
+
 /** Each review costs a request. Replies in the threads of older reviews are not found. */
 const TIMELINE_REVIEWS_MAX = 50;
 

@@ -5,6 +5,7 @@
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Reconciler, reconcileDue } from '../base/reconcile-due.ts';
 import { type Service } from '../base/service.ts';
+import { CiReader, type CiReaderDeps } from '../pull-requests/ci/ci-reader.ts';
 import { ConflictReader } from '../pull-requests/ci/conflict-reader.ts';
 import { type ChangeListener } from '../repositories/change-listener.ts';
 import { type OwnTrigger } from '../tasks/own-trigger.ts';
@@ -30,7 +31,8 @@ export { followTask } from './store.ts';
 
 type Needs = Omit<PartNeeds, 'reconcileNow'> & {
   readonly pollIntervalMs: number;
-} & PlanningSettings;
+} & PlanningSettings &
+  Pick<CiReaderDeps, 'ciLimits'>;
 
 export interface Projects {
   readonly listener: ChangeListener;
@@ -48,6 +50,7 @@ export function wireProjects(given: Service & Needs): Projects {
     ...given,
     reconcileNow: () => wake.wake(),
     known: new KnownOutcomes(db),
+    ci: new CiReader(given),
     conflicts: new ConflictReader({ forge: given.forge, clock, log }),
   };
   const planning = wirePlanning(deps);

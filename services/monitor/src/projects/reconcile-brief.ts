@@ -1,6 +1,7 @@
 import { type Instant } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from '../base/domain/planned-time.ts';
 import { type Service } from '../base/service.ts';
+import { type CiReader } from '../pull-requests/ci/ci-reader.ts';
 import { type ConflictReader } from '../pull-requests/ci/conflict-reader.ts';
 import * as taskStore from '../tasks/store.ts';
 import { findTarget } from './branch/find-target.ts';
@@ -19,6 +20,7 @@ import { type DueBrief } from './store.ts';
 
 export interface BriefDeps extends Service, PartNeeds {
   readonly known: KnownOutcomes;
+  readonly ci: CiReader;
   readonly conflicts: ConflictReader;
 }
 
@@ -43,8 +45,9 @@ async function reconcileParts(deps: BriefDeps, context: BriefContext): Promise<B
   const { plan, problem: planProblem } = await readTargetPlan(deps.db, context, merged, target.commit);
   if (plan === null) return { planning, planProblem, build: null };
   const project = { merged, target, plan };
-  const steps = await runSteps(new StepRun(deps, context, project), planning);
+  const run = new StepRun(deps, context, project);
+  const steps = await runSteps(run, planning);
   const criteria = await testCriteria(deps, { context, project, steps });
-  const finish = await finishBrief(deps, context, { project, steps, criteria }, planning);
+  const finish = await finishBrief(deps, context, { project, steps, criteria, judged: run.steps }, planning);
   return { planning, planProblem, build: { project, steps, criteria, finish } };
 }

@@ -161,6 +161,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     proof: row.proof === null ? undefined : withConsents(row.proof as proof.Proof, row.consents),
     acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
     plan: (row.plan as taskPlans.TaskPlan | null) ?? undefined,
+    trial: (row.trial as acceptance.TrialReport | null) ?? undefined,
     planDifferences: (row.plan_differences as taskPlans.PlanDifferences | null) ?? undefined,
     reproduction: (row.reproduction as reproduction.Reproduction | null) ?? undefined,
     preview: (row.preview as previews.Preview | null) ?? undefined,

@@ -53,7 +53,17 @@ export async function describeChange(
   const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
   const explained = present && explainChecks(present.results, prepared.read, task.repository);
   const recognised = planDetails({ ...prepared.read, plan });
+  const criteria = (task.project?.corrects === 'request' ? task.project.criteria : [])
+    .map(({ id }) => id)
+    .filter((id) =>
+      answer.changes_criteria?.some((named) => named.trim().toLowerCase() === id.toLowerCase()),
+    );
   const notices = [
+    ...(isDone && criteria.length > 0
+      ? [
+          `The agent says that the request also changes ${criteria.join(', ')}. To amend the plan, mention WHOOSH on the brief.`,
+        ]
+      : []),
     ...(await branch.notices()),
     ...(await baseBranch.notices(start, branch.head)),
     ...(present?.notices ?? []),
@@ -76,6 +86,7 @@ export async function describeChange(
     title !== undefined && title !== task.rounds.findLast((earlier) => earlier.title)?.title;
   return {
     outcome: isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
+    ...(!isDone && criteria.length > 0 && { changes_criteria: criteria }),
     ...(outcome === 'answer' && !isDone && { is_answer: true }),
     ...(task.takes_allow && answer.allow && { allow: answer.allow }),
     head,

@@ -137,7 +137,8 @@ class Executor {
   /** The first turn. In a later round, the agent begins with the newest commits of the base branch. */
   async #begin(): Promise<void> {
     const { branch, hasCommits, session } = this.#prepared;
-    const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
+    const isBehind = hasCommits || this.#task.project?.merges !== undefined;
+    const merges = isBehind && session === undefined && !(await branch.reopenUnfinished());
     const merge = merges ? await this.#merges.takeInBase(this.#task, this.#hasOwnChange) : undefined;
     await this.#setUpAgain();
     const feedback = [...findingReviewItems(this.#task), ...(await this.#points.forPrompt())];

@@ -17,6 +17,8 @@ export class Merges {
   readonly #listener: Listener;
   /** A commit of the base that the agent could not merge. */
   #unmerged: { readonly commit: string; readonly notice: string } | undefined;
+  /** The notice about a conflict with the base of the project that the agent has left. */
+  #leftConflict: string | undefined;
 
   constructor(round: Round, prepared: Prepared, listener: Listener) {
     this.#round = round;
@@ -25,7 +27,8 @@ export class Merges {
   }
 
   get notices(): string[] {
-    return this.#unmerged?.commit === this.#prepared.branch.base ? [this.#unmerged.notice] : [];
+    const ofBase = this.#unmerged?.commit === this.#prepared.branch.base ? this.#unmerged.notice : undefined;
+    return [ofBase, this.#leftConflict].filter((notice) => notice !== undefined);
   }
 
   /** Merges the new commits of the branch, and then those of its base. Stops at the first merge with conflicts. */
@@ -46,7 +49,17 @@ export class Merges {
     const update = await baseBranch.planUpdate(branch.head);
     // A new commit would cost the approval, and the merge queue updates the branch itself.
     if (update === undefined || (isApproved && !hasOwnChange && update.isForeign !== true)) return undefined;
-    return await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
+    const conflicts = await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
+    return conflicts ?? (await this.#takeInProjectBase(task));
+  }
+
+  /** The step that resolves the conflict of a project branch also merges the base of that branch. */
+  async #takeInProjectBase({ project }: work.TaskWork): Promise<MergeConflicts | undefined> {
+    const name = project?.merges;
+    if (name === undefined || this.#leftConflict !== undefined) return undefined;
+    const commit = (await this.#round.git.repository.fetch([name])).get(name);
+    if (commit === undefined) throw new RoundFailure(`The branch ${name} does not exist any more.`);
+    return await this.#merge(() => this.#prepared.branch.merge(commit, name));
   }
 
   /**
@@ -75,7 +88,10 @@ export class Merges {
     if (name === task.branch) {
       throw new RoundFailure(`The agent could not merge the new commits of ${name}. Conflicts: ${files}.`);
     }
-    this.#unmerged = { commit: theirs, notice: `The branch conflicts with \`${name}\` in ${files}.` };
+    const notice = `The branch conflicts with \`${name}\` in ${files}.`;
+    if (name === task.project?.merges) this.#leftConflict = notice;
+    if (name === this.#prepared.baseBranch.name || name !== task.project?.merges)
+      this.#unmerged = { commit: theirs, notice };
   }
 
   async #merge(merge: () => Promise<MergeConflicts | undefined>): Promise<MergeConflicts | undefined> {

@@ -1,4 +1,7 @@
 import { assert, pathList } from '@whoosh/stdx';
+import { takePreview } from '../../evidence/preview.ts';
+import { clearScreenshots, uploadScreenshots } from '../../evidence/screenshots.ts';
+import { browserPrompt } from '../../prompts/browser.ts';
 import { failedStepNotices, failedStepsPrompt } from '../../prompts/steps.ts';
 import { laterFeedbackPrompt, REPORT_PROMPT, trialPrompt } from '../../prompts/trial.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
@@ -8,6 +11,7 @@ import { type Round } from '../../round/round.ts';
 import { ReviewItems } from '../../turns/review-items.ts';
 import { startTurns } from '../../turns/start-turns.ts';
 import { type Findings, readFindings } from './domain/report.ts';
+import { recordTranscript } from './record-transcript.ts';
 
 /** An agent with a fresh session uses the product on the base branch. Nothing is pushed. */
 export async function trialRound(round: Round): Promise<ExecutorResult> {
@@ -16,6 +20,8 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
   assert(project, 'a trial is a step of a brief');
   await using prepared = await prepare(round, { willPush: false });
   const { start, missing, steps, rules } = prepared;
+  const { preview: application } = prepared.read.file;
+  if (prepared.session === undefined) await clearScreenshots(round);
   const points = new ReviewItems(round);
   await using turns = await startTurns(round, prepared, 'reviewing');
   const ask = async (prompt: string): Promise<Findings> => {
@@ -35,18 +41,29 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
       problems: [...missing, ...failedStepsPrompt(steps)],
       feedback: await points.forPrompt(),
       turnMinutes: rules.limits.turnMinutes,
+      browser: browserPrompt(prepared.workspace.variables),
+      screenshots: round.folder.screenshots,
+      hasPreview: application !== undefined,
     }),
   );
   for (let later = await points.forPrompt(); later.length > 0; later = await points.forPrompt())
     findings = await ask(laterFeedbackPrompt(later));
-  const { summary = 'The agent has tried the product.', notices, criteria, gaps } = findings;
+  const { summary = 'The agent has tried the product.', notices, demo, ...report } = findings;
+  const changed = await changeNotices(round, prepared);
+  const { screenshots, notices: leftOut } = await uploadScreenshots(round);
+  const { transcript, notices: unrecorded } = await recordTranscript(round, prepared, demo);
+  const preview = await takePreview(round, prepared, { head: start });
   return {
     outcome: 'no_change',
     head: null,
     summary,
-    trial: { commit: start, criteria, gaps },
+    trial: { ...report, commit: start, transcript },
+    ...(preview && { preview }),
+    ...(screenshots.length > 0 && { screenshots }),
     notices: [
-      ...(await changeNotices(round, prepared)),
+      ...changed,
+      ...leftOut,
+      ...unrecorded,
       ...notices,
       ...points.notices,
       ...missing,

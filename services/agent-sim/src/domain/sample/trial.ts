@@ -64,5 +64,14 @@ export function trialReport(tried: readonly Tried[]): object {
       criteria: [criterion],
     }));
   const count = criteria.filter(({ verdict }) => verdict !== 'not_tried').length;
-  return { summary: `The built-in agent ran ${count} commands of its script.`, criteria, gaps };
+  const commands = tried.flatMap(({ attempt }) => (attempt ? `node ${attempt.words.join(' ')}` : []));
+  const demo =
+    commands.length === 0 ? [] : [`echo '${TRIAL_FILE.content}' > ${TRIAL_FILE.path}`, ...commands];
+  return {
+    summary: `The built-in agent ran ${count} commands of its script.`,
+    criteria,
+    gaps,
+    start: demo.slice(0, 2),
+    demo,
+  };
 }

@@ -10,6 +10,7 @@ import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { readLinked } from '../../conversation/read-linked.ts';
 import * as issueTextStore from '../../intake/issue-text-store.ts';
 import { readFinishedProjects } from '../../projects/criteria/finished-projects.ts';
+import { findRequest } from '../../projects/progress/read-steps.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { hiddenOrderComment, hiddenTextComment } from '../../tasks/domain/hidden-text.ts';
@@ -33,7 +34,9 @@ export async function readFirstContext(
   // A review takes no feedback, so its context has all comments until now.
   const entry = workRules(work).takesFeedback ? task.triggerEntry : Number.MAX_SAFE_INTEGER;
   const border = { entry, beganAt, request: work.request?.comment };
-  const issue = { giteaId: home.giteaId, number, files: work.files, border };
+  const asked = await findRequest(deps.db, task.step);
+  const files = [...work.files, ...(asked?.marks.correction?.files ?? [])];
+  const issue = { giteaId: home.giteaId, number, files, border };
   const { context, leftOut, hasHidden } = await readIssueContext(deps, issue);
   const { comments, hasHiddenReviews } = await withConversation(
     deps,
@@ -43,7 +46,11 @@ export async function readFirstContext(
   );
   // WHOOSH writes the issues of steps and of upkeep, and their agents get what those point to in other ways.
   const order = task.step || work.request?.upkeep ? [] : [instructions.title, instructions.body];
-  const texts = [border.request?.body ?? '', ...order, ...context.comments.map(({ body }) => body)];
+  const texts = [
+    border.request?.body ?? asked?.description ?? '',
+    ...order,
+    ...context.comments.map(({ body }) => body),
+  ];
   const knownSince = async (other: Issue): Promise<Instant | undefined> => {
     const known = await issueTextStore.get(deps.db, home.id, other.number);
     return known?.sha256 === toReadTexts([other])[0]?.sha256 ? known?.updatedAt : undefined;

@@ -77,7 +77,7 @@ export function getWork(deps: Shared) {
     const planned = current.pullRequest
       ? current.baseBranch
       : await findStepBase(db, task, current.baseBranch);
-    const place = { ...key, issue: number, work: current, planned };
+    const place = { ...key, issue: number, work: current, planned, step: task.step };
     const base = forge.state === 'ok' ? await readBase(db, remote, place).catch(ignoreForgeError) : undefined;
     const { defaultBranch } = base === undefined ? home : await remote.get();
     const candidate = seat?.role === 'reviewer' ? awaitedCandidate(task, seat.round) : undefined;

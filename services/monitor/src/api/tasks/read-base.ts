@@ -1,9 +1,10 @@
 /** Reads the base of an attempt from Gitea, because a person can have changed it since the last poll. */
-import { type work } from '@whoosh/contracts';
+import { type project, type work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { type ForgeRepository, type MergeStyle } from '@whoosh/forge';
 import { presentBranch } from '../../pull-requests/find-own-pull.ts';
 import { hasEnded, isOwnAdmission } from '../../pull-requests/merge-queue/domain/entry.ts';
+import { requiredStyle } from '../../pull-requests/merge-queue/read-facts.ts';
 import * as queueStore from '../../pull-requests/merge-queue/store.ts';
 import { listFormerBases } from '../../pull-requests/read-fork-point.ts';
 import { ShownRecord } from '../../pull-requests/shown-record.ts';
@@ -20,6 +21,7 @@ const LINEAR_STYLES: ReadonlySet<MergeStyle | null> = new Set([
 interface Attempt extends AttemptKey {
   readonly issue: number;
   readonly work: Work;
+  readonly step: project.StepLink | undefined;
   /** The base by the database. */
   readonly planned: string;
 }
@@ -30,7 +32,9 @@ export async function readBase(
   attempt: Attempt,
 ): Promise<Pick<work.TaskWork, 'base_branch' | 'former_bases' | 'base_update' | 'is_approved'>> {
   const { pullRequest, baseBranch } = attempt.work;
-  const update = LINEAR_STYLES.has((await remote.get()).mergeStyle) ? 'rebase' : 'merge';
+  const update = LINEAR_STYLES.has(requiredStyle(attempt) ?? (await remote.get()).mergeStyle)
+    ? 'rebase'
+    : 'merge';
   const pull = pullRequest && (await remote.pulls.find(pullRequest.number));
   if (!pull) return { base_branch: await readPlanned(remote, attempt), base_update: update };
   const [shown, entry] = await Promise.all([ShownRecord.read(db, attempt), queueStore.find(db, attempt)]);

@@ -98,6 +98,7 @@ export function submitCandidate(deps: Shared): HandlerOf<typeof workContract.sub
 
 type Submitted = Omit<workStore.NewResult, 'taskId' | 'at'> &
   Pick<RequestResult, 'is_answer' | 'suggestion'> & {
+    readonly changes_criteria?: string[] | undefined;
     readonly feedback: number;
     readonly allow?: string[] | undefined;
     readonly wrong_tests?: string[] | undefined;

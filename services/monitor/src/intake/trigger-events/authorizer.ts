@@ -3,6 +3,7 @@ import { workRules } from '@whoosh/contracts/work-kinds';
 import { type PullRequest } from '@whoosh/forge';
 import { findChosenAgent } from '../../conversation/chosen-agent.ts';
 import { type UserComment } from '../../conversation/domain/user-comment.ts';
+import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { isFromBefore } from '../../tasks/domain/issue-text.ts';
 import { type Task } from '../../tasks/domain/task.ts';
@@ -10,7 +11,7 @@ import { toContent, toReading } from '../../tasks/issue-content.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as issueTextStore from '../issue-text-store.ts';
 import { type TriggerEventRefusal } from './domain/trigger-event-text.ts';
-import { type TriggerEvent, TEXT_ENTRY } from './domain/trigger-event.ts';
+import { isUnheardRequest, type TriggerEvent, TEXT_ENTRY } from './domain/trigger-event.ts';
 import { headAt } from './domain/head.ts';
 import { type Attempt, takesFeedback } from './domain/placement.ts';
 import {
@@ -68,7 +69,8 @@ export class Authorizer {
     const isPlanned =
       workRules(task).leadsProject &&
       (await triggerEventStore.findPartOfBrief(this.#deps.db, key)) === 'issue';
-    if (isMention && known !== undefined && (await this.#isRead(triggerEvent, 'brief'))) return 'ignored';
+    const mayBeRead = known !== undefined || issue.pullRequest !== null;
+    if (isMention && mayBeRead && (await this.#isRead(triggerEvent, 'brief'))) return 'ignored';
     // While WHOOSH follows its pull request, the mentions there are not stored as trigger events.
     if (isMention && ownPull === 'left' && (await this.#isRead(triggerEvent, 'attempt'))) return 'ignored';
     if (isMention && (ownPull === 'followed' || isPlanned))
@@ -76,13 +78,20 @@ export class Authorizer {
     const refusal = await this.refusalOf(triggerEvent.user);
     // An answer to a bot could begin an endless exchange.
     if (refusal === 'bot' || refusal === 'unknown_user') return 'ignored';
-    const mention = findMention(triggerEvent, names, refusal === undefined);
+    const mention =
+      findMention(triggerEvent, names, refusal === undefined) ??
+      triggerEvent.userComments.find((each) => isUnheardRequest(this.#discussion, each));
     if (isMention && mention === undefined) return 'ignored';
     if (isOnlyThanks(triggerEvent))
       return refusal === undefined && !takesFeedback(attempt) ? 'thanks' : 'ignored';
     const problem = refusal ?? ((await this.#isEdited(triggerEvent, known)) ? 'edited' : undefined);
     if (problem !== undefined) return isMention && takesFeedback(attempt) ? 'ignored' : problem;
-    if (ownPull !== undefined) return 'own_pull_request';
+    if (ownPull !== undefined) {
+      if (!isMention || issue.state === 'closed' || !issue.body.includes(PROPOSAL_MARKER))
+        return 'own_pull_request';
+      // No agent has written a proposed `.whoosh.yaml`, and only that of a setup may change the file.
+      if (intentOfTriggerEvent(triggerEvent, issue.title, names) !== 'question') return 'setup';
+    }
     if (isPlanned) return 'planned_brief';
     if (task?.brief?.stage === 'done') return 'done_brief';
     if (workRules(task).leadsProject || workRules(toContent(issue, repository)).leadsProject) return 'brief';

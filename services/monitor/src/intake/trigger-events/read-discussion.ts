@@ -16,8 +16,6 @@ export interface Discussion extends TriggerEventFacts {
   readonly remote: ForgeRepository;
   /** The user of the token, who can be a person. */
   readonly own: User | undefined;
-  /** Undefined unless WHOOSH has opened this pull request. */
-  readonly ownPull: 'followed' | 'left' | undefined;
 }
 
 /** `quiet`: an open pull request of WHOOSH without a sign of a trigger event. Its reconciliation reads the mentions. */

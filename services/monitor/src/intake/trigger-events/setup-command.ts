@@ -1,4 +1,4 @@
-/** `@whoosh setup`, on any issue or pull request. */
+/** `@whoosh setup`, on any issue or pull request, and feedback on a proposed `.whoosh.yaml`. */
 import { visibleMarkdown } from '@whoosh/stdx';
 import { asksForSetup, withoutSetupCommand } from '../../conversation/domain/commands.ts';
 import { type Shared } from '../../tasks/shared.ts';
@@ -13,16 +13,23 @@ import * as triggerEventStore from './store.ts';
 /** The rest of the comment goes into the new issue. A repetition after a crash finds that issue, and opens no second one. */
 export async function answerSetupCommand(
   deps: SetupDeps,
-  { repository, names }: Discussion,
+  { repository, names, key }: Discussion,
   { entry, user, userComments }: TriggerEvent,
 ): Promise<Refused> {
   const comment = userComments.find(({ body }) => asksForSetup(body, names));
-  const hint = withoutSetupCommand(visibleMarkdown(comment?.body ?? ''), names);
+  const hint = comment
+    ? withoutSetupCommand(visibleMarkdown(comment.body), names)
+    : [
+        `Feedback on the file that #${key.number} proposes:`,
+        ...userComments.map(({ body }) => visibleMarkdown(body)),
+      ].join('\n\n');
   const { state, text } = await requestSetup(deps, repository, { name: user ?? '', isLogin: true }, hint);
+  const byHand =
+    comment || state === 'started' ? '' : ' To change the proposed file, edit it under *Files changed*.';
   return {
     entry,
     topic: `gesture_${entry}`,
-    body: `**${state === 'started' ? 'Setup started' : 'Not started'}**: ${text}`,
+    body: `**${state === 'started' ? 'Setup started' : 'Not started'}**: ${text}${byHand}`,
   };
 }
 

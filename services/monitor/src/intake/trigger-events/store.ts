@@ -143,7 +143,10 @@ export async function awaitsPull(
   return rows.some(({ status }) => !isFinal(status));
 }
 
-/** Whether this is the issue of a brief whose project goes on, or a pull request with its plan or an amendment. */
+const OPEN_RESULT = sql`case when brief.project_branch ->> 'state' = 'open' and brief.project_branch -> 'missingSince' is null
+  and brief.project_branch #>> '{result,view,state}' <> 'closed' then (brief.project_branch #>> '{result,view,number}')::integer end`;
+
+/** Whether this is the issue of a brief whose project goes on, or a pull request with its plan, an amendment or its open result. */
 export async function findPartOfBrief(
   db: Connection,
   { repositoryId, number }: IssueKey,
@@ -158,7 +161,9 @@ export async function findPartOfBrief(
     .where('task.kind', '=', 'brief')
     .where('task.issue_state', '=', 'open')
     .where('brief.ended_at', 'is', null)
-    .where(sql<boolean>`(task.number = ${number} or ${number} = any(brief.pulls))`)
+    .where(
+      sql<boolean>`(task.number = ${number} or ${number} = any(brief.pulls) or ${number} = ${OPEN_RESULT})`,
+    )
     .executeTakeFirst();
   return row && (row.number === number ? 'issue' : 'pull');
 }

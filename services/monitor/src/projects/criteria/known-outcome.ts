@@ -1,5 +1,5 @@
 /** Finds an outcome of the acceptance tests for a commit on which they have not run. */
-import { type acceptance } from '@whoosh/contracts';
+import { type acceptance, type work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
 import { type NotNull } from 'kysely';
@@ -36,19 +36,39 @@ export class KnownOutcomes {
     return undefined;
   }
 
+  /** The checks of a step's head with the files of `commit`. Without one, those of the newest head. */
+  async findChecks(
+    { merging }: ForgeRepository,
+    commit: string,
+    taskIds: readonly string[],
+  ): Promise<{ readonly commit: string; readonly results: readonly work.CheckResult[] } | undefined> {
+    const digestOf = (id: string) => this.#digests.get([id], () => merging.findFilesDigest(id));
+    const heads = await this.#listTestedHeads<work.CheckResult>(taskIds, 'checks');
+    const own = await digestOf(commit);
+    // A round that changes nothing may run nothing.
+    const checked = heads.filter(({ results }) => results.length > 0);
+    for (const head of [...checked, ...heads])
+      if (own !== undefined && own === (await digestOf(head.commit))) return { ...head, commit };
+    return checked[0];
+  }
+
   /** Newest first. */
-  async #listTestedHeads(taskIds: readonly string[]) {
+  async #listTestedHeads<Result = acceptance.CriterionResult>(
+    taskIds: readonly string[],
+    column: 'acceptance' | 'checks' = 'acceptance',
+  ) {
     if (taskIds.length === 0) return [];
     const later = this.#db
       .selectFrom('later_heads')
-      .select(['commit', 'acceptance', 'seen_at as at'])
+      .select(['commit', column, 'seen_at as at'])
       .where('task_id', 'in', taskIds)
-      .where('acceptance', 'is not', null);
+      .where(column, 'is not', null);
     const rows = await this.#db
       .selectFrom('task_results')
-      .select(['head as commit', 'acceptance', 'submitted_at as at'])
+      .select(['head as commit', column, 'submitted_at as at'])
       .where('task_id', 'in', taskIds)
-      .where('acceptance', 'is not', null)
+      .where(column, 'is not', null)
+      .where('outcome', 'not in', ['approved', 'changes_requested'])
       .where('head', 'is not', null)
       .$narrowType<{ commit: NotNull }>()
       .unionAll(later)
@@ -58,7 +78,7 @@ export class KnownOutcomes {
     // Only results that the contract has validated are stored there.
     return rows.map((row) => ({
       commit: row.commit,
-      results: row.acceptance as acceptance.CriterionResult[],
+      results: row[column] as Result[],
     }));
   }
 }

@@ -98,6 +98,7 @@ export interface FinishFacts extends PartFacts {
   /** Whether only a person's decision keeps it from `verified`: on criteria, or on a change that the plan lacks. */
   readonly awaitsJudgement: boolean;
   readonly result: tasks.PullRequestView | null;
+  readonly product?: briefs.Product | undefined;
 }
 
 export interface BuildFacts {

@@ -4,16 +4,20 @@ import { type Step } from '@whoosh/repository-rules/plans';
 import { sha256Hex } from '@whoosh/stdx';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { isActive } from '../branch/find-target.ts';
-import { readBranch } from '../branch/store.ts';
+import { readBranch, saveBranch } from '../branch/store.ts';
 import { countBriefChanges } from '../brief-text.ts';
 import { type BuildFacts, type FinishFacts, type Need, type PlanningFacts } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
+import { type JudgedStep } from '../progress/domain/progress.ts';
 import { listRefusals } from '../progress/refusal-store.ts';
 import { addSteps } from '../steps/add-steps.ts';
 import { makeDue } from '../store.ts';
-import { builtText, remarksText, resultBody } from './domain/result-pull.ts';
-import { followResult, type ResultDeps } from './follow-result.ts';
-import { readLastFindings } from './remark-store.ts';
+import { collectRequests, type RequestDeps } from './corrections/collect-requests.ts';
+import { reportCorrections } from './corrections/report-corrections.ts';
+import { describeProduct } from './domain/product.ts';
+import { followResult } from './follow-result.ts';
+import { type ProductDeps, readProduct } from './read-product.ts';
+import { type ResultDeps } from './shown-result.ts';
 import { withOpenGaps } from './trial/domain/criteria.ts';
 import { decide, type EndFacts, type Verdict } from './trial/domain/decide.ts';
 import { basisOf, nextTrial, trialStep } from './trial/domain/trial.ts';
@@ -27,11 +31,11 @@ import {
 import { followTrial } from './trial/follow-trial.ts';
 import { saveTrial } from './trial/store.ts';
 
-export interface FinishDeps extends ResultDeps {
+export interface FinishDeps extends ResultDeps, RequestDeps, ProductDeps {
   readonly reconcileNow: () => void;
 }
 
-type Built = Omit<BuildFacts, 'finish'>;
+type Built = Omit<BuildFacts, 'finish'> & { readonly judged: readonly JudgedStep[] };
 type Progress = Verdict | 'early' | 'verifying';
 
 export async function finishBrief(
@@ -40,47 +44,93 @@ export async function finishBrief(
   built: Built,
   planning: PlanningFacts,
 ): Promise<FinishFacts> {
-  const { project, steps, criteria: tests } = built;
+  const { project, steps, criteria: tests, judged } = built;
   const { target } = project;
-  const { label, branch } = await readBranch(deps.db, context.due);
-  const progress =
-    target.isMissing === true ? 'early' : await advance(deps, context, built, { planning, branch });
+  const { label, branch: read } = await readBranch(deps.db, context.due);
+  const stored = await beginListening(deps, context, read);
+  const isEarly = target.isMissing === true || (await takeFeedback(deps, context, built, stored));
+  const progress = isEarly ? 'early' : await advance(deps, context, built, { planning, branch: stored });
   const verdict = typeof progress === 'string' ? undefined : progress;
   const criteria = verdict?.criteria ?? withOpenGaps(tests.criteria, steps.steps);
   const { lacksChange = false } = planning;
   const open = verdict === undefined ? [] : [...openItems(verdict), ...(lacksChange ? [UNPLANNED_ITEM] : [])];
   const incomplete = verdict?.isComplete === false ? [incompleteNeed(verdict, target.branch)] : [];
-  const facts = { criteria, open, awaitsJudgement: false, result: branch?.result?.view ?? null };
   const state = typeof progress === 'string' ? progress : 'open';
-  if (branch?.state === 'open' && target.isMissing !== true) {
-    const result = { criteria, open, tested_commit: tests.testedCommit };
-    const starter = label?.state === 'granted' ? label.by : undefined;
-    const findings = await readLastFindings(
-      deps.db,
-      steps.steps.flatMap(({ task_id: id }) => id ?? []),
-    );
+  const refused =
+    target.mergesSteps === true && target.isMissing !== true ? await listRefusedSteps(deps, steps.steps) : [];
+  const early = { criteria, open, awaitsJudgement: false, result: stored?.result?.view ?? null };
+  if (target.isMissing === true || (verdict === undefined && early.result === null))
+    return { ...early, state, needs: refused };
+  const isComplete = verdict && verdict.isComplete && !lacksChange;
+  const { product, branch } = await readProduct(deps, context, {
+    project,
+    judged,
+    branch: stored,
+    criteria,
+    isComplete,
+  });
+  const facts = { ...early, product: describeProduct(product) };
+  if (branch?.state === 'open') {
     const followed = await followResult(deps, context, {
       branch,
-      commit: target.commit,
       verdict: verdict && lacksChange ? { ...verdict, isComplete: false } : verdict,
-      result,
-      built: resultBody(builtText(project.plan.summary, steps.steps), remarksText(steps.steps, findings)),
-      starter,
+      result: { criteria, open, tested_commit: tests.testedCommit, steps: steps.steps },
+      product,
+      reviewers: [
+        ...(label?.state === 'granted' ? [label.by] : []),
+        ...judged.flatMap(({ marks }) => marks.correction?.by ?? []),
+      ],
     });
     if (followed === 'merged') {
       await repeatNow(deps, context);
       return { ...facts, state: 'verifying', needs: [] };
     }
-    const refused = target.mergesSteps === true ? await listRefusedSteps(deps, steps.steps) : [];
+    const shown = { ...facts, result: followed.view, product: describeProduct(followed.product ?? product) };
+    if (followed.repair !== undefined) {
+      await addSteps(deps.db, project.merged.councilId, [followed.repair]);
+      await repeatNow(deps, context);
+      return { ...shown, state: 'early', needs: [] };
+    }
     const unplanned = verdict?.isComplete === true && lacksChange ? [unplannedNeed(verdict, false)] : [];
     const needs = [...followed.needs, ...incomplete, ...unplanned, ...refused];
-    return { ...facts, state, needs, result: followed.view, dueAt: followed.dueAt };
+    // A failure of CI waits for the other jobs, and needs no person meanwhile.
+    const isWaiting = state === 'open' && needs.length === 0 && followed.view?.checks === 'failure';
+    return { ...shown, state: isWaiting ? 'verifying' : state, needs, dueAt: followed.dueAt };
   }
   if (verdict?.isComplete !== true) return { ...facts, state, needs: incomplete };
   if (lacksChange) return { ...facts, state, awaitsJudgement: true, needs: [unplannedNeed(verdict, true)] };
   if (criteria.every(({ status }) => status === 'passed'))
     return { ...facts, state: planning.hasFailed === true ? 'verifying' : 'verified', needs: [] };
   return { ...facts, state, awaitsJudgement: true, needs: [judgementNeed(verdict)] };
+}
+
+/** What people wrote on a result under an earlier release starts nothing after the update. */
+async function beginListening(
+  { db, forge, clock }: FinishDeps,
+  { due }: BriefContext,
+  branch: ProjectBranch | null,
+): Promise<ProjectBranch | null> {
+  if (branch?.result === undefined || branch.result.feedbackSince !== undefined) return branch;
+  const listening = { ...branch, result: { ...branch.result, feedbackSince: forge.time ?? clock.now() } };
+  await saveBranch(db, due, listening);
+  return listening;
+}
+
+/** Returns whether the feedback on the result has caused work that the facts of this reconciliation lack. */
+async function takeFeedback(
+  deps: FinishDeps,
+  context: BriefContext,
+  { project, judged: steps }: Built,
+  branch: ProjectBranch | null,
+): Promise<boolean> {
+  if (branch?.result === undefined || !isActive(context)) return false;
+  const { view, feedbackSince: since = 0 } = branch.result;
+  const result = { number: view.number, since, councilId: project.merged.councilId, steps };
+  const hasAsked = await reportCorrections(deps, context, steps);
+  const hasAdded =
+    branch.state === 'open' && view.state !== 'closed' && (await collectRequests(deps, context, result));
+  if (hasAsked || hasAdded) await repeatNow(deps, context);
+  return hasAsked || hasAdded;
 }
 
 /** Starts what is next, or returns the verdict. */

@@ -11,7 +11,7 @@ import {
   commentIdOf,
 } from '../../conversation/domain/user-comment.ts';
 import { clockOffset } from '../../conversation/domain/context.ts';
-import { readComments, readLineComments, reviewComments } from '../../conversation/read-comments.ts';
+import { readComments, readPullComments } from '../../conversation/read-comments.ts';
 import { routeComments } from '../../conversation/route-comments.ts';
 import { addReviewItem } from './add-review-item.ts';
 import { asksToAdopt } from './domain/brief-edit.ts';
@@ -80,14 +80,7 @@ function isReply({ due, question }: Run, reading: Reading, comment: UserComment)
 
 async function readUserComments({ due, forge, remote }: Run, number: number): Promise<UserComment[]> {
   const own = [await forge.getOwnUser()];
-  const comments = await readComments(remote, number, own);
-  if (number === due.issue) return comments;
-  const reviews = await remote.pulls.listReviews(number);
-  return [
-    ...comments,
-    ...reviewComments(reviews, number, own),
-    ...(await readLineComments(remote, reviews, number, own)),
-  ];
+  return (number === due.issue ? readComments : readPullComments)(remote, number, own);
 }
 
 /** Returns the reaction. `eyes` says that the council gets the comment. */

@@ -28,6 +28,16 @@ export async function readJudgedSteps(db: Connection, key: BriefKey): Promise<Ju
   return judgeSteps([...steps.values()].flatMap((rows) => (rows[0] ? [storedStep(rows[0], rows)] : [])));
 }
 
+/** Undefined unless this step answers a person's request on the result. */
+export async function findRequest(
+  db: Connection,
+  link: project.StepLink | undefined,
+): Promise<JudgedStep | undefined> {
+  if (link?.corrects !== 'request') return undefined;
+  const steps = await readJudgedSteps(db, { taskId: link.brief_id, attempt: link.brief_attempt });
+  return steps.find(({ step }) => step === link.step);
+}
+
 /** One row for each attempt of each step. One statement reads them, so that a task and its attempts agree. */
 function readRows(db: Connection, { taskId, attempt }: BriefKey) {
   return db

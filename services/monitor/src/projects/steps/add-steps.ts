@@ -1,8 +1,11 @@
 import { type Connection } from '@whoosh/db';
-import { type StepDefinition } from '../progress/domain/step.ts';
+import { jsonText } from '@whoosh/outbox';
+import { type Marks, type StepDefinition } from '../progress/domain/step.ts';
 import { definitionColumns } from './store.ts';
 
-export type NewStep = Omit<StepDefinition, 'dependsOn'> & Partial<Pick<StepDefinition, 'dependsOn'>>;
+export type NewStep = Omit<StepDefinition, 'dependsOn'> &
+  Partial<Pick<StepDefinition, 'dependsOn'>> &
+  Pick<Marks, 'correction'>;
 
 /**
  * Adds the steps that the brief does not have yet, by kind and id. The next reconciliation of the steps gives them their issues and starts
@@ -28,6 +31,7 @@ export async function addSteps(
     .map((step, index) => ({
       council_id: councilId,
       step: last + index + 1,
+      marks: jsonText({ correction: step.correction }),
       ...definitionColumns({ dependsOn: [], ...step }),
     }));
   if (rows.length > 0) await db.insertInto('kickoff_steps').values(rows).execute();

@@ -53,8 +53,10 @@ export async function linkTasks(run: StepRun): Promise<void> {
   await run.each(run.steps.filter(isUnlinked), (step) => linkTask(run, step), { atOnce: true });
 }
 
-function linkOf({ context: { due } }: StepRun, { step, kind }: JudgedStep) {
-  return { brief_id: due.taskId, brief_attempt: due.attempt, step, kind };
+function linkOf({ context: { due } }: StepRun, { step, kind, marks }: JudgedStep) {
+  const { cause, merges } = marks.correction ?? {};
+  const correction = { ...(cause && { corrects: cause }), ...(merges !== undefined && { merges }) };
+  return { brief_id: due.taskId, brief_attempt: due.attempt, step, kind, ...correction };
 }
 
 /** The task can exist already: a person was quick to set the label, or the repository has a task for each issue. */

@@ -1,11 +1,13 @@
 /** What the agents of a step learn about their project. It needs only the database. */
-import { type project } from '@whoosh/contracts';
+import { acceptance as limits, type project } from '@whoosh/contracts';
 import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
 import { readBriefText } from '../brief-text.ts';
 import { orderForStep } from '../criteria/order-for-step.ts';
 import { readAcceptedComments } from '../planning/read-accepted-comments.ts';
 import { type JudgedStep } from '../progress/domain/progress.ts';
+import { collectRemarks } from '../progress/domain/remarks.ts';
+import { readStepResults, readWholeRequest } from '../progress/read-results.ts';
 import { readJudgedSteps } from '../progress/read-steps.ts';
 import { type BriefKey, findPlan } from '../store.ts';
 
@@ -14,6 +16,8 @@ const BRIEF_CHARACTERS_MAX = 48_000;
 const DECISIONS_CHARACTERS_MAX = 24_000;
 const SUMMARY_CHARACTERS_MAX = 1_200;
 const DESCRIPTION_CHARACTERS_MAX = 600;
+/** The requests on the result share this limit. */
+const REQUESTS_CHARACTERS_MAX = 40_000;
 const NOTES_CHARACTERS_MAX = 8_000;
 
 export async function readProjectWork(db: Connection, link: project.StepLink): Promise<project.ProjectWork> {
@@ -34,8 +38,16 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
       steps.map((each) => ({ ...each, criteria: [...each.criteria] })),
     ),
   ]);
+  const failures = steps.find(({ step }) => step === link.step)?.marks.correction?.failures;
+  const getsRemarks = STEP_RULES[link.kind].reportsToProject || link.corrects === 'request';
+  const remarks = getsRemarks ? collectRemarks(await readStepResults(db, steps)) : [];
+  const requests = others.filter(({ marks }) => marks.correction?.cause === 'request');
+  const asked = new Map<number, string>();
+  for (const each of requests) asked.set(each.step, await readWholeRequest(db, each));
   return {
     ...link,
+    ...(failures !== undefined && { failures }),
+    ...(remarks.length > 0 && { remarks: remarks.slice(0, limits.REMARKS_MAX) }),
     brief: { number: number ?? 0, title, body: truncate(body, BRIEF_CHARACTERS_MAX) },
     ...(question && { question }),
     ...(comments.length > 0 && { comments }),
@@ -50,9 +62,22 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
       const { step, kind, status, criteria } = each;
       const isParallel = status === 'in_work' || status === 'in_review';
       const isDescribed = STEP_RULES[link.kind].reportsToProject ? kind === 'gap' : isParallel;
-      const description = isDescribed && truncate(each.description, DESCRIPTION_CHARACTERS_MAX);
+      const corrects = each.marks.correction?.cause;
+      const max =
+        corrects === 'request'
+          ? Math.floor(REQUESTS_CHARACTERS_MAX / requests.length)
+          : DESCRIPTION_CHARACTERS_MAX;
+      const description = isDescribed && truncate(asked.get(step) ?? each.description, max);
       const texts = { ...(summary && { summary }), ...(description && { description }) };
-      return { step, kind, title: each.title, status, criteria: [...criteria], ...texts };
+      return {
+        step,
+        kind,
+        title: each.title,
+        status,
+        criteria: [...criteria],
+        ...texts,
+        ...(corrects && { corrects }),
+      };
     }),
     ...(acceptance && { acceptance }),
   };

@@ -10,7 +10,7 @@ import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
 import { type ConflictReader } from './conflict-reader.ts';
 import { feedbackOfConflict, findToldBase, planConflictRepair, rebaseRequest } from './domain/conflicts.ts';
-import { type FailedCheck, feedbackOfChecks, LOGS_MAX, repairState } from './domain/failed-checks.ts';
+import { feedbackOfChecks, repairState } from './domain/failed-checks.ts';
 
 /** No hint says when Gitea's search for conflicts ends. Its result is urgent only when a conflict is likely. */
 const SEARCH_INTERVAL_MS = { likely: 2_000, unlikely: 15_000 };
@@ -78,17 +78,7 @@ export class CiFeedback {
       await comments.ensure(due, { ...comment, pullRequest: pull.number });
       return undefined;
     }
-    // One job can fail for the push and for the pull request.
-    const jobs = Map.groupBy(toRepair, ({ job }) => job)
-      .values()
-      .toArray();
-    const ordered = [...jobs.flatMap((same) => same.slice(0, 1)), ...jobs.flatMap((same) => same.slice(1))];
-    const failed: FailedCheck[] = [];
-    for (const [index, check] of ordered.entries())
-      failed.push({
-        ...check,
-        log: index < LOGS_MAX ? await ci.findLog(remote, pull.headCommit, check) : undefined,
-      });
+    const failed = await ci.withLogs(remote, pull.headCommit, toRepair);
     return feedbackOfChecks(pull.headCommit, { failed, failingOnBase }, at);
   }
 

@@ -8,6 +8,7 @@ import {
 } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Shared } from '../../tasks/shared.ts';
+import { type FailedCheck, LOGS_MAX } from './domain/failed-checks.ts';
 import { JobLog } from './domain/job-log.ts';
 import { type BaseVerdict, type CiLimits, type Expected, findOnBase } from './domain/judge-ci.ts';
 import { Memo } from '../../base/memo.ts';
@@ -85,6 +86,19 @@ export class CiReader {
       verdicts.set(own.name, isSame ? 'same' : onBase.isRunning ? 'awaited' : 'other');
     }
     return verdicts;
+  }
+
+  /** One job can fail for the push and for the pull request, so each job gets a log before any gets a second one. */
+  async withLogs(remote: ForgeRepository, commit: string, checks: readonly Check[]): Promise<FailedCheck[]> {
+    const jobs = [...Map.groupBy(checks, ({ job }) => job).values()];
+    const ordered = [...jobs.flatMap((same) => same.slice(0, 1)), ...jobs.flatMap((same) => same.slice(1))];
+    const failed: FailedCheck[] = [];
+    for (const [index, check] of ordered.entries())
+      failed.push({
+        ...check,
+        log: index < LOGS_MAX ? await this.findLog(remote, commit, check) : undefined,
+      });
+    return failed;
   }
 
   async findLog(remote: ForgeRepository, commit: string, check: Check): Promise<JobLog | undefined> {

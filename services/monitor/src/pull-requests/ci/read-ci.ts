@@ -1,4 +1,5 @@
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
 import { type Service } from '../../base/service.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
@@ -12,12 +13,21 @@ export interface ReadCiDeps extends Pick<Service, 'db' | 'clock'> {
 
 /** What CI says about the head of an open pull request, also one that no agent has pushed. The first call for a head starts its time limits. */
 export async function readCi(
-  { db, clock, ci }: ReadCiDeps,
+  deps: ReadCiDeps,
   remote: ForgeRepository,
   pull: PullRequest,
   attempt: AttemptKey,
 ): Promise<CiState> {
-  const seen = await seeCommits(db, attempt, pull, clock.now());
+  return readCiSince(deps, remote, pull, await seeCommits(deps.db, attempt, pull, deps.clock.now()));
+}
+
+/** @param seen when the head was first seen, and the head before it */
+export async function readCiSince(
+  { clock, ci }: Omit<ReadCiDeps, 'db'>,
+  remote: ForgeRepository,
+  pull: PullRequest,
+  seen: { readonly at: Instant; readonly earlierHead: string | null },
+): Promise<CiState> {
   const ageMs = clock.now() - seen.at;
   const [{ checks, isComplete }, expected] = await Promise.all([
     remote.ci.listChecks(pull.headCommit),

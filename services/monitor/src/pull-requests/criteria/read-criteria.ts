@@ -93,16 +93,23 @@ async function readRequired(
 
 /** The agent host holds such changes back, but a person or another agent can push them. Gitea updates the list a moment after a push. */
 async function readPlanFiles(
-  { remote, shown, team }: PullContext,
+  { remote, shown, team, task }: PullContext,
   { number, headCommit, baseBranch }: PullRequest,
   isRunning: boolean,
 ): Promise<readonly string[]> {
   const cacheKey = [headCommit, baseBranch, team.isIdle, isRunning].join(' ');
   if (shown.value.planFiles?.cacheKey === cacheKey) return shown.value.planFiles.paths;
-  const paths = (await remote.pulls.listFiles(number))
+  const changed = (await remote.pulls.listFiles(number))
     .flatMap(({ path, previousPath }) => [previousPath ?? [], path].flat())
-    .filter(isPlanFile)
-    .slice(0, PLAN_FILES_KEPT_MAX);
+    .filter(isPlanFile);
+  // A step that merges the base of its project brings the plans of other projects along.
+  const merged = task.step?.merges;
+  const paths: string[] = [];
+  for (const path of changed) {
+    const read = (ref: string) => remote.branches.findFile(path, ref);
+    if (merged === undefined || (await read(merged)) !== (await read(headCommit))) paths.push(path);
+    if (paths.length === PLAN_FILES_KEPT_MAX) break;
+  }
   await shown.save({ planFiles: { cacheKey, paths } });
   return paths;
 }

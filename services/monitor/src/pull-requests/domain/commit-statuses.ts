@@ -1,6 +1,6 @@
 /** The commit statuses that a branch protection can require. */
 import { type CommitStatus } from '@whoosh/forge';
-import { countOf, PLAIN, sanitizeLine, worstOf } from '@whoosh/pull-request-text';
+import { countOf, PLAIN, sanitizeLine, type Verdict, worstOf } from '@whoosh/pull-request-text';
 import { type Evidence } from './evidence.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
@@ -26,6 +26,10 @@ export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] 
     'whoosh/proof': worstOf(...unconfirmed, ...(count === 0 ? [] : [removal]), proof),
     'whoosh/review': worstOf(...unconfirmed, reviewVerdict(evidence, PLAIN)),
   };
+  return toStatuses(verdicts, url);
+}
+
+export function toStatuses(verdicts: Readonly<Record<string, Verdict>>, url: string): CommitStatus[] {
   return Object.entries(verdicts).map(([name, { state, lines }]) => {
     return { name, state, description: sanitizeLine(lines.join('. '), DESCRIPTION_CHARACTERS_MAX), url };
   });

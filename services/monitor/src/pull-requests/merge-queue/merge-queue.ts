@@ -28,7 +28,7 @@ import {
 import { type Judged, type Look, lookOf } from './domain/look.ts';
 import { queueComment, feedbackOfRepair } from './domain/queue-text.ts';
 import { enter, type Facts, removed, type Step, stepAfter, stepEntry } from './domain/step-entry.ts';
-import { readAdmittedCi, readBase, readLastFacts } from './read-facts.ts';
+import { readAdmittedCi, readBase, readLastFacts, requiredStyle } from './read-facts.ts';
 import * as queueStore from './store.ts';
 
 export interface MergeQueueDeps extends StoreFeedbackDeps, Pick<Shared, 'db' | 'forge' | 'comments'> {
@@ -265,7 +265,7 @@ export class MergeQueue {
     await requireWanted(this.#deps, context.task);
     const { merging } = context.remote;
     const outcome = await (action === 'merge'
-      ? merging.merge(entry.pullRequest, headOf(entry))
+      ? merging.merge(entry.pullRequest, headOf(entry), requiredStyle(context.task))
       : merging.updateBranch(entry.pullRequest, action === 'rebase' ? 'rebase' : 'merge'));
     await this.#apply(context, look, stepAfter(entry, outcome, clock.now()), entry);
     if (outcome.state !== 'busy') {

@@ -21,6 +21,11 @@ export async function readAdmittedCi(
   return admitted === undefined || merges.length === 0 ? [] : (await ci.listChecks(admitted)).checks;
 }
 
+/** Any other style would drop the merge with which a step resolves the conflict of its project branch. */
+export function requiredStyle({ step }: Pick<AttemptContext['task'], 'step'>): 'merge' | undefined {
+  return step?.merges === undefined ? undefined : 'merge';
+}
+
 /** What people can take back at any moment comes last. */
 export async function readLastFacts(
   forge: Forge,
@@ -28,13 +33,14 @@ export async function readLastFacts(
   { number, baseBranch }: PullRequest,
 ): Promise<{ readonly last: LastFacts; readonly reviews: readonly Review[] }> {
   const { issues, pulls, branches, merging } = remote;
-  const [{ mergeStyle: style }, rule, blockers, own] = await Promise.all([
+  const [{ mergeStyle }, rule, blockers, own] = await Promise.all([
     remote.get(),
     branches.getSignatureRule(baseBranch),
     // Gitea would refuse without a reason.
     issues.listBlockers(number),
     forge.getOwnUser(),
   ]);
+  const style = requiredStyle(task) ?? mergeStyle;
   const commits = style === 'fast-forward-only' ? await pulls.listCommits(number) : [];
   const signatures =
     rule !== 'required' ? 'not_required' : (await merging.canSign()) ? 'forge_signs' : 'no_key';

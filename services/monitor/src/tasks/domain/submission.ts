@@ -91,6 +91,7 @@ export function roundResult({
   plan,
   reproduction,
   wrong_tests: wrongTests,
+  changes_criteria: criteria,
 }: {
   readonly wrong_tests?: string[] | undefined;
   readonly round: number;
@@ -99,6 +100,7 @@ export function roundResult({
   readonly feedback: number;
   readonly cause?: string | undefined;
   readonly is_answer?: boolean | undefined;
+  readonly changes_criteria?: string[] | undefined;
   readonly plan?: object | undefined;
   readonly reproduction?: { readonly verdict: NonNullable<tasks.RoundResult['reproduction']> } | undefined;
 }) {
@@ -112,6 +114,7 @@ export function roundResult({
     feedback,
     ...(outcome === 'failed' && cause !== undefined && { cause }),
     ...(isAnswer === true && { is_answer: true }),
+    ...(outcome === 'no_change' && criteria && { changes_criteria: criteria }),
     ...(plan && { has_plan: true }),
     ...(wrongTests && { wrong_tests: wrongTests }),
     ...(reproduction && { reproduction: reproduction.verdict }),

@@ -13,6 +13,7 @@ import { Prose } from '../../parts/prose.tsx';
 import { RetryButton } from '../tasks/actions.tsx';
 import { Councils } from './council.tsx';
 import { Criteria } from './criteria.tsx';
+import { Product } from './product.tsx';
 import { projectName } from './progress.ts';
 import { ProjectFigures } from './project-figures.tsx';
 import { ProposedPlan } from './proposed-plan.tsx';
@@ -70,6 +71,7 @@ export function ProjectPage({ live, id }: { live: LiveData; id: string }) {
         )}
         <Needs brief={brief} />
         {brief.proposed && <ProposedPlan plan={brief.proposed} />}
+        {brief.product && <Product live={live} brief={brief} product={brief.product} />}
         <ProjectFigures brief={brief} />
         {brief.steps.length > 0 && <StepGraph steps={brief.steps} />}
         <div class="project-columns">

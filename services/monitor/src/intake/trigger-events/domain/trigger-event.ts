@@ -33,6 +33,16 @@ export interface TriggerEventFacts {
   readonly bot: User | undefined;
   /** The second user, who writes the reviews of agents. */
   readonly reviewer: User | undefined;
+  /** Undefined unless WHOOSH has opened this pull request. */
+  readonly ownPull?: 'followed' | 'left' | undefined;
+}
+
+/** A request for changes addresses the author without a mention. On this pull request of WHOOSH, no reconciliation would answer it. */
+export function isUnheardRequest(
+  { ownPull, issue }: TriggerEventFacts,
+  { verdict, body }: UserComment,
+): boolean {
+  return ownPull === 'left' && issue.state === 'open' && verdict === 'changes_requested' && !hasMarker(body);
 }
 
 /** Whether the timeline is worth reading. Most issues that change have nothing that could be a trigger event. */
@@ -56,7 +66,9 @@ export function findTriggerEvents(facts: TriggerEventFacts): TriggerEvent[] {
     (each, _, all) => each.isOn && !all.some(({ key, entry }) => key === each.key && entry > each.entry),
   );
   return [
-    ...mentions.filter(({ userComments }) => userComments.some(isCandidate)),
+    ...mentions.filter(({ userComments }) =>
+      userComments.some((each) => isCandidate(each) || isUnheardRequest(facts, each)),
+    ),
     ...standing.map(({ kind, entry, at, user }) => ({ kind, entry, at, user, userComments: [] })),
   ].toSorted((a, b) => a.entry - b.entry);
 }

@@ -1,5 +1,6 @@
 /** The branch that collects the steps of a brief, and the label that asks for it. */
-import { type tasks } from '@whoosh/contracts';
+import { type tasks, type work } from '@whoosh/contracts';
+import { type Instant } from '@whoosh/stdx';
 import { BRANCH_PREFIX_DEFAULT } from '../../../base/domain/branch-name.ts';
 import { type OwnText } from '../../../pull-requests/domain/own-text.ts';
 import { type RefusalReason } from '../../../repositories/access/domain/refusal.ts';
@@ -27,6 +28,13 @@ export interface ProjectBranch {
   readonly state: 'planned' | 'open' | 'merged' | 'abandoned';
   /** Set while the branch is deleted: the newest entry of the brief's timeline when WHOOSH noticed it. */
   readonly missingSince?: number | undefined;
+  /** The run of the checks on a commit that no step has checked. `results` is missing until it has ended. */
+  readonly checked?: {
+    readonly commit: string;
+    readonly runId: string;
+    readonly runs: number;
+    readonly results?: readonly work.CheckResult[];
+  };
   /** Its pull request into the base. */
   readonly result?: ResultPull | undefined;
 }
@@ -39,6 +47,14 @@ export interface ResultPull {
   readonly own?: { readonly title?: OwnText | undefined; readonly body?: OwnText | undefined } | undefined;
   /** The texts of the criteria that it asks a person to judge. */
   readonly toJudge: readonly string[];
+  /** By Gitea's clock. Earlier comments start nothing. An earlier release has not stored it, and has read no comments. */
+  readonly feedbackSince?: Instant | undefined;
+  /** When its head was first seen. The time limits of CI begin then. */
+  readonly seen?: { readonly commit: string; readonly at: Instant } | undefined;
+  /** The digest of the commit statuses that were written last. */
+  readonly statuses?: string | undefined;
+  /** The commit for which people were last asked for a review. */
+  readonly asked?: string | undefined;
   readonly merge?: { readonly commit: string | null; readonly by: string | null } | undefined;
 }
 

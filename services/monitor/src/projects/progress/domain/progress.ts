@@ -175,6 +175,7 @@ export function stepViews(steps: readonly JudgedStep[]): briefs.StepView[] {
     step: each.step,
     id: each.id,
     kind: each.kind,
+    ...(each.marks.correction && { corrects: each.marks.correction.cause }),
     title: each.title,
     depends_on: dependenciesOf(each, steps).map(({ step }) => step),
     criteria: [...each.criteria],

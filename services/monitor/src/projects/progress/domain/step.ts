@@ -1,5 +1,5 @@
 /** A step of a brief: its row, and what its task tells about it. */
-import { type project, type tasks } from '@whoosh/contracts';
+import { type project, type tasks, type work } from '@whoosh/contracts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type TeamState } from '../../../tasks/domain/team-state.ts';
 
@@ -28,8 +28,26 @@ export interface Dispute {
   readonly asked?: string;
 }
 
+/** The feedback on the result's pull request that a step answers. */
+export interface Correction {
+  readonly cause: project.CorrectionCause;
+  readonly pull: number;
+  /** For a request: its first author, its comments as `kind:id`, and their files. */
+  readonly by?: string | null;
+  readonly sources?: readonly string[];
+  readonly files?: readonly work.Attachment[];
+  /** For a conflict: the base of the result. */
+  readonly merges?: string;
+  /** For failed checks. Only agents get it, because readers of issues may have no access to the logs of CI. */
+  readonly failures?: string;
+}
+
 /** What WHOOSH has done for a step. Each mark follows its effect, and each effect can be repeated. Attempts are those of the step's task. */
 export interface Marks {
+  /** It is stored together with the step. */
+  readonly correction?: Correction;
+  /** The topic of the newest comment about this step on the result. */
+  readonly toldResult?: string;
   /** The digests of the text that its issue got last, and of all that the plan said about the step then. */
   readonly text?: string;
   readonly definition?: string;

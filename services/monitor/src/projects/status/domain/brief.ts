@@ -135,6 +135,7 @@ export function describeBrief(
     ...(planning.proposed && { proposed: planning.proposed }),
     project_branch: target?.isProjectBranch === true ? target.branch : null,
     result: build?.finish.result ?? null,
+    ...(build?.finish.product && { product: build.finish.product }),
     milestone_url: build?.steps.milestoneUrl ?? null,
     steps: [...(build?.steps.steps ?? [])],
     criteria: markPending(build?.finish.criteria ?? [], build?.steps.steps ?? []),

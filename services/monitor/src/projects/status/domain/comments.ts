@@ -8,6 +8,7 @@ import {
 } from '../../../tasks/domain/status-comment.ts';
 import { type Need } from '../../domain/facts.ts';
 import { type Content } from './brief.ts';
+import { productText } from './product-text.ts';
 import { resultText } from './result-text.ts';
 import { statusText } from './status-text.ts';
 
@@ -72,7 +73,7 @@ function needComments({ brief, needs, finalKeys }: Shown, written: Written): Sta
   const [first] = shared;
   if (first === undefined) return comments;
   const { key } = shared.find((need) => written.has(`need_${need.key}`)) ?? first;
-  const body = [FINAL_MARK, ...shared.map(({ text }) => text), resultText(brief)].join('\n\n');
+  const body = [FINAL_MARK, ...shared.map(({ text }) => text), outcomeText(brief)].join('\n\n');
   return [...comments, { topic: `need_${key}`, body }];
 }
 
@@ -80,8 +81,15 @@ function doneComment(brief: Content): StatusComment {
   const isAccepted = brief.criteria.some(({ status }) => status === 'for_person');
   return {
     topic: 'brief_done',
-    body: `**The project is done.**\n\n${resultText(brief, isAccepted)}\n\nLater tasks get its decisions, and must pass its acceptance tests. To change them, edit its folder in \`docs/kickoff\`. To retire the tests, delete \`gate-tests.yaml\` there.\n\nIf this issue is still open, you can close it.`,
+    body: `**The project is done.**\n\n${outcomeText(brief, isAccepted)}\n\nLater tasks get its decisions, and must pass its acceptance tests. To change them, edit its folder in \`docs/kickoff\`. To retire the tests, delete \`gate-tests.yaml\` there.\n\nIf this issue is still open, you can close it.`,
   };
+}
+
+/** With a project branch, its pull request shows the product. */
+function outcomeText(brief: Content, isAccepted = false): string {
+  return brief.product && brief.result === null
+    ? productText(brief, brief.product, isAccepted)
+    : resultText(brief, isAccepted);
 }
 
 /** The former text stays readable, because replies below it can refer to it. */

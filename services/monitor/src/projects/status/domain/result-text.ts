@@ -1,6 +1,6 @@
-/** What a project has achieved, for the final comment and the pull request of the project branch. */
+/** What a project has achieved, by its criteria. */
 import { type briefs } from '@whoosh/contracts';
-import { CELL, codeBlock, shortCommit } from '@whoosh/pull-request-text';
+import { CELL, codeBlock, foldedSection, shortCommit } from '@whoosh/pull-request-text';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { type Cost } from './brief.ts';
 import { criteriaText } from './progress-text.ts';
@@ -27,14 +27,42 @@ const OUTCOMES = {
 
 /** @param isAccepted whether a person has judged the criteria that no test can */
 export function resultText(result: Result, isAccepted = false): string {
-  const { criteria, tested_commit: commit } = result;
-  const list = (cut: Cut) => criteria.map((one) => withEvidence(one, cut, isAccepted)).join('\n');
-  const tested = commit === null ? '' : ` The acceptance tests ran on commit ${shortCommit(commit)}.`;
-  const verdict =
+  const { criteria } = result;
+  const count =
     criteria.length === 0
-      ? ['The plan has no criteria, so no acceptance test has run.']
-      : [`**${criteriaText(criteria)}.**${tested}`, fit(LIST_BYTES_MAX, list) ?? TOO_LONG];
-  return [...verdict, openList(result.open), costLine(result)].filter((part) => part !== '').join('\n\n');
+      ? 'The plan has no criteria, so no acceptance test has run.'
+      : `**${criteriaText(criteria)}.**`;
+  const { open, passed } = criteriaSections(result, isAccepted, LIST_BYTES_MAX);
+  return paragraphs(count, open, openList(result.open), passed, costLine(result));
+}
+
+/** `open` is what a person must read. `passed` is folded. */
+export function criteriaSections(
+  { criteria, tested_commit: commit }: Result,
+  isAccepted: boolean,
+  bytesMax: number,
+): { readonly open: string; readonly passed: string } {
+  const tested = commit === null ? '' : `The acceptance tests ran on commit ${shortCommit(commit)}.`;
+  const sections = fit(bytesMax, (cut) => {
+    const list = (...wanted: briefs.CriterionView['status'][]) =>
+      criteria
+        .filter(({ status }) => wanted.includes(status))
+        .map((one) => withEvidence(one, cut, isAccepted))
+        .join('\n');
+    const [unmet, forPerson, passed] = [list('failed', 'unknown'), list('for_person'), list('passed')];
+    return {
+      open: paragraphs(
+        unmet && `**Not met or not verified**\n\n${unmet}`,
+        forPerson && `**What only a person can judge**\n\n${forPerson}`,
+      ),
+      passed: passed ? foldedSection('Criteria that pass', paragraphs(tested, passed)) : tested,
+    };
+  });
+  return sections ?? { open: TOO_LONG, passed: '' };
+}
+
+export function paragraphs(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('\n\n');
 }
 
 export function criterionLine(
@@ -55,19 +83,25 @@ export function openList(open: readonly string[]): string {
   return `**Open**\n\n${list}`;
 }
 
-export function costLine({ cost_usd: cost, estimated_usd: estimated = 0, budget_usd: budget }: Cost): string {
-  if (cost === null) return 'Cost: unknown, because WHOOSH could not read it.';
+export function costLine(cost: Cost): string {
+  return `Cost: ${costText(cost)}`;
+}
+
+export function costText({ cost_usd: cost, estimated_usd: estimated = 0, budget_usd: budget }: Cost): string {
+  if (cost === null) return 'unknown, because WHOOSH could not read it.';
   const limit = budget === null ? '' : ` of a budget of ${dollars(budget)}`;
-  if (cost <= 0) return 'Cost: no paid model call is recorded.';
+  if (cost <= 0) return 'no paid model call is recorded.';
   const estimate = estimated > 0 ? ` ${dollars(estimated)} of the cost is an estimate.` : '';
   // Gitea reads the text between two dollar signs as a formula.
-  return `Cost: ${dollars(cost)}${limit}.${estimate}`.replaceAll(/\$(?=.*\$)/g, '\\$');
+  return `${dollars(cost)}${limit}.${estimate}`.replaceAll(/\$(?=.*\$)/g, '\\$');
 }
 
 function withEvidence(criterion: briefs.CriterionView, cut: Cut, isAccepted: boolean): string {
   const line = criterionLine(criterion, cut, isAccepted);
   const evidence = cut(criterion.evidence?.trim() ?? '');
   if (evidence === '') return line;
+  // It is a description, and a code block would not wrap its lines.
+  if (criterion.status === 'for_person') return `${line}\n  > ${CELL.text(evidence)}`;
   return `${line}\n${spaceClosingPhrases(codeBlock(evidence)).replaceAll(/^/gm, '  ')}`;
 }
 

@@ -22,8 +22,8 @@ export function fit<Result>(bytesMax: number, make: (cut: Cut) => Result): Resul
 
 export function shortenView(view: briefs.BriefView, bytesMax: number): briefs.BriefView {
   if (bytesOf(view) <= bytesMax) return view;
-  // A part of a plan would mislead the person who judges it.
-  const { proposed: _, ...rest } = view;
+  // A part of a plan or of a product would mislead the person who judges it.
+  const { proposed: _, product: _product, ...rest } = view;
   const short = { ...rest, is_shortened: true };
   const fitting = fit(bytesMax, (cut) => ({
     ...short,
@@ -62,6 +62,6 @@ function cutTo(text: string, bytes: number): string {
   return truncated ? `${kept}…` : kept;
 }
 
-function bytesOf(value: unknown): number {
+export function bytesOf(value: unknown): number {
   return encoder.encode(JSON.stringify(value)).length;
 }

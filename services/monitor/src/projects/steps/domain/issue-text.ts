@@ -35,9 +35,12 @@ export function issueText(step: StoredStep, { brief, folder, plan }: Origin): Is
       const line = sanitizeLine(text, acceptance.CRITERION_CHARACTERS_MAX);
       return `- **${id}**: ${line}${isByPerson ? ' (a person judges this)' : ''}`;
     });
+  const { correction } = step.marks;
   const origin = {
     planned: `Step ${step.step} of the plan for #${brief}.`,
-    gap: `A gap that was found in the product of #${brief}.`,
+    gap: correction
+      ? `Feedback on #${correction.pull}, the result of #${brief}.`
+      : `A gap that was found in the product of #${brief}.`,
     trial: `A trial of the product of #${brief}.`,
   }[step.kind];
   const parts = [

@@ -26,15 +26,18 @@ export function repairState(head: string, known: Known, isOfAgent: boolean): 'du
     : 'exhausted';
 }
 
-/** @param failingOnBase the names of the checks that are not the agent's to repair */
-export function feedbackOfChecks(
-  head: string,
-  {
-    failed,
-    failingOnBase,
-  }: { readonly failed: readonly FailedCheck[]; readonly failingOnBase: readonly string[] },
-  createdAt: string,
-): NewFeedback {
+interface Failures {
+  readonly failed: readonly FailedCheck[];
+  /** The names of the checks that are not the agent's to repair. */
+  readonly failingOnBase: readonly string[];
+}
+
+export function feedbackOfChecks(head: string, failures: Failures, createdAt: string): NewFeedback {
+  const body = checksReport(head, failures);
+  return { kind: 'checks', sourceId: head, author: null, body, path: null, line: null, createdAt };
+}
+
+export function checksReport(head: string, { failed, failingOnBase }: Failures): string {
   const shown = failed.slice(0, LOGS_MAX);
   const write = (excerpts: readonly string[]): string => {
     const sections = shown.map((check, index) => sectionOf(check, excerpts[index] ?? ''));
@@ -52,8 +55,7 @@ export function feedbackOfChecks(
       delimit('ci-report', report.join('\n\n')),
     ].join('\n');
   };
-  const body = write(shareExcerpts(shown, CHECKS_CHARACTERS_MAX - write([]).length));
-  return { kind: 'checks', sourceId: head, author: null, body, path: null, line: null, createdAt };
+  return write(shareExcerpts(shown, CHECKS_CHARACTERS_MAX - write([]).length));
 }
 
 function sectionOf({ name, description, url, log }: FailedCheck, excerpt: string): string {

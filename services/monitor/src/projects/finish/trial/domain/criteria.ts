@@ -51,7 +51,7 @@ function judge(
   { plan, tested, report, accepted }: CriteriaEvidence,
 ): Judged {
   const test = hasTest(plan, criterion.id) ? tested.find(({ id }) => id === criterion.id) : undefined;
-  const tried = readTrial(criterion.id, report);
+  const tried = readTrial(criterion, report);
   const evidence = join(test?.evidence, tried.evidence);
   if (test?.status === 'failed') return { status: 'failed', evidence };
   if (criterion.by_person) {
@@ -67,12 +67,17 @@ function judge(
 }
 
 /** A gap that names a criterion contradicts it, whatever the verdict says. */
-function readTrial(id: string, report: acceptance.TrialReport | undefined) {
+function readTrial(
+  { id, by_person: isForPerson }: Plan['criteria'][number],
+  report: acceptance.TrialReport | undefined,
+) {
   if (report === undefined) return { verdict: 'not_tried', evidence: null } as const;
   const entry = report.criteria.find(({ criterion }) => criterion === id);
   const gap = report.gaps.find(({ criteria }) => criteria.includes(id));
   const verdict = gap === undefined ? (entry?.verdict ?? 'not_tried') : 'not_met';
   const seen = gap !== undefined && entry?.verdict !== 'not_met' ? gap.title : entry?.evidence;
+  if (isForPerson && verdict === 'not_tried')
+    return { verdict, evidence: seen ? `The agent of the trial reports: ${seen}` : null };
   const said = `Trial on ${shortCommit(report.commit)}: ${verdict.replace('_', ' ')}.`;
   return { verdict, evidence: join(said, seen) };
 }

@@ -57,9 +57,12 @@ export function decide(facts: EndFacts): Decision {
     return isActive ? { next: 'trial', cause: 'steps' } : { next: 'wait', state: 'early' };
 
   const report = trial.outcome.state === 'reported' ? trial.outcome.report : undefined;
+  // A person who closes a correction has taken the feedback back, so it leaves nothing open.
   const skipped = steps.filter(
-    ({ id, kind, status }) =>
-      status === 'skipped' && (kind === 'gap' || plan.steps.some((step) => step.id === id)),
+    ({ id, kind, status, corrects }) =>
+      status === 'skipped' &&
+      corrects === undefined &&
+      (kind === 'gap' || plan.steps.some((step) => step.id === id)),
   );
   const gaps = report === undefined ? [] : collectGaps({ plan, tested: tests.criteria, report });
   const rounds = gapRounds(steps);

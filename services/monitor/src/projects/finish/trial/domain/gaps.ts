@@ -32,7 +32,7 @@ export function collectGaps(found: Found): acceptance.Gap[] {
     ({ id }) => plan.steps.findLast(({ criteria }) => criteria.includes(id)) ?? id,
   );
   const added = [...groups.values()].map((criteria) => ({
-    title: truncate(`Meet ${criteria.map(({ id }) => id).join(', ')}: ${criteria[0]?.text ?? ''}`),
+    title: stepTitle(`Meet ${criteria.map(({ id }) => id).join(', ')}: ${criteria[0]?.text ?? ''}`),
     description: 'The steps of the plan are over, but the product does not meet these criteria.',
     criteria: criteria.map(({ id }) => id),
   }));
@@ -73,10 +73,14 @@ export function gapSteps(trial: number, gaps: readonly acceptance.Gap[]): Step[]
 
 /** The numbers of the trials whose gaps have become steps. */
 export function gapRounds(steps: readonly briefs.StepView[]): ReadonlySet<number> {
-  return new Set(steps.filter(({ kind }) => kind === 'gap').map(({ id }) => Number(GAP_ID.exec(id)?.[1])));
+  return new Set(
+    steps
+      .filter(({ kind, corrects }) => kind === 'gap' && corrects === undefined)
+      .map(({ id }) => Number(GAP_ID.exec(id)?.[1])),
+  );
 }
 
-function truncate(title: string): string {
+export function stepTitle(title: string): string {
   const characters = Array.from(title.replaceAll(/\s+/g, ' '));
   const max = acceptance.STEP_TITLE_CHARACTERS_MAX;
   return characters.length <= max ? characters.join('') : `${characters.slice(0, max - 1).join('')}…`;

@@ -53,8 +53,9 @@ export function basisOf(
 ): string {
   const built = steps
     .filter(
-      ({ kind, status }) =>
-        STEP_RULES[kind].opensPullRequest && (status === 'merged' || status === 'unchanged'),
+      ({ kind, status, corrects }) =>
+        STEP_RULES[kind].opensPullRequest &&
+        (status === 'merged' || (status === 'unchanged' && corrects === undefined)),
     )
     .map(({ id, pull_request: pull }) => `${id} ${pull?.number ?? ''}`);
   const place = branch && [branch.start, branch.state === 'abandoned'];

@@ -22,7 +22,6 @@ export function openItems({ criteria, skipped, gaps, trial }: Verdict): string[]
     ...gaps.map(({ title }) => `A gap remains: ${sanitizeLine(title, TITLE_MAX)}`),
     ...named('failed', 'Not met'),
     ...named('unknown', 'Not verified'),
-    ...named('for_person', 'Only a person can judge'),
   ];
 }
 

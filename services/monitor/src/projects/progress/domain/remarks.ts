@@ -1,0 +1,59 @@
+/** What reviewers and trials have noticed. WHOOSH can have merged the steps, and then no person has read it. */
+import { acceptance, type previews, type project, type proof, work } from '@whoosh/contracts';
+import { type Instant, sha256Hex } from '@whoosh/stdx';
+
+const ID_CHARACTERS = 8;
+
+export interface StepResult {
+  readonly at: Instant;
+  readonly outcome: work.RoundRecord['outcome'];
+  readonly findings: readonly work.Finding[];
+  readonly answers: readonly work.Answer[];
+  readonly proof?: proof.Proof | undefined;
+  readonly trial?: acceptance.TrialReport | undefined;
+  readonly preview?: previews.Preview | undefined;
+  readonly screenshots?: readonly proof.Screenshot[] | undefined;
+}
+
+export interface StepResults {
+  /** The pull request of a step, or the issue of a trial. */
+  readonly number: number;
+  readonly isTrial: boolean;
+  /** It only resolves a conflict, and so needs no test. */
+  readonly isMerge?: boolean;
+  /** Oldest first. */
+  readonly results: readonly StepResult[];
+}
+
+export function isReview({ outcome }: StepResult): boolean {
+  return outcome === 'approved' || outcome === 'changes_requested';
+}
+
+export function collectRemarks(steps: readonly StepResults[]): project.Remark[] {
+  const all = steps.flatMap(({ number, results }) =>
+    results.flatMap((result, index) => [
+      ...openFindings(result, results.slice(index + 1)).map(
+        ({ path, text }) => ({ from: 'review', number, path, text }) as const,
+      ),
+      ...(result.trial?.remarks ?? []).map((text) => ({ from: 'trial', number, path: null, text }) as const),
+    ]),
+  );
+  const byId = new Map(
+    all.map((each) => [sha256Hex(`${each.path} ${each.text}`).slice(0, ID_CHARACTERS), each]),
+  );
+  return Array.from(byId, ([id, remark]) => ({ ...remark, id, text: truncate(remark.text) }));
+}
+
+/** A later review judges the blocking findings again. It reads only the new commits, so it does not repeat the others. */
+function openFindings({ findings }: StepResult, later: readonly StepResult[]): work.Finding[] {
+  const isFixed = (index: number): boolean =>
+    later[0]?.answers.some(
+      ({ feedback, answer }) => feedback === work.findingPoint(index) && answer === 'fixed',
+    ) ?? false;
+  return findings.filter(({ blocking }, index) => (blocking ? !later.some(isReview) : !isFixed(index)));
+}
+
+function truncate(text: string): string {
+  const max = acceptance.REMARK_CHARACTERS_MAX;
+  return text.length <= max ? text : `${text.slice(0, max).toWellFormed()}…`;
+}

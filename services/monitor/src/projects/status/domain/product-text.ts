@@ -1,0 +1,85 @@
+/** The result of a project, in the order in which a person judges it. It is the text of its pull request, or a comment on the brief. */
+import { type briefs } from '@whoosh/contracts';
+import { transcriptText } from '@whoosh/contracts/words';
+import { CELL, codeBlock, foldedSection, shortCommit } from '@whoosh/pull-request-text';
+import { previewText } from '../../../pull-requests/domain/preview-text.ts';
+import { screenshotList } from '../../../pull-requests/domain/screenshots.ts';
+import { costText, criteriaSections, openList, paragraphs, type Result } from './result-text.ts';
+import { bytesOf, type Cut, fit } from './shorten.ts';
+
+/** Gitea on MySQL can have only 64 KiB for a text. The criteria get what the other parts leave. */
+const TEXT_BYTES_MAX = 56_000;
+const PART_BYTES_MAX = 12_000;
+const ON_PAGE = 'This part is too long. The page of the project shows it.';
+
+/** @param isAccepted whether a person has judged the criteria that no test can */
+export function productText(
+  result: Result & { readonly steps: readonly briefs.StepView[] },
+  product: briefs.Product,
+  isAccepted = false,
+): string {
+  const before = paragraphs(
+    builtText(product, result.steps),
+    fit(PART_BYTES_MAX, (cut) => trialText(product, cut)) ?? ON_PAGE,
+    fit(PART_BYTES_MAX, () => tableText(product, result)) ?? ON_PAGE,
+  );
+  const after = paragraphs(
+    openList(result.open),
+    fit(PART_BYTES_MAX, (cut) => remarksText(product, cut)) ?? `**Open remarks.** ${ON_PAGE}`,
+  );
+  const { open, passed } = criteriaSections(result, isAccepted, TEXT_BYTES_MAX - bytesOf([before, after]));
+  return paragraphs(before, open, after, passed);
+}
+
+function builtText({ summary }: briefs.Product, steps: readonly briefs.StepView[]): string {
+  const rows = steps
+    .filter(({ status }) => status === 'merged')
+    .map(
+      ({ title, pull_request: pull }) => `- ${CELL.text(title)}${pull === null ? '' : ` (#${pull.number})`}`,
+    );
+  if (rows.length === 0) return '**No step is merged.**';
+  return `**What was built**${summary === null ? '' : `: ${CELL.text(summary)}`}\n\n${rows.join('\n')}`;
+}
+
+function trialText({ trial, branch }: briefs.Product, cut: Cut): string {
+  if (trial === null) return '';
+  const { issue, commit, start, transcript, preview, screenshots } = trial;
+  const recorded = transcriptText(transcript.map((each) => ({ ...each, output: cut(each.output) })));
+  const shown = paragraphs(
+    previewText(preview),
+    screenshotList(screenshots),
+    recorded &&
+      `WHOOSH has run these commands in a fresh checkout of ${shortCommit(commit)}:\n\n${codeBlock(recorded, 'console')}`,
+  );
+  return paragraphs(
+    shown || `The trial #${issue} has no pictures and no transcript.`,
+    start.length === 0
+      ? 'The trial names no commands that start the product.'
+      : `**Start it** in a checkout of ${CELL.name(branch)}, as the trial #${issue} says:\n\n${codeBlock(start.join('\n'), 'sh')}`,
+  );
+}
+
+function tableText({ commit, table }: briefs.Product, result: Result): string {
+  return [
+    `| Commit ${shortCommit(commit)} | |`,
+    '|:--|:--|',
+    ...table.map(({ name, lines }) => `| ${name} | ${lines.join('<br>')} |`),
+    `| Cost | ${costText(result)} |`,
+  ].join('\n');
+}
+
+function remarksText({ remarks }: briefs.Product, cut: Cut): string {
+  const list = (isSettled: boolean): string =>
+    remarks
+      .filter((remark) => remark.is_settled === isSettled)
+      .map(
+        ({ from, number, path, text }) =>
+          `- ${CELL.text(cut(text))} (${from} #${number}${path === null ? '' : `, ${CELL.name(path)}`})`,
+      )
+      .join('\n');
+  const [open, settled] = [list(false), list(true)];
+  return paragraphs(
+    open && `**Open remarks**\n\n${open}`,
+    settled && foldedSection('Remarks that the trial has found settled', settled),
+  );
+}
