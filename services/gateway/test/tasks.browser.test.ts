@@ -155,7 +155,7 @@ test('a task shows its timeline, its agent at work, and which commit the evidenc
 test('the diff folds a large file, and names binary, renamed and cut files', async () => {
   await button('Changes').click();
   await page.getByText('src/old.ts → src/new.ts').waitFor();
-  const changes = page.getByRole('region', { name: 'Changes' });
+  const changes = page.getByRole('region', { name: 'Changes', exact: true });
   expect(await changes.textContent()).toMatch(/256 KiB.*Binary file.*Too large/);
   expect(await changes.locator('tr.plus td').allTextContents()).toEqual([
     '',
