@@ -67,7 +67,7 @@ test.runIf(await findTestBubblewrap())(
     expect(pictures).toMatchObject(
       [1280, 390, 200].flatMap((width) => ['204,0,0', '0,0,204'].map((colour) => ({ width, colour }))),
     );
-    for (const device of ['Desk', 'Phone']) {
+    for (const device of ['Desktop', 'Phone']) {
       const before = await page.getByAltText(`${device}, before`).boundingBox();
       const after = await page.getByAltText(`${device}, after`).boundingBox();
       expect(after!.x).toBeGreaterThan(before!.x + before!.width);

@@ -35,7 +35,7 @@ test('the brief and the page show the pictures, the transcript and the remarks o
   await page.goto(whoosh.run.file().page_url);
   await page.locator('main[data-view]').waitFor();
   await page.evaluate(`location.hash = '#/projects/${id}'`);
-  for (const name of ['Desk: /', 'Phone: /']) await page.getByRole('img', { name }).waitFor();
+  for (const name of ['Desktop: /', 'Phone: /']) await page.getByRole('img', { name }).waitFor();
   expect(
     await page.evaluate(
       `document.querySelector('.pictures canvas').getContext('2d').getImageData(99, 99, 1, 1).data.join()`,

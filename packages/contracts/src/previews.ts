@@ -7,7 +7,7 @@ export const PAGES_MAX = 4;
 export const ITEMS_MAX = 10;
 export const TEXT_CHARACTERS_MAX = 300;
 export const OUTPUT_CHARACTERS_MAX = 2_000;
-export const DEVICES = ['desk', 'phone'] as const;
+export const DEVICES = ['desktop', 'phone'] as const;
 export type Device = (typeof DEVICES)[number];
 
 const Line = text(TEXT_CHARACTERS_MAX);
@@ -21,7 +21,7 @@ const Problem = z.object({ text: Line, output: text(OUTPUT_CHARACTERS_MAX).optio
 export type Problem = z.infer<typeof Problem>;
 
 const View = z.object({
-  desk: Screenshot.shape.id.optional(),
+  desktop: Screenshot.shape.id.optional(),
   phone: Screenshot.shape.id.optional(),
   problem: Line.optional(),
   is_cut: z.boolean().optional().describe('The page continues below a picture'),

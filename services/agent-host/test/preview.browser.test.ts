@@ -10,7 +10,7 @@ import { TestGateway } from './test-gateway.ts';
 
 const START = `${process.execPath} server.js`;
 const RULES = `checks: ['true']\npreview: {start: ${START}}\n`;
-const PICTURES = { desk: expect.any(String) as string, phone: expect.any(String) as string };
+const PICTURES = { desktop: expect.any(String) as string, phone: expect.any(String) as string };
 
 function serverOf(pages: Record<string, string>): string {
   return `require('node:http').createServer(({ url }, response) => {

@@ -16,7 +16,7 @@ export function previewPrompt(preview: RulesFile['preview']): string[] {
   if (preview === undefined) return [];
   return [
     `This command starts the application on port ${preview.port ?? '`$PORT`'}:\n${marked('command', preview.start)}`,
-    `If your change can be seen there, add up to ${previews.PAGES_MAX} paths to your result, such as \`"pages": ${JSON.stringify(preview.pages ?? ['/'])}\`. WHOOSH then shows them before and after, on a desk and a phone. It takes the first two screens, or those from a \`#fragment\`, and clicks nothing. So save screenshots yourself only of what needs input.`,
+    `If your change can be seen there, add up to ${previews.PAGES_MAX} paths to your result, such as \`"pages": ${JSON.stringify(preview.pages ?? ['/'])}\`. WHOOSH then shows them before and after, on a desktop and a phone. It takes the first two screens, or those from a \`#fragment\`, and clicks nothing. So save screenshots yourself only of what needs input.`,
   ];
 }
 

@@ -4,7 +4,7 @@ import { describePreview } from './describe-preview.ts';
 
 test('whatever an agent names and a page prints, the preview fits its contract and says what is missing', () => {
   const errors = Array.from({ length: 30 }, (_, index) => `${index} ${'x'.repeat(900)}`);
-  const shot = { path: '/1', device: 'desk', status: 500, errors, blocked: errors } as const;
+  const shot = { path: '/1', device: 'desktop', status: 500, errors, blocked: errors } as const;
   const commit = 'a'.repeat(40);
   const problem = { text: errors.join(), output: errors.join() };
   const named = ['cart', '/\\host', '/1', '/1', '/2', '/3', '/4', '/5'];

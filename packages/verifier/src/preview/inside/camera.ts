@@ -8,7 +8,7 @@ import { DevTools } from './devtools.ts';
 import { PageLog } from './page-log.ts';
 
 const SCREENS = {
-  desk: { width: 1280, height: 800, mobile: false },
+  desktop: { width: 1280, height: 800, mobile: false },
   phone: { width: 390, height: 844, mobile: true },
 };
 const SCREENS_PER_PICTURE_MAX = 2;
@@ -107,7 +107,7 @@ async function capture(send: Send, { device }: Wanted, file: string): Promise<Pi
   const { cssVisualViewport: view, cssContentSize: content } = await send<Metrics>('Page.getLayoutMetrics');
   const rest = Math.max(view.clientHeight, content.height - view.pageY);
   const height = Math.min(rest, SCREENS_PER_PICTURE_MAX * view.clientHeight);
-  // A phone shrinks a page that was made for a desk.
+  // A phone shrinks a page that was made for a desktop.
   const scale = SCREENS[device].width / view.clientWidth;
   const area = {
     clip: { x: 0, y: view.pageY, width: view.clientWidth, height, scale },

@@ -18,7 +18,7 @@ export function getPicture(
     const view = await findView(db, id);
     const trial = view?.product?.trial;
     const named = [
-      ...(trial?.preview?.pages.flatMap(({ after }) => [after.desk, after.phone]) ?? []),
+      ...(trial?.preview?.pages.flatMap(({ after }) => [after.desktop, after.phone]) ?? []),
       ...(trial?.screenshots.map((each) => each.id) ?? []),
     ];
     if (!view || !trial || !named.includes(wanted)) throw missing;

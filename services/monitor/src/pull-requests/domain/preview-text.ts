@@ -10,7 +10,7 @@ import {
 } from '@whoosh/pull-request-text';
 
 const PAGES_SHOWN_MAX = 2;
-const DEVICE_WORDS: Readonly<Record<previews.Device, string>> = { desk: 'Desk', phone: 'Phone' };
+const DEVICE_WORDS: Readonly<Record<previews.Device, string>> = { desktop: 'Desktop', phone: 'Phone' };
 
 /** Empty without a preview. */
 export function previewText(preview: previews.Preview | undefined): string {

@@ -74,7 +74,7 @@ function Pictures({ live, id, trial }: { live: LiveData; id: string; trial: NonN
   const { pages = [], problem } = trial.preview ?? {};
   const pictures = [
     ...pages.flatMap(({ path, after }) => [
-      { file: after.desk, caption: `Desk: ${path}` },
+      { file: after.desktop, caption: `Desktop: ${path}` },
       { file: after.phone, caption: `Phone: ${path}` },
     ]),
     ...trial.screenshots.map(({ id: file, name }) => ({
