@@ -67,6 +67,7 @@ test('a task needs consent only for the files that lose a test, and its question
   const files = { [a]: inline('adds'), [b]: `${inline('pays')}const later = 1;\n` };
   const asked = await playRound(gateway, [{ files, says }]);
   expect([asked.allow, asked.prompts.length]).toEqual([[c, a], 1]);
+  expect(asked.notices?.join()).toContain('No comment lets an agent change `.whoosh.yaml`');
   expect(asked.summary).toContain(`\n@whoosh allow ${c} ${a}\n`);
   expect(asked.summary).toContain(`The test "rounds" in ${a} was removed.`);
 

@@ -10,7 +10,7 @@ import { type ExecutorAnswer } from '../../results/answer.ts';
 import { askForConsent, type Unallowed } from '../../results/consent.ts';
 import { RoundFailure } from '../../round/round.ts';
 import { amendLine, Guards } from '../../rules/guards.ts';
-import { whyHeldBack } from '../../rules/protected-files.ts';
+import { isHeldBack, whyHeldBack } from '../../rules/protected-files.ts';
 import { type RepositoryRules } from '../../rules/repository-rules.ts';
 
 const WAYS_OUT = {
@@ -42,6 +42,9 @@ export class Questions {
     this.#unallowed = undefined;
     if (outcome !== 'question' || allow.length === 0 || this.#askable(allow, task).length > 0)
       return undefined;
+    // The files of a finished project have a line of their own.
+    if (allow.some((path) => new Guards(task).ownerOf(path) && !isHeldBack(path, this.#rules)))
+      return undefined;
     const closed = describeClosed(allow, { task, rules: this.#rules });
     if (this.#wasReturned && closed.length > 0)
       throw new RoundFailure(`The agent needs a change that it may not make. ${closed.join(' ')}`);
@@ -63,16 +66,22 @@ export class Questions {
   /** The answer that people get. */
   withOffer(answer: ExecutorAnswer, task: work.TaskWork): ExecutorAnswer {
     if (answer.criteria !== undefined) return answer;
-    const asked = answer.outcome === 'question' ? this.#askable(answer.allow ?? [], task) : [];
-    const paths = [...new Set([...asked, ...(this.#unallowed?.paths ?? [])])];
-    if (paths.length === 0) return { ...answer, allow: undefined };
-    return askForConsent(answer, { weakened: this.#unallowed?.weakened ?? [], paths });
+    const wanted = answer.outcome === 'question' ? (answer.allow ?? []) : [];
+    const paths = [...new Set([...this.#askable(wanted, task), ...(this.#unallowed?.paths ?? [])])];
+    const closed = wanted.filter((path) => this.#isClosed(path, task));
+    const rest = closed.length === 0 ? '' : `\n\nThe agent wants to change ${pathList(closed)}.`;
+    const whole = { ...answer, summary: answer.summary + rest, allow: undefined };
+    return paths.length === 0
+      ? whole
+      : askForConsent(whole, { weakened: this.#unallowed?.weakened ?? [], paths });
   }
 
-  #askable(paths: readonly string[], { consents, project }: work.TaskWork): string[] {
-    return withoutAllowed(paths, consents).filter(
-      (path) => !whyHeldBack(path, this.#rules, project !== undefined),
-    );
+  #askable(paths: readonly string[], task: work.TaskWork): string[] {
+    return withoutAllowed(paths, task.consents).filter((path) => !this.#isClosed(path, task));
+  }
+
+  #isClosed(path: string, task: work.TaskWork): boolean {
+    return describeClosed([path], { task, rules: this.#rules }).length > 0;
   }
 }
 
