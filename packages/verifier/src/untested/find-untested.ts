@@ -12,8 +12,8 @@ import { TestSet } from './test-set.ts';
 
 const SUITE_RUNS_MAX = 3;
 const LIMIT_MS_MIN = 60_000;
-/** Beside the checkout, single tests save nothing of such a suite. */
-const SHORT_SUITE_MS = 5_000;
+/** Single tests need a control run and a confirmation, which cost more than they save of such a suite. */
+const SHORT_SUITE_MS = 15_000;
 /** The tests of the change run first only if they need less than this share of the suite's time. */
 const OWN_TESTS_SHARE_MAX = 0.75;
 
@@ -53,18 +53,22 @@ export async function findUntested(
   const checks = findTestChecks(needed, run?.outcomes);
   if (parts.length === 0 || checks.length === 0) return undefined;
 
-  let limitMs = Infinity;
+  let limitMs = LIMIT_MS_MIN;
+  const leftMs = (): number => {
+    if (suite.testMs === undefined) return Infinity;
+    limitMs = request.limitMs ?? Math.max(limitMs, SUITE_RUNS_MAX * suite.usualMs);
+    return Math.max(1, startMs + limitMs - performance.now());
+  };
   const common = {
     head,
     fillBuilds: verifier.checks.fillBuildsFrom(base),
-    leftMs: () => Math.max(1, startMs + limitMs - performance.now()),
+    leftMs,
   };
   const narrowed = { ...verifier, all: needed };
-  const suite = new TestSet(narrowed, { ...common, checks, order, knownMs: suiteMs, whole: run });
+  const suite: TestSet = new TestSet(narrowed, { ...common, checks, order, knownMs: suiteMs, whole: run });
   if ((suiteMs === undefined || run) && !(await suite.works())) return undefined;
-  limitMs = request.limitMs ?? Math.max(LIMIT_MS_MIN, SUITE_RUNS_MAX * (suite.usualMs ?? 0));
 
-  const choice = suite.testMs > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
+  const choice = (suite.testMs ?? 0) > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
   const likely =
     choice &&
     findLikelyCheck(
@@ -77,7 +81,7 @@ export async function findUntested(
     stable: request.stable ?? [],
     write: (edit) => commitEdits(repository, { base: head, head: base }, edit),
     sets: () =>
-      own?.usualMs !== undefined && own.usualMs < OWN_TESTS_SHARE_MAX * (suite.usualMs ?? 0)
+      own?.testMs !== undefined && own.testMs < OWN_TESTS_SHARE_MAX * (suite.testMs ?? 0)
         ? [own, suite]
         : [suite],
   });

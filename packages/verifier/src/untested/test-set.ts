@@ -22,8 +22,9 @@ export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'fil
 }
 
 export class TestSet {
-  /** The shortest duration of a complete run, with its checkout. */
-  usualMs: number | undefined;
+  /** The shortest time in which the tests have run completely. */
+  testMs: number | undefined;
+  #checkoutMs: number | undefined;
   readonly #verifier: Verifier;
   readonly #options: TestSetOptions;
   #whole: CommitRun | undefined;
@@ -31,7 +32,7 @@ export class TestSet {
   constructor(verifier: Verifier, options: TestSetOptions) {
     this.#verifier = verifier;
     this.#options = options;
-    this.usualMs = options.knownMs;
+    this.testMs = options.knownMs;
     this.#whole = options.whole;
   }
 
@@ -82,14 +83,14 @@ export class TestSet {
       : effect;
   }
 
-  /** How long the tests take without their checkout. */
-  get testMs(): number {
-    return this.#options.knownMs ?? this.#whole?.durationMs ?? 0;
+  /** How long a run takes with its checkout, as far as that is known. */
+  get usualMs(): number {
+    return (this.testMs ?? 0) + (this.#checkoutMs ?? 0);
   }
 
   /** Whether the time is enough for a further run. */
   get fits(): boolean {
-    return this.#options.leftMs() > (this.usualMs ?? 1);
+    return this.#options.leftMs() > this.usualMs + 1;
   }
 
   async #runWhole(): Promise<CommitRun> {
@@ -99,14 +100,15 @@ export class TestSet {
   async #run(commit: string, label: string): Promise<CommitRun> {
     const { checks, all, background } = this.#verifier;
     const { head, only, order, fillBuilds, leftMs, checks: wanted } = this.#options;
-    const timeoutMs = Math.ceil(Math.min(leftMs(), SLOWDOWN_MAX * (this.usualMs ?? Infinity) + EXTRA_MS));
+    const timeoutMs = Math.ceil(Math.min(leftMs(), SLOWDOWN_MAX * (this.testMs ?? Infinity) + EXTRA_MS));
     const startMs = performance.now();
     const run = await checks.runOn(
       { commit, checks: neededFor(all, wanted), only, order, fillBuilds, label, timeoutMs },
       background,
     );
-    if (commit === head || hasPassed(run))
-      this.usualMs = Math.min(this.usualMs ?? Infinity, performance.now() - startMs);
+    const { durationMs = 0 } = run;
+    this.#checkoutMs = Math.min(this.#checkoutMs ?? Infinity, performance.now() - startMs - durationMs);
+    if (commit === head || hasPassed(run)) this.testMs = Math.min(this.testMs ?? Infinity, durationMs);
     return run;
   }
 }
