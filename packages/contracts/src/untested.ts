@@ -1,5 +1,6 @@
 /** The parts of a change that no test needs. The verifier takes each part back and runs the tests. No model is involved. */
 import * as z from 'zod';
+import { Proof } from './proof.ts';
 import { text } from './text.ts';
 
 export const PLACES_MAX = 50;
@@ -37,6 +38,7 @@ export const Search = z.object({
   state: z
     .enum(['pending', 'finished', 'failed', 'outdated'])
     .describe('`pending`: it needs a run. `outdated`: the pull request has changed or ended'),
+  stable: Proof.shape.tests.optional().describe('With `pending`: the tests that the proof has repeated'),
   found: UntestedChanges.optional().describe('With `finished`'),
   reason: text(REASON_CHARACTERS_MAX).optional().describe('With `failed`'),
 });

@@ -11,7 +11,7 @@ export async function searchUntested(
   run: OpenRun,
   repository: WorkRepository,
   { head, order }: { readonly head: string; readonly order: acceptance.AcceptanceOrder | undefined },
-  { mode }: untested.Search,
+  { mode, stable }: untested.Search,
 ): Promise<RunResult> {
   const { rules, commit, options } = run;
   const plan = await planOfChange(repository, head, rules, order !== undefined);
@@ -21,7 +21,7 @@ export async function searchUntested(
   });
   const base = await repository.mergeBase(commit, head);
   // It measures the suite itself. At this priority, the duration from the round would give timeouts that are too short.
-  const found = await findUntested(verifier, { base, head, order });
+  const found = await findUntested(verifier, { base, head, order, stable });
   await options.cache.trim(options.signal);
   if (found === undefined) return failedRun('No test has passed with the whole change.');
   const search = finishedSearch(mode, found);

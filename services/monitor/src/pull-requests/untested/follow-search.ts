@@ -89,7 +89,7 @@ export async function continueSearch(
   const { pull } = judged;
   const searched = findSearched(results);
   if (searched === undefined) return undefined;
-  const { id, head: commit, search, at } = searched;
+  const { id, head: commit, search, at, proof } = searched;
   const isHead = pull.headCommit === commit;
   if (isHead) await askForFix(deps, context, judged, search);
   if (search.state !== 'pending') return undefined;
@@ -98,7 +98,12 @@ export async function continueSearch(
   // The next commit of a working executor would end it.
   if (!isHead || !(team.isIdle || team.isReviewRound) || (await runStore.find(db, id))) return undefined;
   const branches = { branch: pull.headBranch ?? task.work.branch, base_branch: pull.baseBranch };
-  const head = { commit, ...branches, search, ...(order && { acceptance: order }) };
+  const head = {
+    commit,
+    ...branches,
+    search: { ...search, stable: proof?.tests },
+    ...(order && { acceptance: order }),
+  };
   await runStore.insert(db, { ...(await newHeadRun(remote, task, head, clock.now())), id, key: id });
   deps.deployRuns();
   return undefined;
