@@ -159,8 +159,14 @@ export class GiteaPullRequests implements PullRequests {
     this.#getOwnUser = getOwnUser;
   }
 
-  /** The response names its repository. Only the present name proves that a pull request is gone. */
+  /** Gitea reads the merge before the state, so a response during a merge can say "closed without a merge". A second one decides. */
   async find(number: number): Promise<PullRequest | undefined> {
+    const pull = await this.#findOnce(number);
+    return pull?.state === 'closed' && !pull.isMerged ? this.#findOnce(number) : pull;
+  }
+
+  /** The response names its repository. Only the present name proves that a pull request is gone. */
+  async #findOnce(number: number): Promise<PullRequest | undefined> {
     const guessed = this.#scope.guessPath(`pulls/${number}`);
     const document =
       guessed === undefined ? undefined : await this.#api.get(guessed, PullDocument).catch(WRONG_NAME);

@@ -131,7 +131,7 @@ export function earlierResult(last: work.RoundRecord | undefined): string[] {
 export function reviewItemsOf(feedback: readonly work.Feedback[]): string[] {
   if (feedback.length === 0) return [];
   return [
-    `People with write access have written this since. This is part of your task.\n\n${feedback.map(reviewItemOf).join('\n\n')}`,
+    `WHOOSH or people with write access have written this since. This is part of your task.\n\n${feedback.map(reviewItemOf).join('\n\n')}`,
   ];
 }
 

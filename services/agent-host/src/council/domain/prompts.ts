@@ -176,7 +176,7 @@ function situation({ input: { plan_number: planNumber, steps, folder }, changed 
         ? 'So far it has changed nothing.'
         : `So far it has changed only ${namesOf(changed, folder)}: see \`git diff\`.`),
     steps.length > 0 &&
-      'The plan is being built: see `steps` above. Merged steps stay as they are, so further work needs a new step. Replace a failed step by one with a new id and a description that avoids its failure.',
+      'The plan is being built: see `steps` above. Merged steps stay as they are, so further work needs a new step. Replace a failed step by one with a new id and a description that avoids its failure, unless its point says to keep it.',
   ].filter(Boolean);
   return lines.length === 0 ? [] : [`# The present plan\n\n${lines.join(' ')}`];
 }

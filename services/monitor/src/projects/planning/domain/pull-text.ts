@@ -82,7 +82,7 @@ export function pullText(facts: PullFacts): { readonly title: string; readonly b
       : [
           '## What changes',
           changes || 'No step, criterion or command changes. The diff shows the rest.',
-          ...doubts,
+          ...(plan.openQuestions.length + objections.length > 0 ? doubts : []),
           ...cost,
           ...merge,
           '<details><summary>The whole plan with this amendment</summary>',
