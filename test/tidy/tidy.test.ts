@@ -26,6 +26,9 @@ function offences(names: readonly string[], pattern: RegExp): string[] {
     .map(([, where]) => where);
 }
 
+/** This file writes such comments into the temporary copy of a user's code. */
+const OWN_CODE = CODE.filter((name) => name !== 'packages/ecosystems/src/languages/javascript/code.ts');
+
 describe('banned', () => {
   test.each([
     {
@@ -38,10 +41,10 @@ describe('banned', () => {
       files: CODE,
       pattern: /(^|[=>;{(] ?|^\s+)(test|it|describe)\.(skip|only|todo)\(/,
     },
-    { name: 'silenced type errors', files: CODE, pattern: /@ts-(ignore|nocheck)/ },
+    { name: 'silenced type errors', files: OWN_CODE, pattern: /@ts-(ignore|nocheck)/ },
     {
       name: 'silenced lint without a rule',
-      files: CODE,
+      files: OWN_CODE,
       pattern: /(oxlint|eslint)-disable(?!-(next-)?line [\w@/-]+)/,
     },
     {

@@ -37,6 +37,7 @@ const EXCEPTIONS = {
   'packages/verifier/src/environment/machine.ts': "the programs of WHOOSH's own code",
   'services/agent-host/src/coding-agent/agent-program.ts': 'the start of a coding agent',
   'services/agent-host/src/council/domain/formats.ts': 'an example in a prompt',
+  'services/agent-host/src/prompts/trial.ts': 'an example in a prompt',
 };
 
 test('the verifier, the rules and the agent host name a tool only in comments', () => {

@@ -9,7 +9,7 @@ interface Text {
 }
 
 const rules = (mode: string) => ({
-  '.whoosh.yaml': `checks: [node --test]\nupkeep: {first_review: ${mode}, quiet_minutes: 0}\n`,
+  '.whoosh.yaml': `checks: [node --test]\nuntested_changes: show\nupkeep: {first_review: ${mode}, quiet_minutes: 0}\n`,
 });
 const EMPTY_FIX = `git checkout -qb zero
 printf 'export const a = 1;\nexport const b = 2;\n' >> abs.mjs

@@ -70,3 +70,13 @@ test('a suite in which nothing passes names nothing', async () => {
   );
   expect(found).toMatchObject({ needed: 0, unknown: 1, places: [] });
 });
+
+test('a test file that does not load can need any part', async () => {
+  const tests = { 'old.test.mjs': testOf('has a fee', 'shop.fee'), 'red.test.mjs': "import 'missing';\n" };
+  const found = await find(
+    'node --test',
+    { ...tests, 'shop.mjs': 'export const fee = 1;\n' },
+    { 'shop.mjs': 'export const fee = 2;\n' },
+  );
+  expect(found).toMatchObject({ unknown: 1, places: [] });
+});

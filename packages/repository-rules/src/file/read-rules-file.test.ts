@@ -5,7 +5,7 @@ import { readRulesFile, rulesFileNotices } from './read-rules-file.ts';
 import { rulesJsonSchema } from './rules-file.ts';
 
 const EMPTY = {
-  untested_changes: 'show',
+  untested_changes: 'off',
   services: {},
   env: {},
   secrets: [],

@@ -218,9 +218,9 @@ export const RulesFile = z
       .describe('Which changes get a review by a second agent. The default is `always`'),
     untested_changes: z
       .enum(untested.MODES)
-      .default('show')
+      .default('off')
       .describe(
-        '`show` names the changed places that no test needs. With `fix`, the agent gets one round for them',
+        '`show` names the changed places that no test needs. With `fix`, the agent gets one round for them. The default is `off`',
       ),
     plan: z
       .enum(['on_request', 'always'])

@@ -92,7 +92,7 @@ Do not rely on the tests of the repository, or on those of the plan: WHOOSH runs
     ...(browser.length === 0 || screenshots === undefined
       ? []
       : [
-          `${hasPreview ? 'WHOOSH takes pictures of the product directly after its start. ' : ''}If the product has a page, save one or two pictures of it in use, with realistic data, as PNG files in ${screenshots}. Show what only a person can judge. The name of a file is its caption, such as \`list-with-five-items-on-a-phone.png\`.`,
+          `${hasPreview ? 'WHOOSH takes pictures of the product directly after its start. Add the paths that show it best to your report, such as `"pages": ["/?q=milk"]`. ' : ''}If the product has a page, save one or two pictures of it in use, with realistic data, as PNG files in ${screenshots}. Show what only a person can judge. The name of a file is its caption, such as \`list-with-five-items-on-a-phone.png\`.`,
         ]),
     ...reviewItemsOf(feedback),
     ...(prepared.length === 0

@@ -79,6 +79,7 @@ describe('the table of routes', () => {
       'task.claim_needs',
       'task.get_preferred_profile',
       'task.get_summary',
+      'task.list_screenshots',
       'task.resume_refused',
       'token.list_revoked',
       'token.record',

@@ -26,8 +26,11 @@ export function judgeRemoval(run: Run, whole: Run, { names, place }: Pick<Part, 
   ];
   const [now, before] = [countTests(run), countTests(whole)];
   const isSame = now !== undefined && now.passed === before?.passed && now.failed === before.failed;
+  // The tests of a file that does not load can need the part.
+  const isPartial = (before?.failed ?? 0) > known.size;
   // With the same results, only a known failure, a threshold of coverage or a linter has set the exit code.
-  if (failed.length === 0 && isSame && run.gap === whole.gap) return run.gap === 'rest' ? 'unknown' : 'none';
+  if (failed.length === 0 && isSame && run.gap === whole.gap)
+    return run.gap === 'rest' || isPartial ? 'unknown' : 'none';
   if (
     signs.some(
       (has) => has(run.text) && !has(whole.text) && (has !== hasStaticFinding || failed.length === 0),

@@ -133,7 +133,7 @@ describe('new code', () => {
       'function 13',
       '> branch 15',
     ]);
-    expect(textsOf(parts[0]?.inner[0])?.[0]).toMatch(/@ts-nocheck[^]*test\(item\.id\)\) \{\}\n {4}if/);
+    expect(textsOf(parts[0]?.inner[0])?.[0]).toMatch(/nocheck[^]*test\(item\.id\)\) \{\}\n {4}if/);
   });
 
   test('of Python is emptied, and its caller is a part of its own', () => {

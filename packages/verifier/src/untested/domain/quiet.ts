@@ -1,5 +1,5 @@
 /** What is never named: files that are no code of the product, formatting, and code that has only moved or got other names. */
-import { listsDependencies } from '@whoosh/ecosystems';
+import { isPackageFolder, listsDependencies } from '@whoosh/ecosystems';
 import { CONFIGURATION, PRESENTATION } from '../../proof/domain/cause.ts';
 import { type ChangedFile } from '../../proof/domain/change/changed-file.ts';
 import { roleOf } from '../../proof/domain/change/file-roles.ts';
@@ -11,7 +11,7 @@ const NO_CODE =
   /\.(?:json[c5l]?|ya?ml|toml|ini|cfg|conf|properties|xml|[ct]sv|txt|lock|html?|d\.[cm]?ts|pyi|map|(?:config|stories)\.\w+)$/i;
 /** Examples: `dist/cart.js`, `examples/cart.py` and `cart.pb.go`. */
 const NO_PRODUCT =
-  /^(?:docs?|examples?|bench\w*)\/|(?:^|\/)(?:dist|vendor|third_party|node_modules|_*generated_*)\/|[._](?:min|pb2?|gen|generated)\.\w+$/;
+  /^(?:docs?|examples?|bench\w*)\/|(?:^|\/)(?:dist|vendor|third_party|_*generated_*)\/|[._](?:min|pb2?|gen|generated)\.\w+$/;
 const GENERATED = /^\W.*(?:@generated|\bauto-?generated|\bgenerated (?:by|from|with|file)\b|do not edit)/im;
 const HEADER_CHARACTERS = 500;
 /** Only a program writes longer lines. */
@@ -44,7 +44,13 @@ const KEYWORDS = new Set([
 
 export function isProductCode({ path, before, after, isOpaque }: ChangedFile): boolean {
   const text = after ?? before ?? '';
-  if (isOpaque || roleOf(path) === 'build' || listsDependencies(path)) return false;
+  if (
+    isOpaque ||
+    roleOf(path) === 'build' ||
+    listsDependencies(path) ||
+    path.split('/').some(isPackageFolder)
+  )
+    return false;
   if ([PRESENTATION, CONFIGURATION, NO_CODE, NO_PRODUCT].some((pattern) => pattern.test(path))) return false;
   if (!/\.\w+$/.test(path) && !text.startsWith('#!')) return false;
   const isWritten = `${before}\n${after}`.split('\n').every(({ length }) => length <= LINE_CHARACTERS_MAX);

@@ -48,11 +48,11 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
   );
   for (let later = await points.forPrompt(); later.length > 0; later = await points.forPrompt())
     findings = await ask(laterFeedbackPrompt(later));
-  const { summary = 'The agent has tried the product.', notices, demo, ...report } = findings;
+  const { summary = 'The agent has tried the product.', notices, demo, pages, ...report } = findings;
   const changed = await changeNotices(round, prepared);
   const { screenshots, notices: leftOut } = await uploadScreenshots(round);
   const { transcript, notices: unrecorded } = await recordTranscript(round, prepared, demo);
-  const preview = await takePreview(round, prepared, { head: start });
+  const preview = await takePreview(round, prepared, { head: start, pages });
   return {
     outcome: 'no_change',
     head: null,

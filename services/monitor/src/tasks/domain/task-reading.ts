@@ -130,9 +130,11 @@ function again(task: Task, { content, trigger, formerUpdatedAt, by, at }: Seen):
 
 /** The text of an attempt belongs to its first trigger, so only an attempt without one can take it. */
 export function nextAttempt(task: Task, trigger: Trigger | undefined): Task {
-  const { kind, status, councilId, assignedTeamId } = task;
-  const isUnused = kind === 'other' && status === 'open' && councilId === null && assignedTeamId === null;
-  return isUnused ? { ...task, ...startedBy(trigger) } : newAttempt(task, trigger);
+  return isUnused(task) ? { ...task, ...startedBy(trigger) } : newAttempt(task, trigger);
+}
+
+export function isUnused({ kind, status, councilId, assignedTeamId }: Task): boolean {
+  return kind === 'other' && status === 'open' && councilId === null && assignedTeamId === null;
 }
 
 /** The work that the task does after this reading. Without a checked trigger, nothing new starts. */

@@ -1,6 +1,6 @@
 /** What an assignment, a mention, a review request or a retry changes: rule T8 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
-import { explained, newTask, nextAttempt } from './task-reading.ts';
+import { explained, newTask, nextAttempt, isUnused } from './task-reading.ts';
 import { changeTask, type TriggerEventInput, type Task, type TaskStep } from './task.ts';
 import { newWork } from './work.ts';
 
@@ -25,8 +25,7 @@ export function onTriggerEvent(task: Task | undefined, input: TriggerEventInput)
     }
     case 'report': {
       const { reason: notStarted } = input;
-      if (task && (task.kind !== 'other' || task.status !== 'open' || task.notStarted !== null))
-        return undefined;
+      if (task && (!isUnused(task) || task.notStarted !== null)) return undefined;
       return explained(
         step(task, { ...(task ?? newTask(input, undefined)), notStarted }, '', input),
         notStarted,

@@ -16,13 +16,17 @@ import { followSearches, openSearch } from './untested-searches.ts';
 
 const MINUTE_MS = 60_000;
 
-export function followReviews(work: SourceWork): Promise<Instant | undefined> {
+export async function followReviews(work: SourceWork): Promise<Instant | undefined> {
   const steps = [
     ['checking', takeResults],
     ['starting', goOn],
     ['announcing', goOn],
   ] as const;
-  return watchPulls(work, { steps, look, withdraw: withdrawResults }).finally(() => followSearches(work));
+  try {
+    return await watchPulls(work, { steps, look, withdraw: withdrawResults });
+  } finally {
+    await followSearches(work);
+  }
 }
 
 async function look(work: SourceWork, seen: Seen): Promise<Next> {

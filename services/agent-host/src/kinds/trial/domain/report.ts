@@ -36,6 +36,7 @@ const TrialAnswer = z.object({
   settled: Lines.catch([]),
   start: Lines.catch([]),
   demo: Lines.catch([]),
+  pages: Lines.catch([]),
 });
 type TrialAnswer = z.infer<typeof TrialAnswer>;
 type Verdict = acceptance.TrialReport['criteria'][number];
@@ -44,6 +45,8 @@ export interface Findings extends Omit<acceptance.TrialReport, 'commit'> {
   readonly summary: string | undefined;
   /** The commands for the transcript. */
   readonly demo: readonly string[];
+  /** The pages for the host's pictures. */
+  readonly pages?: readonly string[];
   readonly notices: readonly string[];
 }
 
@@ -66,6 +69,7 @@ export function readFindings(message: string, criteria: readonly project.Criteri
         ? start.map((line) => beginningOf(line, acceptance.COMMAND_CHARACTERS_MAX))
         : [],
     demo,
+    ...(answer.pages.length > 0 && { pages: answer.pages }),
     remarks: fitList(answer.remarks, acceptance.TRIAL_REMARKS_MAX, acceptance.REMARK_CHARACTERS_MAX),
     settled: answer.settled.filter((id) => /^\w{1,64}$/.test(id)).slice(0, acceptance.REMARKS_MAX),
     criteria: verdicts,

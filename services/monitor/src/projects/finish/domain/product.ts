@@ -99,6 +99,9 @@ function judgeProduct(facts: ProductFacts, style: Style) {
     : [];
   const isReviewed = ({ results }: StepResults): boolean => results.some(isReview);
   const unreviewed = steps.filter((step) => !isReviewed(step)).map(({ number }) => `#${number}`);
+  const lacksTest = steps.some(
+    (step) => !step.isMerge && judgeProof(proofOf(step), style).state === 'failure',
+  );
   return {
     criteria: judgeCriteria(facts, style),
     checks: judgeChecks(facts, style),
@@ -107,6 +110,7 @@ function judgeProduct(facts: ProductFacts, style: Style) {
         const found = judgeProof(proofOf(step), style);
         return found.state === 'success' || step.isMerge === true ? verdict('success') : found;
       }),
+      ...(lacksTest ? [verdict('failure', 'Ask WHOOSH for a test, or judge these steps yourself')] : []),
       ...others,
     ),
     weakened: sumUp(steps, 'None found in', (step) => {
