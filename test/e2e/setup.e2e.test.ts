@@ -66,7 +66,7 @@ test.runIf(await findTestBubblewrap())(
     const issue = Number((await hear(draft.number, /Setup started.*#(\d+)/))[1]);
     const { number, body } = await readyWith(issue, 'mkdir data');
     expect(body).toMatch(
-      /`node --test` is removed.*only 1 of 2 test files.*still do not run:\s+```text\nother.test.js/s,
+      /`node --test` is removed.*only 1 of 2 tests and 1 of 2 test files.*still do not run:\s+```text\nother.test.js/s,
     );
     expect(await repository.api('GET', `/pulls/${number}/files`)).toMatchObject([
       { filename: '.whoosh.yaml' },

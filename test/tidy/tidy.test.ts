@@ -26,7 +26,7 @@ function offences(names: readonly string[], pattern: RegExp): string[] {
     .map(([, where]) => where);
 }
 
-/** This file writes such comments into the temporary copy of a user's code. */
+/** This file turns type checks off in the temporary copy of a user's code. */
 const OWN_CODE = CODE.filter((name) => name !== 'packages/ecosystems/src/languages/javascript/code.ts');
 
 describe('banned', () => {
@@ -44,7 +44,7 @@ describe('banned', () => {
     { name: 'silenced type errors', files: OWN_CODE, pattern: /@ts-(ignore|nocheck)/ },
     {
       name: 'silenced lint without a rule',
-      files: OWN_CODE,
+      files: CODE,
       pattern: /(oxlint|eslint)-disable(?!-(next-)?line [\w@/-]+)/,
     },
     {

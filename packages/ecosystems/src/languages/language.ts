@@ -125,7 +125,7 @@ export interface CodeSyntax {
     readonly isCase: boolean;
     readonly body: string;
   }) => string[];
-  /** Turns type checks and linters off for a file from which a part was taken. */
+  /** Turns type checks off for a file from which a part was taken. */
   readonly relax?: (text: string) => string;
 }
 

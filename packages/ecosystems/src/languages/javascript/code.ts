@@ -31,5 +31,5 @@ export const code: CodeSyntax = {
     [/^if \(import\.meta\.vitest\)/, 'if (import.meta.vitest) {'],
   ],
   annotations: [[new RegExp(String.raw`(?:(?<=[\w)])\??:| as) ${UNION}(?= ?(?:[=,;){]|$))`), '(a: number)']],
-  relax: (text) => text.replace(/^(?:#!.*\r?\n)?/, '$&/* eslint-disable */\n// @ts-nocheck\n'),
+  relax: (text) => text.replace(/^(?:#!.*\r?\n)?/, '$&// @ts-nocheck\n'),
 };
