@@ -25,7 +25,7 @@ export const COMMON_CODE: CodeSyntax = {
     [/^(?:import|package|#\s*include|require(?:_relative)?) /, 'import shop.Cart;'],
     [/^(?:pub(?:\(\w+\))? )?(?:use|using) [\w.:\\]+(?:[;{*]| as )/, 'use std::fmt;'],
     [
-      /^(?i:(?:\w+\.)*_?(?:s?log|logger|logging)\.(?:trace|debug|info|warn|error|exception|print)\w*)\(/,
+      /^(?:\w+\.)*_?(?:s?log|[lL]ogger|logging|LOG(?:GER)?)\.(?:[tT]race|[dD]ebug|[iI]nfo|[wW]arn|[eE]rror|exception|Print)\w*\(/,
       'log.Printf("")',
     ],
     [/^(?:export )?(?:const |var )?(?:VERSION|Version|__version__) = "/, '__version__ = "1.2"'],
