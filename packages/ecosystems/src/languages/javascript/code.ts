@@ -26,7 +26,10 @@ export const code: CodeSyntax = {
   classes: [[/^(?:export )?(?:default )?(?:abstract )?class (?<name>[\w$]+)/, 'export class Cart']],
   inert: [
     [/^(?:export )?(?:declare |(?:type|interface) [\w${])/, 'export interface Cart {'],
-    [/^export (?:\*|\{)|^module\.exports = \{[\w, ]+\};?$|^exports\.\w+ = \w+;?$/, 'export { add };'],
+    [
+      /^export (?:\*|\{)|^module\.exports = \{[\w, ]+\};?$|^exports\.(?<exported>\w+) = \k<exported>;?$/,
+      'export { add };',
+    ],
     [/^(?:const|let|var) [^=]+= require\(" *"\)(?:\.\w+)*;?$/, 'const fs = require("  ");'],
     [/^if \(import\.meta\.vitest\)/, 'if (import.meta.vitest) {'],
   ],

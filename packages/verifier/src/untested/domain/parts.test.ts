@@ -76,6 +76,11 @@ test.each<[string, ...File]>([
   expect(outline(partsOf(file))).toEqual([]);
 });
 
+test('an exported value is a part, and the export of a name is none', () => {
+  const after = 'exports.fee = 2;\nf();\nexports.isOn = true;\ng();\nexports.add = add;\n';
+  expect(outline(partsOf(['a.js', 'exports.fee = 1;\nf();\ng();\n', after]))).toEqual(['hunk 1', 'hunk 3']);
+});
+
 test('a renamed file is no part', () => {
   const text = 'export function f(a) {\n  if (a) return 1;\n  return 2;\n}\n';
   expect(partsOf(['a.js', text, undefined], ['b.js', undefined, text])).toEqual([]);
