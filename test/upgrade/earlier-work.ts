@@ -39,7 +39,7 @@ export async function doEarlierWork(stack: StackClients): Promise<EarlierWork> {
   return { merged, open, stored: await read(stack, [merged, open]) };
 }
 
-/** Comments may have been added since. */
+/** Comments may have been added since, and lines in the description of an open pull request. */
 export async function assertWorkIsKept(stack: StackClients, { merged, open, stored }: EarlierWork) {
   assert.partialDeepStrictEqual(await read(stack, [merged, open]), stored);
 }
@@ -75,11 +75,19 @@ async function read(stack: StackClients, works: readonly Work[]): Promise<Readin
   const { gitea } = stack;
   const get = async (path: string, ...fields: readonly string[]) =>
     pick(await gitea.send<object>('GET', `/repos/${REPOSITORY}${path}`), fields);
+  const readDescription = async (pull: number) => {
+    const { body, merged } = await gitea.send<{ body: string; merged: boolean }>(
+      'GET',
+      `/repos/${REPOSITORY}/pulls/${pull}`,
+    );
+    return merged ? body : body.split('\n');
+  };
   const readWork = async ({ issue, pull }: Work) => ({
     task: pick((await taskOf(stack, issue)) ?? {}, ['id', 'title', 'kind', 'attempt', 'status']),
     issue: await get(`/issues/${issue}`, 'id', 'title', 'body', 'state'),
     comments: (await gitea.comments(REPOSITORY, issue)).map(({ id, body, user }) => [id, user.login, body]),
-    pull: await get(`/pulls/${pull}`, 'id', 'title', 'body', 'state', 'merged'),
+    pull: await get(`/pulls/${pull}`, 'id', 'title', 'state', 'merged'),
+    description: await readDescription(pull),
     files: (await gitea.send<object[]>('GET', `/repos/${REPOSITORY}/pulls/${pull}/files`)).map((file) =>
       pick(file, ['filename']),
     ),
