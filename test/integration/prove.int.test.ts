@@ -83,6 +83,21 @@ test.runIf(bubblewrap)('a test fails without its fix, and proves the fix in the 
   expect([code, runs()]).toEqual([0, []]);
 });
 
+test('--untested names a place within the time limit of the file, or says why it has not searched', async () => {
+  const { cwd, write, prove } = createCheckout();
+  write(TEST);
+  expect((await prove(['--untested'])).output).toContain(
+    'No search for untested changes: a check has failed',
+  );
+  write({ ...FIX, 'wipe.js': 'exports.wipe = (list) => {\n  list.length = 0;\n};\n' });
+  expect(await prove(['--untested'])).toMatchObject({
+    code: 0,
+    output: expect.stringMatching(/Tests need 1 of 2 changed places\. No test needs:\s+wipe\.js:1/) as string,
+  });
+  write({ '.whoosh.yaml': `${readFileSync(join(cwd, '.whoosh.yaml'), 'utf8')}\nuntested_minutes: 0.0001` });
+  expect((await prove(['--untested'])).output).toContain('2 not tried in the time limit');
+});
+
 test('a change without a test has no proof, and a check that cannot run is unknown', async () => {
   const { write, prove } = createCheckout();
   write(FIX);

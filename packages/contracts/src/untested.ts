@@ -6,6 +6,7 @@ import { text } from './text.ts';
 export const PLACES_MAX = 50;
 export const PATH_CHARACTERS_MAX = 1_000;
 export const CODE_CHARACTERS_MAX = 80;
+export const TEST_CHARACTERS_MAX = 300;
 
 export const MODES = ['show', 'off', 'fix'] as const;
 export type Mode = (typeof MODES)[number];
@@ -15,7 +16,7 @@ export const Place = z.object({
   line: z.int().min(1).describe('In the changed file. For a deletion, the line that follows it'),
   end_line: z.int().min(1),
   kind: z.enum(['hunk', 'deletion', 'function', 'branch']),
-  code: text(CODE_CHARACTERS_MAX).describe('The beginning of its first line'),
+  code: text(CODE_CHARACTERS_MAX).describe('An excerpt of its first line'),
 });
 export type Place = z.infer<typeof Place>;
 
@@ -23,10 +24,15 @@ const Count = z.int().min(0);
 
 export const UntestedChanges = z.object({
   needed: Count.describe('The parts without which a test fails'),
-  not_needed: Count.describe('The parts without which the whole suite passes'),
-  unknown: Count.describe('The parts whose removal breaks the build, or gives a flaky or timed-out run'),
-  not_tried: Count.describe('The parts for which the time limit has left no time'),
+  not_needed: Count.describe('The parts without which the whole suite has the same results'),
+  unknown: Count.describe(
+    'The parts whose removal breaks the build, or gives a flaky or timed-out run, and those that `missed_test` can need',
+  ),
+  not_tried: Count.describe('The parts whose runs did not all fit into the time limit'),
   places: z.array(Place).max(PLACES_MAX).describe('The parts that are not needed, largest first'),
+  missed_test: text(TEST_CHARACTERS_MAX)
+    .optional()
+    .describe('A test that is skipped or fails also with the whole change'),
 });
 export type UntestedChanges = z.infer<typeof UntestedChanges>;
 

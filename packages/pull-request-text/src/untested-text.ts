@@ -10,7 +10,7 @@ export const UNTESTED_ROW = 'Untested changes';
  */
 export function describeUntested(found: untested.UntestedChanges, style: Style, filesUrl?: string): string[] {
   const { not_needed: notNeeded } = found;
-  const lead = countPlaces(found);
+  const lead = countPlaces(found, style);
   const shown = found.places.slice(0, NAMES_MAX).map((place) => describePlace(place, style, filesUrl));
   if (shown.length === 0) return [lead];
   const more = notNeeded > shown.length ? [`and ${notNeeded - shown.length} more`] : [];
@@ -27,13 +27,13 @@ export function summarizeSearch({ state, found, reason = '' }: untested.Search, 
   return {
     // This stays true in a merged pull request, which WHOOSH no longer edits.
     pending: 'No result so far. Nothing waits for this search',
-    finished: found ? countPlaces(found) : 'No result',
+    finished: found ? countPlaces(found, style) : 'No result',
     failed: `No result: the search could not run. ${style.text(reason)}`.trimEnd(),
     outdated: 'No result: the pull request has changed or ended',
   }[state];
 }
 
-function countPlaces(found: untested.UntestedChanges): string {
+function countPlaces(found: untested.UntestedChanges, style: Style): string {
   const { needed, not_needed: notNeeded, unknown, not_tried: notTried } = found;
   const total = needed + notNeeded + unknown + notTried;
   const open = [
@@ -42,7 +42,11 @@ function countPlaces(found: untested.UntestedChanges): string {
   ]
     .filter(Boolean)
     .join(', ');
-  return `Tests need ${needed} of ${total} changed ${total === 1 ? 'place' : 'places'}${open && ` (${open})`}`;
+  const lead = needed + notNeeded === 0 ? 'No result for' : `Tests need ${needed} of`;
+  const missed = found.missed_test
+    ? `. The test ${style.name(found.missed_test)} does not run or pass here`
+    : '';
+  return `${lead} ${total} changed ${total === 1 ? 'place' : 'places'}${open && ` (${open})`}${missed}`;
 }
 
 function describePlace(place: untested.Place, style: Style, filesUrl: string | undefined): string {

@@ -88,7 +88,7 @@ export async function verifyChange(verifier: Verifier, request: VerifyRequest): 
     proof,
     notices,
     run: head,
-    untested: planUntested(change, proof),
+    untested: planUntested(change, proof, 'title' in wanted ? wanted.title : ''),
   };
 }
 

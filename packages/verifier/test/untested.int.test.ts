@@ -71,12 +71,49 @@ test('a suite in which nothing passes names nothing', async () => {
   expect(found).toMatchObject({ needed: 0, unknown: 1, places: [] });
 });
 
-test('a test file that does not load can need any part', async () => {
-  const tests = { 'old.test.mjs': testOf('has a fee', 'shop.fee'), 'red.test.mjs': "import 'missing';\n" };
+const STORES = testOf('stores the fee', 'shop.fee === 2');
+
+test.each<[string, Files, Files, string | undefined]>([
+  [
+    'a skipped test of the change',
+    {},
+    { 'db.test.mjs': STORES.replace('() => {', '(t) => {\n  return t.skip();') },
+    'stores the fee',
+  ],
+  [
+    'a test of the change that fails anyway',
+    {},
+    { 'db.test.mjs': testOf('stores the fee', 'false') },
+    'stores the fee',
+  ],
+  [
+    'a test of the change that no check runs',
+    {},
+    { 'e2e/db.spec.mjs': STORES, 'new.test.mjs': testOf('loads', 'shop') },
+    'stores the fee',
+  ],
+  ['its own test file that does not load', { 'shop.test.mjs': "import 'missing';\n" }, {}, 'shop.test.mjs'],
+  ['no unrelated file that does not load', { 'mail.test.mjs': "import 'missing';\n" }, {}, undefined],
+])('%s leaves a part unknown', async (_, base, change, missed) => {
   const found = await find(
     'node --test',
-    { ...tests, 'shop.mjs': 'export const fee = 1;\n' },
-    { 'shop.mjs': 'export const fee = 2;\n' },
+    { ...base, 'old.test.mjs': testOf('has a fee', 'shop.fee'), 'shop.mjs': 'export const fee = 1;\n' },
+    { ...change, 'shop.mjs': 'export const fee = 2;\n' },
   );
-  expect(found).toMatchObject({ unknown: 1, places: [] });
+  expect(found).toMatchObject(
+    missed
+      ? { unknown: 1, places: [], missed_test: expect.stringContaining(missed) }
+      : { places: ['shop.mjs:1'] },
+  );
+});
+
+test('one repeat of a test confirms each part that it needs', async () => {
+  const shop = 'export const a = 1;\nexport const b = 0;\nexport const c = 1;\n';
+  const found = await find(
+    'node --test',
+    { 'shop.mjs': shop },
+    { 'shop.mjs': shop.replaceAll('1', '2'), 'new.test.mjs': testOf('adds', 'shop.a + shop.c === 4') },
+  );
+  expect(found.needed).toBe(2);
+  expect(found.runs.filter((title) => title.startsWith('node --test without'))).toHaveLength(3);
 });

@@ -104,7 +104,7 @@ export const MonitorEnv = z.object({
   /** Without a reply to the question of a council within this time, its proposal holds. */
   WHOOSH_COUNCIL_QUESTION_WAIT: duration('30m'),
   /**
-   * on: WHOOSH starts the work that `upkeep` in a repository's .whoosh.yaml asks for, if agents run in the sandbox or in Swarm.
+   * on: WHOOSH starts the work that `upkeep` in a repository's .whoosh.yaml asks for, if agents run in the sandbox or in containers.
    * unisolated: also without either.
    */
   WHOOSH_UPKEEP: z.enum(['off', 'on', 'unisolated']).default('off'),
@@ -117,7 +117,7 @@ export const MonitorEnv = z.object({
   WHOOSH_MONITOR_SWEEP_INTERVAL: duration('1h'),
   /** An install on the default branch is stopped after this time, and a setup run after twice this time. */
   WHOOSH_INSTALL_TIME_MAX: duration('1h'),
-  /** In Swarm, the results of installs are archives in PostgreSQL: the size of one, and of all. */
+  /** With containers, the results of installs are archives in PostgreSQL: the size of one, and of all. */
   WHOOSH_INSTALL_ARCHIVE_MAX_MIB: integer(1_024, { min: 1 }),
   WHOOSH_INSTALL_CACHE_MAX_MIB: integer(4_096, { min: 1 }),
   /** @see services/gateway/src/config.ts */

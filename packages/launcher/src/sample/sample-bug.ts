@@ -2,6 +2,7 @@
 import { createNamedRepository, request } from './sample-issues.ts';
 
 const FILES = {
+  '.whoosh.yaml': 'untested_changes: show\n',
   'package.json': '{\n  "private": true,\n  "scripts": { "test": "node --test" }\n}\n',
   'format.mjs': 'export const formatCents = (cents) => `$${Math.floor(cents / 100)}.${cents % 100}`;\n',
   'format.test.mjs': `import assert from 'node:assert';

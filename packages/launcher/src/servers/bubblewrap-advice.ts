@@ -7,7 +7,7 @@ export function bubblewrapAdvice(program: string, read: (path: string) => string
   if (container?.startsWith('lxc') || read('/dev/.lxc-boot-id') !== undefined)
     return 'This LXC container needs nesting. On its host, turn on the feature `nesting=1` (Proxmox), or set `security.nesting=true` (Incus, LXD). Then restart the container.';
   if ((read('/.dockerenv') ?? read('/run/.containerenv')) !== undefined)
-    return 'A container of Docker or Podman does not allow it by default. Run WHOOSH outside of the container, or as a stack in Docker Swarm.';
+    return 'A container of Docker or Podman does not allow it by default. Run WHOOSH outside of the container, or with Docker Compose or Docker Swarm.';
   const sysctl = (name: string) => read(`/proc/sys/${name.replace('.', '/')}`);
   const needed = { 'user.max_user_namespaces': 15_000, 'kernel.unprivileged_userns_clone': 1 };
   const off = Object.entries(needed).filter(([name]) => sysctl(name) === '0');

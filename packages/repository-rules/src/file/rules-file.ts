@@ -4,6 +4,7 @@ import { chooseServer, SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { UpkeepRules } from '../upkeep/upkeep-rules.ts';
 
 const CHECKS_MAX = 50;
+const UNTESTED_MINUTES_MAX = 30;
 const PATTERNS_MAX = 200;
 const TOOLS_MAX = 50;
 const SERVICES_MAX = 10;
@@ -221,6 +222,14 @@ export const RulesFile = z
       .default('off')
       .describe(
         '`show` names the changed places that no test needs. With `fix`, the agent gets one round for them. The default is `off`',
+      ),
+    untested_minutes: z
+      .number()
+      .positive()
+      .max(UNTESTED_MINUTES_MAX)
+      .optional()
+      .describe(
+        'The time limit of that search. The default is three runs of the suite, or a minute if that is more',
       ),
     plan: z
       .enum(['on_request', 'always'])

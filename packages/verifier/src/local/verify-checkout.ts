@@ -144,11 +144,7 @@ async function verifyWith(
     report: () => undefined,
   });
   const found = base
-    ? await checkChange(
-        verifier,
-        { base: base.commit, head, areNew },
-        options.untested ?? rules.file.untested_changes !== 'off',
-      )
+    ? await checkChange(verifier, { base: base.commit, head, areNew }, rules.file, options.untested)
     : { ...(await checkAlone(verifier, subject)), proof: null };
   return { ...subject, ...found, notices: [...notices, ...found.notices] };
 }
@@ -156,13 +152,21 @@ async function verifyWith(
 async function checkChange(
   verifier: Verifier,
   change: { readonly base: string; readonly head: string; readonly areNew: boolean },
-  wantsUntested: boolean,
+  { untested_changes: mode, untested_minutes: minutes }: CommitRules['file'],
+  isAsked: boolean | undefined,
 ): Promise<Pick<CheckoutEvidence, 'checks' | 'proof' | 'untested' | 'notices'>> {
   const title = await readTitle(verifier.repository, change.base, change.head);
   const { run, untested: planned, ...found } = await verifyChange(verifier, { ...change, proof: { title } });
-  if (!wantsUntested || found.checks.some(({ status }) => status === 'failed')) return found;
-  const request = { ...change, run, suiteMs: run?.durationMs, stable: found.proof?.tests };
-  return { ...found, untested: planned === 'needs_runs' ? await findUntested(verifier, request) : planned };
+  if (!(isAsked ?? mode !== 'off')) return found;
+  const without = (reason: string) =>
+    isAsked ? { ...found, notices: [...found.notices, `No search for untested changes: ${reason}.`] } : found;
+  if (found.checks.some(({ status }) => status === 'failed')) return without('a check has failed');
+  const limitMs = minutes && minutes * 60_000;
+  const request = { ...change, run, suiteMs: run?.durationMs, stable: found.proof?.tests, limitMs };
+  const result = planned === 'needs_runs' ? await findUntested(verifier, request) : planned;
+  return result
+    ? { ...found, untested: result }
+    : without('it needs tests that run, and changed code that is no refactoring');
 }
 
 /** The subject of the first commit stands for the title of a pull request. It tells whether the change is a bug fix. */

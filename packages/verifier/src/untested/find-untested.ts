@@ -6,6 +6,7 @@ import { findTestChecks } from '../proof/domain/cause.ts';
 import { chooseNewTests } from '../proof/domain/change/choose-tests.ts';
 import { findLikelyCheck } from '../proof/domain/change/likely-check.ts';
 import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
+import { ANY_TEST } from './domain/judge-removal.ts';
 import { type Edit, findParts, type Part } from './domain/parts.ts';
 import { chooseNext, summarise, type Verdict } from './domain/search.ts';
 import { TestSet } from './test-set.ts';
@@ -16,6 +17,9 @@ const LIMIT_MS_MIN = 60_000;
 const SHORT_SUITE_MS = 15_000;
 /** The tests of the change run first only if they need less than this share of the suite's time. */
 const OWN_TESTS_SHARE_MAX = 0.75;
+
+/** Without this limit, a large change would end with no confirmed failure. */
+const WAITING_REPEATS_MAX = 5;
 
 export interface UntestedRequest extends Commits {
   /** How long the checks have taken on the head. Without it, a first run measures that. */
@@ -65,7 +69,14 @@ export async function findUntested(
     leftMs,
   };
   const narrowed = { ...verifier, all: needed };
-  const suite: TestSet = new TestSet(narrowed, { ...common, checks, order, knownMs: suiteMs, whole: run });
+  const suite: TestSet = new TestSet(narrowed, {
+    ...common,
+    checks,
+    order,
+    knownMs: suiteMs,
+    whole: run,
+    change,
+  });
   if ((suiteMs === undefined || run) && !(await suite.works())) return undefined;
 
   const choice = (suite.testMs ?? 0) > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
@@ -78,25 +89,26 @@ export async function findUntested(
   const chosen = likely && new TestSet(narrowed, { ...common, checks: [likely], only: choice.names });
   const own = (await chosen?.works()) ? chosen : undefined;
   const verdicts = await judgeAll(parts, {
-    stable: request.stable ?? [],
+    stable: new Set(request.stable),
     write: (edit) => commitEdits(repository, { base: head, head: base }, edit),
     sets: () =>
       own?.testMs !== undefined && own.testMs < OWN_TESTS_SHARE_MAX * (suite.testMs ?? 0)
         ? [own, suite]
         : [suite],
   });
-  return summarise(parts, verdicts);
+  return summarise(parts, verdicts, suite.missedTest);
 }
 
 interface Judging {
-  readonly stable: readonly string[];
+  /** The tests whose failure has been repeated, in the proof or for another part. */
+  readonly stable: Set<string>;
   /** Returns the commit with this edit. */
   readonly write: (edit: Edit) => Promise<string>;
   /** The last one is the whole suite. */
   readonly sets: () => readonly TestSet[];
 }
 
-/** Failures are repeated at the end, because only the first run of a part can name it. */
+/** Only the first run of a part can name it, so failures wait for their repeat. One repeat often confirms several of them. */
 async function judgeAll(parts: readonly Part[], judging: Judging): Promise<Map<Part, Verdict>> {
   const verdicts = new Map<Part, Verdict>();
   const repeats = new Map<Part, () => Promise<Verdict>>();
@@ -108,6 +120,11 @@ async function judgeAll(parts: readonly Part[], judging: Judging): Promise<Map<P
     const found = await judgePart(part, judging);
     verdicts.set(part, typeof found === 'string' ? found : 'needed');
     if (typeof found !== 'string') repeats.set(part, found);
+    const [oldest] = repeats;
+    if (oldest && repeats.size > WAITING_REPEATS_MAX) {
+      verdicts.set(oldest[0], await oldest[1]());
+      repeats.delete(oldest[0]);
+    }
   }
   for (const [part, repeat] of repeats) verdicts.set(part, await repeat());
   return verdicts;
@@ -126,12 +143,15 @@ async function judgePart(
       if (effect === 'broken') break;
       if (effect === 'none' && set !== all.at(-1)) continue;
       if (typeof effect === 'string') return effect === 'none' ? 'not_needed' : effect;
-      if (effect.some((name) => stable.includes(name))) return 'needed';
+      const failed = new Set(effect);
+      if (!failed.isDisjointFrom(stable)) return 'needed';
       return async () => {
+        if (!failed.isDisjointFrom(stable)) return 'needed';
         const again = await set.observe(commit, part);
-        return typeof again !== 'string' && again.some((name) => effect.includes(name))
-          ? 'needed'
-          : 'unknown';
+        if (typeof again === 'string') return again === 'not_tried' ? again : 'unknown';
+        const repeated = again.filter((name) => failed.has(name));
+        for (const name of repeated) if (name !== ANY_TEST) stable.add(name);
+        return repeated.length > 0 ? 'needed' : 'unknown';
       };
     }
   }

@@ -5,8 +5,10 @@ import { countTests } from '../checks/domain/outcome.ts';
 import { neededFor } from '../checks/domain/static-checks.ts';
 import { hasPassed } from '../checks/early-runs.ts';
 import { type CommitRun, type RunRequest, type Verifier } from '../checks/types.ts';
+import { type Change } from '../proof/domain/change/change.ts';
 import { runOf } from '../proof/runs.ts';
 import { type Effect, joinChecks, judgeRemoval } from './domain/judge-removal.ts';
+import { findMissedTest } from './domain/missed-test.ts';
 import { type Part } from './domain/parts.ts';
 
 /** Without a part, a loop can be endless. A run may take this many times its usual duration, and this much more. */
@@ -19,11 +21,15 @@ export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'fil
   readonly leftMs: () => number;
   readonly knownMs?: number | undefined;
   readonly whole?: CommitRun | undefined;
+  /** With it, a part is unknown while a test that can need it does not pass. */
+  readonly change?: Change;
 }
 
 export class TestSet {
   /** The shortest time in which the tests have run completely. */
   testMs: number | undefined;
+  /** The first test that has left a part unknown. */
+  missedTest: string | undefined;
   #checkoutMs: number | undefined;
   readonly #verifier: Verifier;
   readonly #options: TestSetOptions;
@@ -47,12 +53,22 @@ export class TestSet {
 
   /** @param commit the change without this part */
   async observe(commit: string, part: Part): Promise<Effect | 'not_tried'> {
-    const { checks, only } = this.#options;
+    const { checks, only, change } = this.#options;
     if (!this.fits) return 'not_tried';
     const run = await this.#run(
       commit,
       `${only ? 'with the new tests, ' : ''}without ${part.place.path}:${part.place.line}`,
     );
+    const effect = await this.#judge(run, part);
+    if (effect !== 'none' || change === undefined) return effect;
+    const runs = checks.flatMap((check) => runOf(run, check) ?? []);
+    const missed = findMissedTest(runs, change, part.place.path);
+    this.missedTest ??= missed;
+    return missed === undefined ? 'none' : 'unknown';
+  }
+
+  async #judge(run: CommitRun, part: Part): Promise<Effect | 'not_tried'> {
+    const { checks } = this.#options;
     const unmet = run.acceptance?.filter(({ status }) => status !== 'passed') ?? [];
     const hasRunTests = checks.some((check) =>
       [run.outcomes.get(check)].some((each) => each && isPass(each)),

@@ -20,8 +20,9 @@ export async function searchUntested(
     ...(plan !== rules.plan && { defaultBranch: undefined }),
   });
   const base = await repository.mergeBase(commit, head);
+  const limitMs = rules.file.untested_minutes && rules.file.untested_minutes * 60_000;
   // It measures the suite itself. At this priority, the duration from the round would give timeouts that are too short.
-  const found = await findUntested(verifier, { base, head, order, stable });
+  const found = await findUntested(verifier, { base, head, order, stable, limitMs });
   await options.cache.trim(options.signal);
   if (found === undefined) return failedRun('No test has passed with the whole change.');
   const search = finishedSearch(mode, found);

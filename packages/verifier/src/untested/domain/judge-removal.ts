@@ -9,6 +9,9 @@ import { type Part } from './parts.ts';
 /** A list has the tests that fail only without the part. `broken` means that the code no longer builds or loads. */
 export type Effect = 'none' | 'broken' | 'unknown' | readonly string[];
 
+/** Stands for the failed test when only the exit code is known. */
+export const ANY_TEST = 'the exit code';
+
 const SYNTAX_ERROR = /\b(?:Syntax|Indentation|UnboundLocal)Error\b|syntax error/;
 
 /** @param whole the run of the same tests with the whole change */
@@ -26,11 +29,8 @@ export function judgeRemoval(run: Run, whole: Run, { names, place }: Pick<Part, 
   ];
   const [now, before] = [countTests(run), countTests(whole)];
   const isSame = now !== undefined && now.passed === before?.passed && now.failed === before.failed;
-  // The tests of a file that does not load can need the part.
-  const isPartial = (before?.failed ?? 0) > known.size;
   // With the same results, only a known failure, a threshold of coverage or a linter has set the exit code.
-  if (failed.length === 0 && isSame && run.gap === whole.gap)
-    return run.gap === 'rest' || isPartial ? 'unknown' : 'none';
+  if (failed.length === 0 && isSame && run.gap === whole.gap) return run.gap === 'rest' ? 'unknown' : 'none';
   if (
     signs.some(
       (has) => has(run.text) && !has(whole.text) && (has !== hasStaticFinding || failed.length === 0),
@@ -39,7 +39,7 @@ export function judgeRemoval(run: Run, whole: Run, { names, place }: Pick<Part, 
     return 'broken';
   if (failed.length > 0) return failed;
   if (before !== undefined) return 'broken';
-  return isPass(whole) && judgeRun(run) === 'failed' ? ['the exit code'] : 'unknown';
+  return isPass(whole) && judgeRun(run) === 'failed' ? [ANY_TEST] : 'unknown';
 }
 
 /** One failed test decides for all checks of a run. */

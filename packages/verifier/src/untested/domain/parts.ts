@@ -7,6 +7,10 @@ import { declaredBy, declaredIn, isProductCode, Moves } from './quiet.ts';
 import { activeLines, linesIn, type SourceLine, wordsOf } from './source.ts';
 
 const CLOSE_LINES_MAX = 10;
+/** An agent states the kind of its change. A person's change has only a title, such as `refactor(cart): split the total`. */
+const REFACTORING_TITLE = /^\W*(?:refactor|perf[(:])/i;
+/** In a long line, the excerpt begins this far before the first changed character. */
+const CONTEXT_CHARACTERS = 20;
 
 /** The texts of the files without a part, by path. */
 export type Edit = ReadonlyMap<string, string>;
@@ -29,9 +33,12 @@ type Files = Pick<Change, 'files' | 'product'>;
 export function planUntested(
   change: Files,
   { verdict, kind, cause, finding }: proofs.Proof,
+  title = '',
 ): untested.UntestedChanges | 'needs_runs' | undefined {
   const hasNoRuns = cause === 'not_checked' || cause === 'no_test_check' || finding === 'not_run';
-  if (hasNoRuns || kind === 'refactoring') return undefined;
+  const isRefactoring =
+    kind === 'refactoring' || (kind === 'other' && verdict !== 'proven' && REFACTORING_TITLE.test(title));
+  if (hasNoRuns || isRefactoring) return undefined;
   const count = countParts(findParts(change));
   if (count === 0) return undefined;
   const isProven = verdict === 'proven' && count === 1 && change.product.length === 1;
@@ -106,7 +113,7 @@ function partOfHunks(group: readonly Hunk[], quiet: readonly Hunk[], moves: Move
   const line = (differences[0]?.at ?? 0) + 1;
   const place: untested.Place =
     shown.length > 0
-      ? placeOf(file.path, 'hunk', shown)
+      ? placeOf(file.path, 'hunk', shown, activeLines(removed)[0])
       : { ...placeOf(file.path, 'deletion', activeLines(removed)), line, end_line: line };
   const size = group.reduce((sum, hunk) => sum + sizeOf(hunk), 0);
   const blocks = group.flatMap((hunk) => partsOfBlocks(hunk.file, hunk.added, moves));
@@ -168,9 +175,19 @@ function empty(
   );
 }
 
-function placeOf(path: string, kind: untested.Place['kind'], lines: readonly SourceLine[]): untested.Place {
-  const code = lines[0]?.code.trim().replaceAll(/[\s\p{Cc}]+/gu, ' ') ?? '';
+function placeOf(
+  path: string,
+  kind: untested.Place['kind'],
+  lines: readonly SourceLine[],
+  replaced?: SourceLine,
+): untested.Place {
+  const [now = '', old = ''] = [lines[0], replaced].map((line) =>
+    line?.code.trim().replaceAll(/[\s\p{Cc}]+/gu, ' '),
+  );
   const max = untested.CODE_CHARACTERS_MAX;
+  const changed = `${now}\n`.split('').findIndex((character, index) => character !== old[index]);
+  const isLate = now.length > max && changed > max - CONTEXT_CHARACTERS;
+  const code = isLate ? `…${now.slice(changed - CONTEXT_CHARACTERS)}` : now;
   return {
     path: path.slice(-untested.PATH_CHARACTERS_MAX).toWellFormed(),
     line: (lines[0]?.index ?? 0) + 1,

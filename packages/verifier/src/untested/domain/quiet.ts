@@ -11,7 +11,7 @@ const NO_CODE =
   /\.(?:json[c5l]?|ya?ml|toml|ini|cfg|conf|properties|xml|[ct]sv|txt|lock|html?|d\.[cm]?ts|pyi|map|(?:config|stories)\.\w+)$/i;
 /** Examples: `dist/cart.js`, `examples/cart.py` and `cart.pb.go`. */
 const NO_PRODUCT =
-  /^(?:docs?|examples?|bench\w*)\/|(?:^|\/)(?:dist|vendor|third_party|_*generated_*)\/|[._](?:min|pb2?|gen|generated)\.\w+$/;
+  /^(?:docs?|examples?|bench\w*|profil(?:er|ing))\/|(?:^|\/)(?:dist|vendor|third_party|_*generated_*)\/|[._](?:min|pb2?|gen|generated)\.\w+$/;
 const GENERATED = /^\W.*(?:@generated|\bauto-?generated|\bgenerated (?:by|from|with|file)\b|do not edit)/im;
 const HEADER_CHARACTERS = 500;
 /** Only a program writes longer lines. */
@@ -25,6 +25,11 @@ const DECLARATIONS = [
   /^(?!return\b)([\w#$@.,<>[\] *]+?)(?:: [^=]+)? ?:?=(?![=>])/,
   /^(?:\w+ )*(?:def|func|fn|function|public|private|protected|static)\b([^={]*)/,
 ];
+
+/** Matches the tokens of `const unit = text[1]` and `unit := text[1]`. */
+const ASSIGNMENT = /^(?:(?:const|let|var|val) )?(\w+) (?:: )?= (?:& )?(.+)/;
+const MAKES_ERROR = /\b(?:throw|raise|errors\.New|\w*Errorf?)\b/;
+const SENTENCE = /"[^"]*[a-z] [a-z]+ [a-z][^"]*"/g;
 
 const KEYWORDS = new Set([
   'const',
@@ -73,6 +78,7 @@ export class Moves {
   /** A renamed variable or function has one of these names on each side. */
   readonly #renamed: ReadonlySet<string>;
   readonly #newFunctions: ReadonlySet<string>;
+  readonly #values = new Map<string, string>();
   readonly #added: ReadonlySet<string>;
   readonly #removed: ReadonlySet<string>;
 
@@ -87,6 +93,11 @@ export class Moves {
     );
     this.#renamed = this.#newFunctions.union(new Set(hunks.flatMap((hunk) => [...declaredBy(hunk)])));
     const added = [...hunks.flatMap((hunk) => hunk.added), ...files.flatMap(({ standing }) => standing)];
+    for (const { tokens } of added) {
+      const [, name, value] = ASSIGNMENT.exec(tokens.join(' ')) ?? [];
+      // A variable that is assigned twice has no single value.
+      if (name && value) this.#values.set(name, this.#values.has(name) ? name : value);
+    }
     this.#added = new Set(added.map((line) => this.#key(line)));
     this.#removed = new Set(hunks.flatMap(({ removed }) => removed.map((line) => this.#key(line))));
   }
@@ -95,6 +106,7 @@ export class Moves {
   changesBehaviour(hunk: Hunk): boolean {
     const [added, removed] = [activeLines(hunk.added), activeLines(hunk.removed)];
     if (tokensIn(hunk.added) === tokensIn(hunk.removed)) return regroups(hunk);
+    if (rewordsError(hunk) || this.#usesVariable(hunk)) return false;
     const isCall = (line: SourceLine) =>
       removed.length > 0 && !wordsOf([line]).isDisjointFrom(this.#newFunctions);
     return (
@@ -109,6 +121,18 @@ export class Moves {
     );
   }
 
+  /** Whether it only uses a new variable in place of that variable's value. */
+  #usesVariable({ added, removed }: Hunk): boolean {
+    const old = tokensIn(removed);
+    const isExtracted = (name: string): boolean => old.includes(this.#values.get(name) ?? '\n');
+    const uses = added.filter(({ tokens }) => !isExtracted(ASSIGNMENT.exec(tokens.join(' '))?.[1] ?? ''));
+    // A name before a colon is a key, and one after a dot is a member.
+    const inlined = tokensIn(uses).replaceAll(/(?<!\. )\b\w+\b(?! : )/g, (word) =>
+      isExtracted(word) ? (this.#values.get(word) ?? word) : word,
+    );
+    return inlined === old;
+  }
+
   #key({ tokens }: SourceLine): string {
     return tokens.map((token) => (this.#renamed.has(token) ? '_' : token)).join(' ');
   }
@@ -116,6 +140,13 @@ export class Moves {
 
 function tokensIn(lines: readonly SourceLine[]): string {
   return lines.flatMap(({ tokens, role }) => (role === 'code' ? tokens : [])).join(' ');
+}
+
+/** Whether only the words of an error message differ. Its placeholders stay the same. */
+function rewordsError({ added, removed }: Hunk): boolean {
+  const withoutWords = (lines: readonly SourceLine[]): string =>
+    tokensIn(lines).replaceAll(SENTENCE, (text) => String(text.match(/\{[^}]*\}|[%$]\w+/g)));
+  return added.every(({ shape }) => MAKES_ERROR.test(shape)) && withoutWords(added) === withoutWords(removed);
 }
 
 /** The same tokens can mean something else: in `(a + b) * c`, and at another indentation in a language without braces. */

@@ -1,8 +1,9 @@
 /** Chooses the part to try next. The time limit often allows only a few runs, so no part gets one that others have answered. */
 import { untested } from '@whoosh/contracts';
+import { beginningOf } from '@whoosh/stdx';
 import { type Part } from './parts.ts';
 
-export type Verdict = Exclude<keyof untested.UntestedChanges, 'places'>;
+export type Verdict = Exclude<keyof untested.UntestedChanges, 'places' | 'missed_test'>;
 type Verdicts = ReadonlyMap<Part, Verdict>;
 
 /**
@@ -17,7 +18,11 @@ export function chooseNext(parts: readonly Part[], verdicts: Verdicts): Part | u
   );
 }
 
-export function summarise(parts: readonly Part[], verdicts: Verdicts): untested.UntestedChanges {
+export function summarise(
+  parts: readonly Part[],
+  verdicts: Verdicts,
+  missedTest?: string,
+): untested.UntestedChanges {
   const groups = Object.groupBy(
     listShown(parts, verdicts),
     (part) => verdictOf(part, verdicts) ?? 'not_tried',
@@ -30,6 +35,7 @@ export function summarise(parts: readonly Part[], verdicts: Verdicts): untested.
     unknown: unknown.length,
     not_tried: left.length,
     places: places.slice(0, untested.PLACES_MAX),
+    ...(missedTest && { missed_test: beginningOf(missedTest, untested.TEST_CHARACTERS_MAX) }),
   };
 }
 

@@ -77,15 +77,16 @@ function findRoles(shapes: readonly string[], blocks: readonly Block[], syntax: 
   for (const [index, line] of shapes.entries())
     if (roles[index] === 'code' && syntax.inert.test(line.trim()))
       roles.fill(/^[ \t]/.test(line) ? 'minor' : 'declaration', index, endOfStatement(shapes, index));
-  for (const { kind, first, last, bodyLine, shape } of blocks.toReversed()) {
+  for (const { kind, first, last, bodyLine, header, shape } of blocks.toReversed()) {
     const body = shapes
       .slice(bodyLine + 1, last + 1)
       .flatMap((line, at) => (/\w|\.{3}/.test(line) ? [roles[bodyLine + 1 + at]] : []));
     // A handler that only logs still swallows an error.
     const isQuiet =
       kind !== 'class' && body.length > 0 && !body.includes('code') && !/^(?:catch|except)/.test(shape);
+    // In `if err := save(); err != nil`, the header does the work.
     if (roles[first] === 'code' && (isQuiet || syntax.inertBodies.test(shape)))
-      roles.fill('minor', first, last + 1);
+      roles.fill('minor', header.includes(';') ? bodyLine + 1 : first, last + 1);
   }
   return roles;
 }

@@ -1,0 +1,43 @@
+/** Finds a test that can need a part, but does not pass here: for example, because it is skipped without its database. */
+import { mentionsSkips, type Run } from '../../checks/domain/outcome.ts';
+import { listsAllPassed, SOURCES } from '../../checks/domain/report-queries.ts';
+import { type Change } from '../../proof/domain/change/change.ts';
+import { mentions, stemOf } from '../../proof/domain/change/changed-file.ts';
+import { type TestCode } from '../../proof/domain/change/test-cases.ts';
+import { isInFile, isNameOf } from '../../proof/domain/runs/reported-tests.ts';
+
+/**
+ * Looks at the tests of the change, and at test files with the name of the part's file. Other tests were written for the old code, and most
+ * large suites have some that are skipped.
+ *
+ * @param runs the checks of the whole suite
+ */
+export function findMissedTest(
+  runs: readonly Run[],
+  { tests, testFiles }: Pick<Change, 'tests' | 'testFiles'>,
+  path: string,
+): string | undefined {
+  const reports = runs.flatMap((run) => SOURCES.flatMap((source) => run[source] ?? []));
+  const changed = testFiles.filter(({ hasNewContent }) => hasNewContent);
+  // Any test file can read changed data.
+  const isRelatedFile = (name: string): boolean =>
+    mentions(name.replaceAll('_', ' '), stemOf(path).replaceAll('_', ' ').trim()) ||
+    changed.some((file) => file.role === 'data' || isInFile(name, file.path));
+  const failed = reports
+    .flatMap(({ failures }) => failures)
+    .find(({ name, cause }) =>
+      cause === undefined ? tests.some((test) => isNameOf(name, test)) : isRelatedFile(name),
+    );
+  if (failed) return failed.name;
+
+  const names = reports.flatMap((report) => report.names ?? []);
+  const passed = tests.filter((test) => names.some((name) => isNameOf(name, test)));
+  const hasSkips = runs.some(({ text }) => mentionsSkips(text));
+  const hasAllNames = runs.every((run) => SOURCES.some((source) => listsAllPassed(run[source])));
+  // A report can have another name than the code, so a missing name needs a second sign.
+  const isMissed = (test: TestCode): boolean =>
+    hasSkips
+      ? hasAllNames || test.skips > 0
+      : hasAllNames && passed.length > 0 && passed.every((other) => other.path !== test.path);
+  return tests.find((test) => test.name !== '' && !passed.includes(test) && isMissed(test))?.name;
+}
