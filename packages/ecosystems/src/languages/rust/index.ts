@@ -25,6 +25,7 @@ export const rust: Language = {
       [/^#\[(?:cfg\((?:all\()?test\b|(?:\w+::)?test\b)/, '#[cfg(test)]'],
       [/^(?:pub(?:\(\w+\))? )?(?:(?:struct|enum|type) |mod \w+;)|^#\[derive/, 'pub struct Cart {'],
     ],
+    annotations: [[/<'\w+(?:, '\w+)*>|(?<=&)'\w+ /, "impl<'a> Cart<'a> {"]],
   },
   staticTools: [[/clippy|rustfmt|cargo (?:check|build|doc)/, 'cargo clippy']],
   messages: {

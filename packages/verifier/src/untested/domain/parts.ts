@@ -19,6 +19,8 @@ export interface Part {
   readonly place: untested.Place;
   /** The number of its lines of code. */
   readonly size: number;
+  /** Whether old code returns in its place, which can do the same in another way. */
+  readonly replacesCode?: boolean;
   /** The ways to take it out. The next one is tried when one breaks the build. */
   readonly edits: () => readonly Edit[];
   /** A run that misses one of these names says nothing about behaviour. */
@@ -121,6 +123,7 @@ function partOfHunks(group: readonly Hunk[], quiet: readonly Hunk[], moves: Move
   return {
     place: whole?.place ?? place,
     size,
+    replacesCode: group.some((hunk) => activeLines(hunk.removed).length > 0),
     names,
     edits: () => [
       takeBack(group),

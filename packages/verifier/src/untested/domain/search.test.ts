@@ -23,3 +23,11 @@ test('a needed branch answers for its function, and a function without a test is
     places: [{ line: 4 }, { line: 3 }],
   });
 });
+
+test('a rewrite is not named in place of its one untested branch', () => {
+  const parts = [{ ...part(1, part(2), part(3)), replacesCode: true }];
+  const verdicts = new Map<Part, Verdict>();
+  for (let next = chooseNext(parts, verdicts); next; next = chooseNext(parts, verdicts))
+    verdicts.set(next, next.place.line === 3 ? 'needed' : 'not_needed');
+  expect(summarise(parts, verdicts).places).toMatchObject([{ line: 2 }]);
+});

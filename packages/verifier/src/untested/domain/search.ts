@@ -8,13 +8,14 @@ type Verdicts = ReadonlyMap<Part, Verdict>;
 
 /**
  * Begins with the innermost parts: when a test needs one, it needs all around it. When no test needs one, the part around it is next, because it
- * would be named in place of all that it has.
+ * would be named in place of all that it has. But a rewrite comes after all its branches: its old code passes too, and would hide them.
  */
 export function chooseNext(parts: readonly Part[], verdicts: Verdicts): Part | undefined {
   const open = listShown(parts, verdicts).filter((part) => verdictOf(part, verdicts) === undefined);
   return (
-    open.find(({ inner }) => inner.some((part) => verdicts.get(part) === 'not_needed')) ??
-    open.find(({ inner }) => inner.every((part) => verdictOf(part, verdicts) !== undefined))
+    open.find(
+      ({ inner, replacesCode }) => !replacesCode && inner.some((part) => verdicts.get(part) === 'not_needed'),
+    ) ?? open.find(({ inner }) => inner.every((part) => verdictOf(part, verdicts) !== undefined))
   );
 }
 

@@ -27,6 +27,9 @@ export interface Source {
 }
 
 const COMMENT = /^(?:\/[/*]|#|--|<!--)/;
+/** What formatters change outside of strings: a backslash that continues a line, and the zeros in `0.50`. */
+const SPELLING =
+  /(?<string>"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')|\\$|(?<![\w.])0(?=\.\d+(?![\w.]))|0+(?<=(?<![\w.])\d*\.\d+)(?![\w.])/g;
 /** Examples: `@cache` and `#[cfg(test)]`. */
 export const ATTRIBUTE = /^(?:@|#\[)/;
 
@@ -39,7 +42,7 @@ export function readSource(path: string, saved: string): Source {
   const roles = findRoles(shapes, blocks, syntax);
   const lines = codes.flatMap((each, index): SourceLine[] => {
     if (each.trim() === '') return [];
-    const tokens = tokensOf(each.trim().replaceAll(syntax.annotations, ''));
+    const tokens = tokensOf(each.trim().replaceAll(syntax.annotations, '').replaceAll(SPELLING, '$<string>'));
     const [own = '', masked = '', role = 'code'] = [texts[index], shapes[index], roles[index]];
     return [{ index, text: own, code: each.trimEnd(), shape: masked.trim(), tokens, role }];
   });
