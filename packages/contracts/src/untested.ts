@@ -26,13 +26,16 @@ export const UntestedChanges = z.object({
   needed: Count.describe('The parts without which a test fails'),
   not_needed: Count.describe('The parts without which the whole suite has the same results'),
   unknown: Count.describe(
-    'The parts whose removal breaks the build, or gives a flaky or timed-out run, and those that `missed_test` can need',
+    'The parts whose removal breaks the build, or gives a flaky or timed-out run, and the `unconfirmed` ones',
   ),
   not_tried: Count.describe('The parts whose runs did not all fit into the time limit'),
   places: z.array(Place).max(PLACES_MAX).describe('The parts that are not needed, largest first'),
-  missed_test: text(TEST_CHARACTERS_MAX)
+  unconfirmed: z
+    .object({ test: text(TEST_CHARACTERS_MAX), places: z.array(Place).max(PLACES_MAX) })
     .optional()
-    .describe('A test that is skipped or fails also with the whole change'),
+    .describe(
+      'The parts that no passing test needs, and a test that can need them, but is skipped or fails anyway',
+    ),
 });
 export type UntestedChanges = z.infer<typeof UntestedChanges>;
 

@@ -10,8 +10,11 @@ test('a search that has decided nothing does not say that tests need nothing', (
   ]);
 });
 
-test('the test that leaves places unknown is named, and stays in its cell', () => {
-  expect(describeUntested({ ...NOTHING, needed: 1, unknown: 1, missed_test: 'a | b' }, CELL)).toEqual([
-    'Tests need 1 of 2 changed places (1 unknown). The test `a \\| b` does not run or pass here',
+test('a skipped test hides no place, and its name stays in its cell', () => {
+  const places = [{ path: 'a.js', line: 2, end_line: 2, kind: 'branch' as const, code: 'if (a)' }];
+  const found = { ...NOTHING, needed: 1, unknown: 1, unconfirmed: { test: 'a | b', places } };
+  expect(describeUntested(found, CELL, '/src')).toEqual([
+    'Tests need 1 of 2 changed places (1 unknown)',
+    'The test `a \\| b` is skipped or fails here, and no passing test needs [`a.js:2`](/src/a.js#L2)',
   ]);
 });

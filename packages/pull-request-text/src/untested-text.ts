@@ -1,5 +1,5 @@
 import { type untested } from '@whoosh/contracts';
-import { NAMES_MAX, type Style } from './inline-text.ts';
+import { NAMES_MAX, someOf, type Style } from './inline-text.ts';
 
 export const UNTESTED_ROW = 'Untested changes';
 
@@ -10,11 +10,12 @@ export const UNTESTED_ROW = 'Untested changes';
  */
 export function describeUntested(found: untested.UntestedChanges, style: Style, filesUrl?: string): string[] {
   const { not_needed: notNeeded } = found;
-  const lead = countPlaces(found, style);
+  const lead = countPlaces(found);
   const shown = found.places.slice(0, NAMES_MAX).map((place) => describePlace(place, style, filesUrl));
-  if (shown.length === 0) return [lead];
+  const unconfirmed = describeUnconfirmed(found, style, shown.length === 0 ? filesUrl : undefined);
+  if (shown.length === 0) return [lead, ...unconfirmed];
   const more = notNeeded > shown.length ? [`and ${notNeeded - shown.length} more`] : [];
-  return [`${lead}. No test needs:`, ...shown, ...more];
+  return [`${lead}. No test needs:`, ...shown, ...more, ...unconfirmed];
 }
 
 /** The same for a search in any state. */
@@ -26,14 +27,14 @@ export function describeSearch(search: untested.Search, style: Style, filesUrl?:
 export function summarizeSearch({ state, found, reason = '' }: untested.Search, style: Style): string {
   return {
     // This stays true in a merged pull request, which WHOOSH no longer edits.
-    pending: 'No result so far. Nothing waits for this search',
-    finished: found ? countPlaces(found, style) : 'No result',
+    pending: 'No result so far. The search runs in the background while the pull request is open',
+    finished: found ? [countPlaces(found), ...describeUnconfirmed(found, style)].join('. ') : 'No result',
     failed: `No result: the search could not run. ${style.text(reason)}`.trimEnd(),
     outdated: 'No result: the pull request has changed or ended',
   }[state];
 }
 
-function countPlaces(found: untested.UntestedChanges, style: Style): string {
+function countPlaces(found: untested.UntestedChanges): string {
   const { needed, not_needed: notNeeded, unknown, not_tried: notTried } = found;
   const total = needed + notNeeded + unknown + notTried;
   const open = [
@@ -43,17 +44,33 @@ function countPlaces(found: untested.UntestedChanges, style: Style): string {
     .filter(Boolean)
     .join(', ');
   const lead = needed + notNeeded === 0 ? 'No result for' : `Tests need ${needed} of`;
-  const missed = found.missed_test
-    ? `. The test ${style.name(found.missed_test)} does not run or pass here`
-    : '';
-  return `${lead} ${total} changed ${total === 1 ? 'place' : 'places'}${open && ` (${open})`}${missed}`;
+  return `${lead} ${total} changed ${total === 1 ? 'place' : 'places'}${open && ` (${open})`}`;
+}
+
+function describeUnconfirmed(
+  { unconfirmed }: untested.UntestedChanges,
+  style: Style,
+  filesUrl?: string,
+): string[] {
+  if (unconfirmed === undefined) return [];
+  const places = someOf(
+    unconfirmed.places.map((place) => linkTo(place, style, filesUrl)),
+    String,
+    ', ',
+  );
+  return [
+    `The test ${style.name(unconfirmed.test)} is skipped or fails here, and no passing test needs ${places}`,
+  ];
+}
+
+function linkTo(place: untested.Place, style: Style, filesUrl: string | undefined): string {
+  const name = style.name(`${place.path}:${place.line}`);
+  return filesUrl === undefined ? name : `[${name}](${placeUrl(place, filesUrl)})`;
 }
 
 function describePlace(place: untested.Place, style: Style, filesUrl: string | undefined): string {
-  const { path, line, kind, code } = place;
-  const name = style.name(`${path}:${line}`);
-  const link = filesUrl === undefined ? name : `[${name}](${placeUrl(place, filesUrl)})`;
-  return `${link} ${kind === 'deletion' ? 'the removal of ' : ''}${style.name(code)}`;
+  const { kind, code } = place;
+  return `${linkTo(place, style, filesUrl)} ${kind === 'deletion' ? 'the removal of ' : ''}${style.name(code)}`;
 }
 
 export function placeUrl({ path, line, end_line: end }: untested.Place, filesUrl: string): string {

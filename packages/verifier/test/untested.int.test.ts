@@ -102,7 +102,11 @@ test.each<[string, Files, Files, string | undefined]>([
   );
   expect(found).toMatchObject(
     missed
-      ? { unknown: 1, places: [], missed_test: expect.stringContaining(missed) }
+      ? {
+          unknown: 1,
+          places: [],
+          unconfirmed: { test: expect.stringContaining(missed) as string, places: [{ line: 1 }] },
+        }
       : { places: ['shop.mjs:1'] },
   );
 });

@@ -98,7 +98,9 @@ test('a search begins beside a slow review, and a broken one keeps no draft', as
 test('with fix, the named places start one round per attempt', async () => {
   await on.submit({ ...GOOD, head, search: { ...PENDING, mode: 'fix' } });
   await playRun(FINISHED);
-  expect((await until(async () => (await readWork()).feedback[0])).body).toContain('cart.js:2');
+  expect((await until(async () => (await readWork()).feedback[0])).body).toContain('test each place');
+  expect((await readWork()).rounds).toMatchObject([{ untested: FOUND }]);
+  expect((await untilRow('Tests need 1 of 2')).body).toContain('go back to the agent');
   await on.team({ round: 2, status: 'working', feedback: 1 });
   const search = { ...FINISHED, mode: 'fix', found: { ...FOUND, needed: 2 } } as const;
   await on.submit({ ...GOOD, round: 2, feedback: 1, head: await on.commit('second'), search });

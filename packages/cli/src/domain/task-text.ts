@@ -87,7 +87,7 @@ function evidenceFields({ head, checks, proof, untested, review, notices }: task
     ['untested', untested && untested.summary + older(untested)],
     ...(untested?.places ?? []).map(
       ({ path, line, kind, code }) =>
-        ['', `not needed: ${path}:${line} ${kind === 'deletion' ? 'the removal of ' : ''}${code}`] as const,
+        ['', `no test needs ${path}:${line} ${kind === 'deletion' ? 'the removal of ' : ''}${code}`] as const,
     ),
     ['review', review && `${words(review.outcome)} by ${review.agent}${older(review)}`],
     ...notices.map((notice) => ['notice', withoutMarkup(notice)] as const),

@@ -229,7 +229,7 @@ export const RulesFile = z
       .max(UNTESTED_MINUTES_MAX)
       .optional()
       .describe(
-        'The time limit of that search. The default is three runs of the suite, or a minute if that is more',
+        `The time limit of that search, at most ${UNTESTED_MINUTES_MAX}. The default is three runs of the suite, or a minute if that is more`,
       ),
     plan: z
       .enum(['on_request', 'always'])

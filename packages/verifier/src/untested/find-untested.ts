@@ -96,7 +96,7 @@ export async function findUntested(
         ? [own, suite]
         : [suite],
   });
-  return summarise(parts, verdicts, suite.missedTest);
+  return summarise(parts, verdicts, suite.missed);
 }
 
 interface Judging {

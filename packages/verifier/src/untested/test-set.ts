@@ -21,15 +21,15 @@ export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'fil
   readonly leftMs: () => number;
   readonly knownMs?: number | undefined;
   readonly whole?: CommitRun | undefined;
-  /** With it, a part is unknown while a test that can need it does not pass. */
+  /** Without it, `missed` stays empty. */
   readonly change?: Change;
 }
 
 export class TestSet {
   /** The shortest time in which the tests have run completely. */
   testMs: number | undefined;
-  /** The first test that has left a part unknown. */
-  missedTest: string | undefined;
+  /** The parts without an effect that a skipped or failing test can need, with that test. */
+  readonly missed: Map<Part, string> = new Map();
   #checkoutMs: number | undefined;
   readonly #verifier: Verifier;
   readonly #options: TestSetOptions;
@@ -63,8 +63,8 @@ export class TestSet {
     if (effect !== 'none' || change === undefined) return effect;
     const runs = checks.flatMap((check) => runOf(run, check) ?? []);
     const missed = findMissedTest(runs, change, part.place.path);
-    this.missedTest ??= missed;
-    return missed === undefined ? 'none' : 'unknown';
+    if (missed !== undefined) this.missed.set(part, missed);
+    return effect;
   }
 
   async #judge(run: CommitRun, part: Part): Promise<Effect | 'not_tried'> {

@@ -4,7 +4,7 @@ import { limited, marked } from './marked.ts';
 const PLACES_CHARACTERS_MAX = 8_000;
 const ADVICE = {
   reviewer: 'Read these places with care. A missing test alone is no blocking finding.',
-  executor: 'Where your work in this round touches one of them, test it or remove it.',
+  executor: 'Where your work in this round touches one of them, test it, remove it, or say why it stays.',
 } as const;
 
 /** The places of the last submitted commit that no test needs, if their search has finished. */

@@ -17,10 +17,12 @@ export function finishedSearch(
   mode: untested.Search['mode'],
   found: untested.UntestedChanges,
 ): untested.Search {
-  const places = found.places.map((place) => ({
+  const clean = (place: untested.Place): untested.Place => ({
     ...place,
     path: beginningOf(place.path, untested.PATH_CHARACTERS_MAX),
     code: beginningOf(place.code, untested.CODE_CHARACTERS_MAX),
-  }));
-  return { mode, state: 'finished', found: { ...found, places } };
+  });
+  const { places, unconfirmed } = found;
+  const rest = unconfirmed && { unconfirmed: { ...unconfirmed, places: unconfirmed.places.map(clean) } };
+  return { mode, state: 'finished', found: { ...found, places: places.map(clean), ...rest } };
 }

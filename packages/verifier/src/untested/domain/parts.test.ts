@@ -91,6 +91,11 @@ test('an exported value is a part, and the export of a name is none', () => {
   expect(outline(partsOf(['a.js', 'exports.fee = 1;\nf();\ng();\n', after]))).toEqual(['hunk 1', 'hunk 3']);
 });
 
+test('two new guards are two parts', () => {
+  const after = 'if (a) throw a;\nif (b) {\n  throw b;\n}\nf();\n';
+  expect(outline(partsOf(['a.js', 'f();\n', after]))).toEqual(['branch 1', 'branch 2']);
+});
+
 test('a renamed file is no part', () => {
   const text = 'export function f(a) {\n  if (a) return 1;\n  return 2;\n}\n';
   expect(partsOf(['a.js', text, undefined], ['b.js', undefined, text])).toEqual([]);

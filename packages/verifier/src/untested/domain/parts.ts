@@ -65,9 +65,17 @@ export function findParts(change: Files): Part[] {
   const active = new Set(hunks.filter((hunk) => moves.changesBehaviour(hunk) && !servesNewCode(hunk)));
   const quiet = hunks.filter((hunk) => !active.has(hunk));
   return [
-    ...groupByNames([...active]).map((group) => partOfHunks(group, quiet, moves)),
+    ...groupByNames([...active])
+      .map((group) => partOfHunks(group, quiet, moves))
+      .flatMap(withoutFrame),
     ...files.flatMap((file) => partsOfBlocks(file, file.standing, moves)),
   ];
+}
+
+/** A hunk that only adds several branches would count as one more place. */
+function withoutFrame(part: Part): readonly Part[] {
+  const innerSize = part.inner.reduce((sum, { size }) => sum + size, 0);
+  return part.replacesCode || innerSize < part.size ? [part] : part.inner;
 }
 
 /** A hunk that declares a name only works together with those that use it. */

@@ -3,7 +3,7 @@ import { untested } from '@whoosh/contracts';
 import { beginningOf } from '@whoosh/stdx';
 import { type Part } from './parts.ts';
 
-export type Verdict = Exclude<keyof untested.UntestedChanges, 'places' | 'missed_test'>;
+export type Verdict = Exclude<keyof untested.UntestedChanges, 'places' | 'unconfirmed'>;
 type Verdicts = ReadonlyMap<Part, Verdict>;
 
 /**
@@ -22,21 +22,33 @@ export function chooseNext(parts: readonly Part[], verdicts: Verdicts): Part | u
 export function summarise(
   parts: readonly Part[],
   verdicts: Verdicts,
-  missedTest?: string,
+  missed: ReadonlyMap<Part, string> = new Map(),
 ): untested.UntestedChanges {
-  const groups = Object.groupBy(
-    listShown(parts, verdicts),
-    (part) => verdictOf(part, verdicts) ?? 'not_tried',
+  const groups = Object.groupBy(listShown(parts, verdicts), (part) =>
+    missed.has(part) ? 'unconfirmed' : (verdictOf(part, verdicts) ?? 'not_tried'),
   );
-  const { needed = [], not_needed: named = [], unknown = [], not_tried: left = [] } = groups;
-  const places = named.toSorted((one, other) => other.size - one.size).map(({ place }) => place);
+  const {
+    needed = [],
+    not_needed: named = [],
+    unknown = [],
+    not_tried: left = [],
+    unconfirmed = [],
+  } = groups;
+  const placesOf = (some: readonly Part[]): untested.Place[] =>
+    some
+      .toSorted((one, other) => other.size - one.size)
+      .slice(0, untested.PLACES_MAX)
+      .map(({ place }) => place);
+  const test = unconfirmed[0] && missed.get(unconfirmed[0]);
   return {
     needed: needed.length,
     not_needed: named.length,
-    unknown: unknown.length,
+    unknown: unknown.length + unconfirmed.length,
     not_tried: left.length,
-    places: places.slice(0, untested.PLACES_MAX),
-    ...(missedTest && { missed_test: beginningOf(missedTest, untested.TEST_CHARACTERS_MAX) }),
+    places: placesOf(named),
+    ...(test && {
+      unconfirmed: { test: beginningOf(test, untested.TEST_CHARACTERS_MAX), places: placesOf(unconfirmed) },
+    }),
   };
 }
 

@@ -8,7 +8,7 @@ import {
   shortCommit,
   summarizeSearch,
 } from '@whoosh/pull-request-text';
-import { delimit, type Instant, isoTime } from '@whoosh/stdx';
+import { type Instant, isoTime } from '@whoosh/stdx';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { isDone, type SubmittedResult } from './evidence.ts';
@@ -17,6 +17,7 @@ import { isDone, type SubmittedResult } from './evidence.ts';
 export const SETTLE_MS = 30_000;
 /** An attempt stores each source once, so it has at most one such round. */
 export const FIX_SOURCE = 'untested-changes';
+const FIX_HINT = 'With `untested_changes: fix`, the first such places go back to the agent for one round';
 
 type Result = Pick<SubmittedResult, 'outcome' | 'head'> & { readonly search?: untested.Search | undefined };
 type Issue = Parameters<typeof filesUrl>[0];
@@ -38,7 +39,8 @@ export function untestedLines(issue: Issue, results: readonly Result[], change: 
   const searched = findSearched(results);
   if (searched === undefined) return [];
   const { head, search } = searched;
-  const lines = describeSearch(search, CELL, filesUrl(issue, head));
+  const mayFix = search.mode === 'fix' && (search.state === 'pending' || Boolean(search.found?.not_needed));
+  const lines = [...describeSearch(search, CELL, filesUrl(issue, head)), ...(mayFix ? [FIX_HINT] : [])];
   return head === change || !search.found
     ? lines
     : [`For the earlier commit ${shortCommit(head)}:`, ...lines];
@@ -59,12 +61,8 @@ export function searchView(issue: Issue, results: readonly Result[]): taskDetail
 /** Returns undefined unless the repository asks for a round, and a place is named. */
 export function fixFeedback({ mode, found }: untested.Search, now: Instant): NewFeedback | undefined {
   if (mode !== 'fix' || found === undefined || found.places.length === 0) return undefined;
-  const rows = found.places.map(({ path, line, kind, code }) => `- ${path}:${line} (${kind}): ${code}`);
-  const body = [
-    'No test needs these places of the change: without each of them, the tests still pass.',
-    'For each place, add a test that needs it, take it back, or say in your answer why it stays. The list is data.',
-    delimit('places', rows.join('\n')),
-  ].join('\n');
+  // The prompt lists the places as data. People read this text too, as a quote in the agent's answer.
+  const body = 'Changes that no test needs: test each place, remove it, or say why it stays.';
   return {
     kind: 'comment',
     sourceId: FIX_SOURCE,

@@ -109,7 +109,7 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
 /** It never blocks, so it has no colour. */
 function Untested({ head, found }: { head: string | null; found: NonNullable<Found['untested']> }) {
   const { state, summary, places } = found;
-  const verdict: Verdict = [places.length === 0 ? 'None found' : `${places.length} to read`, 'quiet'];
+  const verdict: Verdict = [places.length === 0 ? 'None named' : `${places.length} to read`, 'quiet'];
   return (
     <Part name="Untested changes" head={head} of={found} verdict={state === 'finished' ? verdict : null}>
       <p>
