@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@whoosh/testkit';
 import { UserRepository } from '../../main-workflow/user-repository.ts';
 import { plainProject } from '../builds/plain-project.ts';
@@ -5,7 +6,9 @@ import { fixScript } from '../builds/project.ts';
 import { median, type Measured, type Row, scaled, secondsOf } from '../row.ts';
 import { IN_SANDBOX, startWorkingWhoosh, type WorkingWhoosh } from '../systems/working-whoosh.ts';
 
-const PAIRS = 5;
+const PAIRS = 7;
+/** Without a pause, only the fixes with the search would begin while the task before them still ends. */
+const PAUSE_MS = 5_000;
 const WAIT = { timeoutMs: 120_000, everyMs: 100 };
 const UNTESTED = ['cart.js', 'vat.js'];
 
@@ -22,6 +25,7 @@ async function openRepository(whoosh: WorkingWhoosh, mode: string): Promise<User
 async function fix(repository: UserRepository, count: number, isSearched: boolean) {
   const script = `sed -i s/0/${count}/ ${UNTESTED.join(' ')}\n${fixScript(plainProject, 1)}`;
   const readPulls = () => repository.api<{ draft: boolean; body: string }[]>('GET', '/pulls?limit=1');
+  await sleep(PAUSE_MS);
   const startedMs = performance.now();
   const issue = await repository.order(script, `Fix the wrong fee ${count}`);
   const untilReady = (text = '') =>
@@ -65,6 +69,6 @@ async function measure(): Promise<Measured> {
 export const untestedSearch: Row = {
   name: 'M23',
   subject: 'tasks',
-  method: `A script changes three places and tests one, in the sandbox and without a reviewer. ${PAIRS} fixes with \`show\` and ${PAIRS} with \`off\` take turns, and none overlaps with a search.`,
+  method: `A script changes three places and tests one, in the sandbox and without a reviewer. ${PAIRS} fixes with \`show\` and ${PAIRS} with \`off\` take turns, each after a pause.`,
   measure,
 };

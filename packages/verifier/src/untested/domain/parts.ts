@@ -38,8 +38,7 @@ export function planUntested(
   title = '',
 ): untested.UntestedChanges | 'needs_runs' | undefined {
   const hasNoRuns = cause === 'not_checked' || cause === 'no_test_check' || finding === 'not_run';
-  const isRefactoring =
-    kind === 'refactoring' || (kind === 'other' && verdict !== 'proven' && REFACTORING_TITLE.test(title));
+  const isRefactoring = kind === 'refactoring' || (verdict !== 'proven' && REFACTORING_TITLE.test(title));
   if (hasNoRuns || isRefactoring) return undefined;
   const count = countParts(findParts(change));
   if (count === 0) return undefined;
