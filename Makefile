@@ -54,7 +54,7 @@ test-on-gitea: export TESTS ?= services/monitor
 test-on-gitea: ## The monitor's tests with a real Gitea in place of the in-memory forge (TESTS=merge-queue for some)
 	$(DEVKIT)/check.ts integration
 
-test-agents: ## All real coding agents with the test provider, without a key, and each ecosystem in the sandbox; installs 3 GB (AGENTS=pi,qwen for some)
+test-agents: ## All real coding agents with the test provider, without a key, and each ecosystem in the sandbox; installs 3 GB, and needs the packages in packages/verifier/test/conformance/README.md (AGENTS=pi,qwen for some)
 	$(DEVKIT)/check.ts agents
 
 test-ecosystems: export TESTS = test/conformance
