@@ -15,6 +15,6 @@ test('a skipped test hides no place, and its name stays in its cell', () => {
   const found = { ...NOTHING, needed: 1, unknown: 1, unconfirmed: { test: 'a | b', places } };
   expect(describeUntested(found, CELL, '/src')).toEqual([
     'Tests need 1 of 2 changed places (1 unknown)',
-    'The test `a \\| b` is skipped or fails here, and no passing test needs [`a.js:2`](/src/a.js#L2)',
+    'The test `a \\| b` does not run or fails here, and no passing test needs [`a.js:2`](/src/a.js#L2)',
   ]);
 });

@@ -59,7 +59,7 @@ function describeUnconfirmed(
     ', ',
   );
   return [
-    `The test ${style.name(unconfirmed.test)} is skipped or fails here, and no passing test needs ${places}`,
+    `The test ${style.name(unconfirmed.test)} does not run or fails here, and no passing test needs ${places}`,
   ];
 }
 
