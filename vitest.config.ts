@@ -5,8 +5,8 @@ import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
 const globalSetup = ['packages/testkit/src/global-setup.ts'];
 const setupFiles = ['packages/testkit/src/file-setup.ts'];
-/** The verifier's tests need no server, so their project has no global setup. */
-const VERIFIER_TESTS = 'packages/verifier/test/**/*.int.test.ts';
+/** The tests of the verifier and its workspaces need no server, so their project has no global setup. */
+const VERIFIER_TESTS = 'packages/{verifier,workspace}/test/**/*.int.test.ts';
 
 /** `make test` sets `TEST_SUITE` to `quick`, and `make test-slow` to `slow`. */
 function suiteFiles(ending: string, all: readonly string[], others: readonly string[] = []) {

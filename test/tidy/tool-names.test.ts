@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const CHECKED =
-  /^(?:packages\/(?:verifier|repository-rules)|services\/agent-host)\/src\/(?!testing\/).*(?<!\.test)\.ts$/;
+  /^(?:packages\/(?:verifier|workspace|repository-rules)|services\/agent-host)\/src\/(?!testing\/).*(?<!\.test)\.ts$/;
 /** These names of folders are also ordinary words. */
 const WORDS = [
   'c',
@@ -33,8 +33,8 @@ const TOOL = new RegExp(
 );
 const EXCEPTIONS = {
   'packages/repository-rules/src/file/rules-file.ts': 'an example in an error message',
-  'packages/verifier/src/environment/machine-sandbox.ts': "the files of WHOOSH's own code",
-  'packages/verifier/src/environment/machine.ts': "the programs of WHOOSH's own code",
+  'packages/workspace/src/environment/machine-sandbox.ts': "the files of WHOOSH's own code",
+  'packages/workspace/src/environment/machine.ts': "the programs of WHOOSH's own code",
   'services/agent-host/src/coding-agent/agent-program.ts': 'the start of a coding agent',
   'services/agent-host/src/council/domain/formats.ts': 'an example in a prompt',
   'services/agent-host/src/prompts/trial.ts': 'an example in a prompt',

@@ -1,4 +1,4 @@
-/** A step of `make check`: no package or service in this folder has a circle of imports, and the floors of the monitor and the verifier import only downwards. */
+/** A step of `make check`: no package or service in this folder has a circle of imports, and the floors of those below import only downwards. */
 import { globSync, readFileSync } from 'node:fs';
 import { findViolations, type Floors, relativeImports } from './checks/import-graph.ts';
 
@@ -16,11 +16,16 @@ const FLOORS: Floors = {
     'choice',
     'proof',
     'checks',
+  ],
+  'packages/workspace/src': [
+    'index.ts',
+    'domain.ts',
+    'local',
     'environment',
     'git',
     'isolation',
     'cache',
-    'verifier-error.ts',
+    'workspace-error.ts',
   ],
   'services/monitor/src': [
     'main.ts',

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { type acceptance, type proof as proofs, type upkeep, type work } from '@whoosh/contracts';
+import { createEnvironment, type EnvironmentOptions } from '@whoosh/workspace';
+import { hasNoCode } from '@whoosh/workspace/domain';
 import { createChecks } from './checks/checks.ts';
 import {
   type BackgroundProcesses,
@@ -7,9 +9,6 @@ import {
   type CommitRun,
   type Verifier,
 } from './checks/types.ts';
-import { hasNoCode } from './environment/domain/new-project.ts';
-import { createEnvironment } from './environment/environment.ts';
-import { type EnvironmentOptions } from './environment/types.ts';
 import { type KnownFailures, describeProof, runProof, unrunTests } from './find-proof.ts';
 import { type Kind, type Purpose, kindOf } from './proof/domain/kind.ts';
 import { type Commits, readChange } from './proof/read-change.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { verifyChange } from '../src/verify.ts';
-import { checksOf, declared, TestRepository } from './test-repository.ts';
+import { checksOf, declared, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 const FOLDER = 'docs/kickoff/1-tool';
 const OWN_TEST = `${FOLDER}/acceptance/greets.sh`;
@@ -9,7 +10,7 @@ const OWN_TEST = `${FOLDER}/acceptance/greets.sh`;
 async function accept(origin: TestRepository, head: string, commands: Record<string, string>) {
   const tests = Object.entries(commands).map(([criterion, run]) => ({ criterion, run }));
   const order = { folder: FOLDER, tests, required: [] };
-  const { checks, run } = await verifyChange(origin.openVerifier(), { base: origin.main, head, order });
+  const { checks, run } = await verifyChange(verifierOf(origin), { base: origin.main, head, order });
   return { checks, acceptance: run?.acceptance };
 }
 

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { readChange } from '../src/proof/read-change.ts';
 import { findBreakage } from '../src/reproduction/find-breakage.ts';
 import { proveRepair } from '../src/reproduction/prove-repair.ts';
-import { checksOf, git, TestRepository } from './test-repository.ts';
+import { checksOf, git, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 /** Each file in `tests` is a test, and the report is TAP. */
 const RUNNER = `echo 'TAP version 13'; n=0; code=0
@@ -16,7 +17,7 @@ const open = (files = {}) =>
   TestRepository.create({ checks: checksOf(['sh ci.sh']) }, { ...FILES, ...files });
 
 async function find(origin: TestRepository, head: string, order = {}) {
-  await using verifier = origin.openVerifier();
+  await using verifier = verifierOf(origin);
   return await findBreakage(verifier, head, { ...ORDER, ...order });
 }
 
@@ -92,7 +93,7 @@ test.each([true, false])(
     );
     const bad = origin.commit({ lock: null });
     const commits = { base: origin.commit({ more: 'text' }), head: origin.commit({ lock: '2' }) };
-    await using verifier = origin.openVerifier();
+    await using verifier = verifierOf(origin);
     const found = await findBreakage(verifier, commits.base, ORDER);
     expect(found).toMatchObject({
       failure: expect.stringContaining('cat: lock'),
@@ -151,7 +152,7 @@ test.each([
 ])('the failing test is the proof only of a fix that repairs the code: it %s', async (_, files, tests) => {
   await using origin = await open({ a: '2' });
   const commits = { base: origin.main, head: origin.commit(files) };
-  await using verifier = origin.openVerifier();
+  await using verifier = verifierOf(origin);
   const change = await readChange(verifier.repository, commits, { lines: ['sh ci.sh'], areNew: false });
   const failing = { check: 'sh ci.sh', tests: ['tests/a.sh'], source: 'inOutput' as const };
   expect((await proveRepair({ ...verifier, commits, change }, failing))?.tests).toEqual(tests);

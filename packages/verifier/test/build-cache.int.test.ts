@@ -1,13 +1,14 @@
 /** The rules of the build caches, with a shell line in place of a compiler. `conformance/builds.agent.test.ts` has the real ones. */
 import { appendFileSync, globSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { createEnvironment } from '@whoosh/workspace';
 import { createChecks } from '../src/checks/checks.ts';
 import { RunSlots } from '../src/checks/run-slots.ts';
 import { type ResultStore } from '../src/checks/stored-results.ts';
 import { type RunRequest } from '../src/checks/types.ts';
-import { createEnvironment } from '../src/environment/environment.ts';
 import { NO_BACKGROUND, type VerifierOptions, verifyChange } from '../src/verify.ts';
-import { checksOf, declared, outputOf, TestRepository } from './test-repository.ts';
+import { checksOf, declared, outputOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 /** The check prints the names of the commits that have written its cache. */
 const checks = checksOf(['mkdir -p "$GOCACHE" && cat name >> "$GOCACHE/log" && cat "$GOCACHE/log"']);
@@ -18,7 +19,7 @@ async function writers(
   request: Partial<RunRequest> = {},
   options: Partial<VerifierOptions> = {},
 ) {
-  await using verifier = origin.openVerifier(options);
+  await using verifier = verifierOf(origin, options);
   const run = await verifier.checks.runOn({ commit: origin.main, checks, ...request }, verifier.background);
   return run.outcomes.get(checks[0]!)?.output.trim();
 }
@@ -71,7 +72,7 @@ test('a stored result of the base saves its run, unless the cache lacks the depe
   };
   /** Returns the output of the base that a round would use. */
   const round = async () => {
-    const options = origin.options({ store, slots: new RunSlots(origin.cache(), 1, true) });
+    const options = { ...origin.options(),  store, slots: new RunSlots(origin.cache(), 1, true)  };
     await using environment = createEnvironment(options);
     const folders = { checkout: `${options.folder}/checkout`, home: `${options.folder}/home` };
     await options.source.checkOut(folders.checkout, origin.main);
@@ -101,7 +102,7 @@ test.each([0, 2])(
   async (slots) => {
     await using origin = await TestRepository.create({ checks }, { 'go.mod': '', name: 'main ' });
     const head = origin.commit({ name: 'fix ' });
-    await using verifier = origin.openVerifier({ slots: new RunSlots(origin.cache(), slots, true) });
+    await using verifier = verifierOf(origin, { slots: new RunSlots(origin.cache(), slots, true) });
     const found = await verifyChange(verifier, { base: origin.main, head, proof: { title: 'Rename' } });
     expect(found.checks[0]?.output.trim()).toBe('main fix');
   },

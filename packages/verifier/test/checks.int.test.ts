@@ -5,7 +5,8 @@ import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { freePort } from '@whoosh/testkit';
 import { afterEach, expect, test } from 'vitest';
 import { type ResultStore } from '../src/checks/stored-results.ts';
-import { TestRepository } from './test-repository.ts';
+import { TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 const NODE = JSON.stringify(process.execPath);
 let resources = new AsyncDisposableStack();
@@ -49,9 +50,10 @@ async function open(
       ).length,
     /** Commits the files, and checks them with a new verifier. */
     check: (changed: Record<string, string>) =>
-      repository
-        .openVerifier({ folder, store: results })
-        .checks.run({ head: repository.commit(changed), base: repository.main }, background),
+      verifierOf(repository, { folder, store: results }).checks.run(
+        { head: repository.commit(changed), base: repository.main },
+        background,
+      ),
   };
 }
 

@@ -7,12 +7,13 @@ import { expect, test } from 'vitest';
 import { RunSlots } from '../src/checks/run-slots.ts';
 import { type ResultStore } from '../src/checks/stored-results.ts';
 import { verifyChange } from '../src/verify.ts';
-import { checksOf, TestRepository } from './test-repository.ts';
+import { checksOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 const NODE = JSON.stringify(process.execPath);
 
 async function verifySideBySide(origin: TestRepository, head: string, store?: ResultStore) {
-  await using verifier = origin.openVerifier({ slots: new RunSlots(origin.cache(), 2, false), store });
+  await using verifier = verifierOf(origin, { slots: new RunSlots(origin.cache(), 2, false), store });
   return await verifyChange(verifier, { base: origin.main, head, proof: { title: 'Change the fee' } });
 }
 
@@ -69,7 +70,7 @@ test('where runs are separate, the repeats on the base do not wait for its first
     'fee.mjs': 'export const fee = 5;\n',
     'fee.test.mjs': `${header}test('is 5', async () => {\n  ${meet}\n  assert.equal(fee, 5);\n});\n`,
   });
-  await using verifier = origin.openVerifier({ slots: new RunSlots(origin.cache(), 2, true) });
+  await using verifier = verifierOf(origin, { slots: new RunSlots(origin.cache(), 2, true) });
   const { proof } = await verifyChange(verifier, {
     base: origin.main,
     head,

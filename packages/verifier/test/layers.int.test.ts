@@ -5,11 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
-import { machineSandbox, SandboxSettings } from '../src/environment/machine-sandbox.ts';
-import { type SandboxBackend } from '../src/isolation/backend.ts';
-import { sandboxIsolation } from '../src/isolation/sandbox-isolation.ts';
-import { TemporaryFolders } from '../src/isolation/temporary-folders.ts';
-import { checksOf, declared, outputOf, TestRepository } from './test-repository.ts';
+import { machineSandbox, SandboxSettings } from '@whoosh/workspace';
+import { type SandboxBackend, sandboxIsolation, TemporaryFolders } from '@whoosh/workspace/isolation';
+import { checksOf, declared, outputOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 const bubblewrap = await findTestBubblewrap();
 const LARGE = 'head -c 9000000 /dev/zero';
@@ -37,7 +36,7 @@ async function open(changed: (backend: SandboxBackend) => Partial<SandboxBackend
   const plan = { install: { ...declared(INSTALL), key: [] }, checks: checksOf(['true']) };
   const origin = resources.use(await TestRepository.create(plan, { 'go.mod': '' }, isolation));
   const run = async (line: string, commit = origin.main) => {
-    await using verifier = origin.openVerifier();
+    await using verifier = verifierOf(origin);
     const { outcomes } = await verifier.checks.runOn(
       { commit, checks: checksOf([line]) },
       verifier.background,

@@ -5,12 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cache } from '../src/cache/cache.ts';
-import { noSandbox } from '../src/isolation/isolation.ts';
+import { Cache, UserCheckout } from '@whoosh/workspace';
+import { noSandbox } from '@whoosh/workspace/isolation';
 import { type WantedCommits } from '../src/local/choose-commits.ts';
-import { UserCheckout } from '../src/local/user-checkout.ts';
 import { verifyCheckout } from '../src/local/verify-checkout.ts';
-import { git, writeFiles } from './test-repository.ts';
+import { git, writeFiles } from '@whoosh/workspace/testing';
 
 const PASSED = [{ status: 'passed' }];
 const rules = (check: string) => ({ '.whoosh.yaml': JSON.stringify({ checks: [check] }) });

@@ -1,16 +1,17 @@
 import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { assert } from '@whoosh/stdx';
 import { expect, test } from 'vitest';
-import { readCommitRules } from '../src/environment/read-plan.ts';
+import { readCommitRules } from '@whoosh/workspace';
 import { verifyChange } from '../src/verify.ts';
-import { TestRepository } from './test-repository.ts';
+import { TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 /** Each call of the result commits a change, and verifies it against the commit before, with one store of results. */
 async function changesOf(origin: TestRepository) {
   const rules = await readCommitRules(origin.options().repository, origin.main);
   assert(typeof rules !== 'string', 'the rules are valid');
   const stored = new Map<string, string>();
-  const verifier = origin.openVerifier({
+  const verifier = verifierOf(origin, {
     plan: rules.plan,
     store: {
       read: (key) => Promise.resolve(stored.get(JSON.stringify(key)) ?? null),

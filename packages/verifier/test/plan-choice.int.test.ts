@@ -1,8 +1,8 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
+import { readCommitRules } from '@whoosh/workspace';
 import { choosePlan } from '../src/choice/choose-plan.ts';
-import { readCommitRules } from '../src/environment/read-plan.ts';
-import { checksOf, TestRepository } from './test-repository.ts';
+import { checksOf, TestRepository } from '@whoosh/workspace/testing';
 
 test('a guess that waits for the server of the workflow is stopped long before the limit of a check', async () => {
   const checks = checksOf([

@@ -1,7 +1,8 @@
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
 import { verifyChange } from '../src/verify.ts';
-import { checksOf, TestRepository } from './test-repository.ts';
+import { checksOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 export interface Example {
   readonly checks: readonly string[];
@@ -15,7 +16,7 @@ export interface Example {
 /** Runs the checks of a change and its proof, with real git and real commands. `runs` has the titles of all checks that ran. */
 export async function proveChange({ checks: lines, base, change: files, plan, timeoutMs }: Example) {
   await using origin = await TestRepository.create({ checks: checksOf(lines), ...plan }, base);
-  const { checks: results, proof } = await verifyChange(origin.openVerifier(timeoutMs ? { timeoutMs } : {}), {
+  const { checks: results, proof } = await verifyChange(verifierOf(origin, timeoutMs ? { timeoutMs } : {}), {
     base: origin.main,
     head: origin.commit(files),
     proof: { title: 'Fix it' },

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { reproduce } from '../src/reproduction/reproduce.ts';
-import { checksOf, TestRepository } from './test-repository.ts';
+import { checksOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 const testOf = (line: string, name = 'minus') => ({
   [`test/${name}.test.js`]: `const assert = require('node:assert');\nconst lib = require('../lib.js');\nrequire('node:test')('${name}', () => {\n  ${line};\n});\n`,
@@ -19,7 +20,7 @@ test.each([
   );
   const commits = { base: origin.main, head: origin.commit(testOf(line)) };
   const toPatch = () => Promise.resolve({ diff: line, notices: [] });
-  expect(await reproduce(origin.openVerifier(), commits, { toPatch })).toMatchObject({
+  expect(await reproduce(verifierOf(origin), commits, { toPatch })).toMatchObject({
     verdict: 'unknown',
     note: expect.stringContaining(note),
   });

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { machineSandbox, SandboxSettings } from '../src/environment/machine-sandbox.ts';
-import { sandboxIsolation } from '../src/isolation/sandbox-isolation.ts';
-import { TemporaryFolders } from '../src/isolation/temporary-folders.ts';
+import { machineSandbox, SandboxSettings } from '@whoosh/workspace';
+import { sandboxIsolation, TemporaryFolders } from '@whoosh/workspace/isolation';
 import { verifyChange } from '../src/verify.ts';
-import { checksOf, TestRepository } from './test-repository.ts';
+import { checksOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 const bubblewrap = await findTestBubblewrap();
 
@@ -29,7 +29,7 @@ async function checkInSandbox(home: string, line: string) {
     new TemporaryFolders(),
   );
   await using origin = await TestRepository.create({ checks: checksOf([line]) }, {}, isolation);
-  return (await verifyChange(origin.openVerifier(), { base: origin.main, head: origin.commit({}) })).checks;
+  return (await verifyChange(verifierOf(origin), { base: origin.main, head: origin.commit({}) })).checks;
 }
 
 describe.skipIf(bubblewrap === undefined)('in the sandbox', () => {

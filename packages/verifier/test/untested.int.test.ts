@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { findUntested, type UntestedRequest } from '../src/untested/find-untested.ts';
-import { checksOf, TestRepository } from './test-repository.ts';
+import { checksOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 type Files = Record<string, string>;
 
@@ -9,7 +10,7 @@ const testOf = (name: string, condition: string) =>
 
 async function find(check: string, base: Files, change: Files, more: Partial<UntestedRequest> = {}) {
   await using origin = await TestRepository.create({ checks: checksOf([check]) }, base);
-  const found = await findUntested(origin.openVerifier(), {
+  const found = await findUntested(verifierOf(origin), {
     base: origin.main,
     head: origin.commit(change),
     ...more,

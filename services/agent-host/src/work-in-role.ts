@@ -1,6 +1,6 @@
 /** Turns the work of an executor or a reviewer into a submission, also when the work fails. */
 import { type work } from '@whoosh/contracts';
-import { type Isolation } from '@whoosh/verifier/isolation';
+import { type Isolation } from '@whoosh/workspace/isolation';
 import { runExecutor } from './kinds/executors.ts';
 import { reviewInTurn } from './kinds/review/early-review.ts';
 import { reviewRound } from './kinds/review/reviewer.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { quietLog } from '@whoosh/testkit';
-import { noSandbox } from '@whoosh/verifier/isolation';
+import { noSandbox } from '@whoosh/workspace/isolation';
 import { expect, test } from 'vitest';
 import { AcpAgent } from '../src/coding-agent/acp-agent.ts';
 import { scriptedProfile } from './start-host.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
-import { noSandbox } from '@whoosh/verifier/isolation';
+import { noSandbox } from '@whoosh/workspace/isolation';
 import { expect, test } from 'vitest';
 import { type AgentEvent } from '../src/coding-agent/coding-agent.ts';
 import { CommandAgent } from '../src/coding-agent/command-agent.ts';

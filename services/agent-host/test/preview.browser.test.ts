@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { browserPath } from '@whoosh/testkit';
-import { landlockProblem } from '@whoosh/verifier/isolation';
+import { landlockProblem } from '@whoosh/workspace/isolation';
 import { expect, test } from 'vitest';
 import { DONE, type PlayOptions, playRound, TASK } from './play-round.ts';
 import { TestGateway } from './test-gateway.ts';

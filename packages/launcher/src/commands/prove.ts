@@ -4,13 +4,8 @@ import { CliError, EXIT } from '@whoosh/cli/error';
 import { plainText } from '@whoosh/cli/plain-text';
 import { ConfigError } from '@whoosh/lifecycle/config';
 import { maskSecrets } from '@whoosh/stdx';
-import {
-  type CheckoutEvidence,
-  InvalidInput,
-  proposeForCheckout,
-  UserCheckout,
-  verifyCheckout,
-} from '@whoosh/verifier';
+import { type CheckoutEvidence, proposeForCheckout, verifyCheckout } from '@whoosh/verifier';
+import { InvalidInput, UserCheckout } from '@whoosh/workspace';
 import { printOnStderr, printOnStdout } from '../progress.ts';
 import { showCommands } from '../prove/command-progress.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type Reference,
   referencedPaths,
 } from '@whoosh/repository-rules';
-import { type Repository } from '../git/repository.ts';
+import { type Repository } from '@whoosh/workspace/git';
 
 /** A project that leads to more folders and files counts as using all. */
 const REFERENCED_MAX = 200;

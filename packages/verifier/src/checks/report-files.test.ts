@@ -2,7 +2,7 @@ import { mkdir, mkdtempDisposable, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { noSandbox } from '../isolation/isolation.ts';
+import { noSandbox } from '@whoosh/workspace/isolation';
 import { watchReports } from './report-files.ts';
 
 test('a link that is broken or leads out of the checkout is no report', async () => {

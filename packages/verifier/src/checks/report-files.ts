@@ -1,7 +1,7 @@
 import { join, sep } from 'node:path';
 import { REPORT_FILES } from '@whoosh/ecosystems/runners';
 import { decodeFile } from '@whoosh/stdx';
-import { staysInside, type Files } from '../isolation/files.ts';
+import { type Files, staysInside } from '@whoosh/workspace/isolation';
 
 const REPORT_FILES_MAX = 5_000;
 const REPORT_BYTES_MAX = 32 * 1024 * 1024;

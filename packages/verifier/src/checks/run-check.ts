@@ -9,8 +9,7 @@ import {
   type WantedTests,
 } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
-import { withCause } from '../environment/shown-command.ts';
-import { type Workspace } from '../environment/types.ts';
+import { withCause, type Workspace } from '@whoosh/workspace';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
 import { watchReports } from './report-files.ts';

@@ -1,5 +1,5 @@
 /** Decides whether this machine can afford a run beside the one that is needed now. All verifiers with the same cache share its slots. */
-import { type Cache } from '../cache/cache.ts';
+import { type Cache } from '@whoosh/workspace';
 
 const FREE_BYTES_PER_RUN = 1024 ** 3;
 

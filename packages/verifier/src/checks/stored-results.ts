@@ -2,9 +2,8 @@ import { work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { canonicalJson, maskSecrets, sha256Hex } from '@whoosh/stdx';
 import * as z from 'zod';
-import { describeMachine } from '../environment/machine.ts';
-import { type EnvironmentOptions } from '../environment/types.ts';
-import { type Repository } from '../git/repository.ts';
+import { describeMachine, type EnvironmentOptions } from '@whoosh/workspace';
+import { type Repository } from '@whoosh/workspace/git';
 import { Outcome, OUTCOME_VERSION, withoutNames } from './domain/outcome.ts';
 import { checkResult } from './domain/verdict.ts';
 

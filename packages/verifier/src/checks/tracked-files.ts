@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { isCollectedAsTest, REWRITTEN_FILES } from '@whoosh/ecosystems';
 import { sha256Hex } from '@whoosh/stdx';
-import { runProgram } from '../environment/programs.ts';
-import { type CheckoutSource, type Workspace } from '../environment/types.ts';
-import { staysInside } from '../isolation/files.ts';
+import { type CheckoutSource, runProgram, type Workspace } from '@whoosh/workspace';
+import { staysInside } from '@whoosh/workspace/isolation';
 
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 /** More names could exceed the limit of a variable, and would save little. */

@@ -1,12 +1,7 @@
 import { type acceptance, type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
-import {
-  type Environment,
-  type Workspace,
-  type Step,
-  type EnvironmentOptions,
-} from '../environment/types.ts';
-import { type Repository } from '../git/repository.ts';
+import { type Environment, type EnvironmentOptions, type Step, type Workspace } from '@whoosh/workspace';
+import { type Repository } from '@whoosh/workspace/git';
 import { type Outcome, type Run } from './domain/outcome.ts';
 import { type RunSlots } from './run-slots.ts';
 import { type ResultStore } from './stored-results.ts';

@@ -9,13 +9,11 @@ import {
   type EnvironmentPlan,
   mayMissTests,
 } from '@whoosh/repository-rules';
+import { type CommitRules, createEnvironment, type EnvironmentOptions, withChoice } from '@whoosh/workspace';
 import { runChecksAlone } from '../checks/run-checks.ts';
 import { StoredResults } from '../checks/stored-results.ts';
 import { type ChecksOptions, type CommitRun } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
-import { createEnvironment } from '../environment/environment.ts';
-import { type CommitRules, withChoice } from '../environment/read-plan.ts';
-import { type EnvironmentOptions } from '../environment/types.ts';
 import { scoreRun } from './domain/score.ts';
 
 /** Keeps the choices of one repository. */

@@ -1,8 +1,7 @@
 import { IGNORED_PATTERNS } from '@whoosh/ecosystems';
 import { pathList } from '@whoosh/stdx';
-import { type Repository } from '../git/repository.ts';
-import { InvalidInput } from '../verifier-error.ts';
-import { type UserCheckout } from './user-checkout.ts';
+import { InvalidInput, type UserCheckout } from '@whoosh/workspace';
+import { type Repository } from '@whoosh/workspace/git';
 
 export interface WantedCommits {
   /** By default, the working tree with its untracked files. */

@@ -10,24 +10,25 @@ import {
   WORKFLOW_FOLDERS,
 } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
+import {
+  type CommitRules,
+  InvalidInput,
+  openLocalRepository,
+  planOfChange,
+  readCommitRules,
+  rulesWithFile,
+  type UserCheckout,
+  WorkspaceError,
+  withChoice,
+} from '@whoosh/workspace';
+import { type Repository } from '@whoosh/workspace/git';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
 import { findBlockingStep } from '../checks/domain/preparation.ts';
 import { type Verifier } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
-import {
-  type CommitRules,
-  planOfChange,
-  readCommitRules,
-  rulesWithFile,
-  withChoice,
-} from '../environment/read-plan.ts';
-import { type Repository } from '../git/repository.ts';
 import { findUntested } from '../untested/find-untested.ts';
-import { InvalidInput, VerifierError } from '../verifier-error.ts';
 import { openVerifier, type VerifierOptions, verifyChange } from '../verify.ts';
 import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
-import { openLocalRepository } from './local-repository.ts';
-import { type UserCheckout } from './user-checkout.ts';
 import { findBlamed, findGap, isGuessBetter } from '../choice/domain/fallback.ts';
 import { describeResult } from '../choice/domain/score.ts';
 
@@ -87,7 +88,7 @@ export async function proposeForCheckout(checkout: UserCheckout, options: OpenOp
   const { guess, translation = guess, leftOut } = candidates;
   const proposed = proposedRulesFile(source, translation, leftOut);
   if (proposed === undefined && translation.checks.some(({ isGuessed }) => isGuessed))
-    throw new VerifierError(`The steps do not fit into \`${RULES_FILE}\`. \`whoosh prove\` lists them.`);
+    throw new WorkspaceError(`The steps do not fit into \`${RULES_FILE}\`. \`whoosh prove\` lists them.`);
   if (proposed === undefined) return source ?? '# WHOOSH has found no steps.\n';
   const uncovered = listUncovered(translation, await local.repository.paths(commit), {
     outcomes: new Map(),

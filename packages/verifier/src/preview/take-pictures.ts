@@ -5,13 +5,19 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { previews, proof } from '@whoosh/contracts';
 import { deleteFolder, findBrowser } from '@whoosh/lifecycle';
+import {
+  BROWSER_FLAGS,
+  browserProgram,
+  endsPreparation,
+  type Environment,
+  type EnvironmentOptions,
+  lockPort,
+  reservePort,
+  runCommand,
+  type RunningCommand,
+  shellWord,
+} from '@whoosh/workspace';
 import { describeStep } from '../checks/domain/preparation.ts';
-import { BROWSER_FLAGS, browserProgram } from '../environment/browser.ts';
-import { shellWord } from '../environment/programs.ts';
-import { runCommand } from '../environment/run-command.ts';
-import { lockPort, reservePort } from '../environment/services/ports.ts';
-import { endsPreparation } from '../environment/shown-command.ts';
-import { type Environment, type EnvironmentOptions, type RunningCommand } from '../environment/types.ts';
 import { type CameraRequest, type CommitPictures, Shot, type TakenShot } from './domain/shots.ts';
 
 const CAMERA = fileURLToPath(new URL('./inside/camera.ts', import.meta.url));

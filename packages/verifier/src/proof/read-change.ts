@@ -1,10 +1,10 @@
 /** Reads a change from git, and writes the commits that the proof runs. */
 import { ENTRY_POINT_FILES, findBuildFormat, findTaskFiles } from '@whoosh/ecosystems';
 import { IMPORTER_ENDINGS } from '@whoosh/ecosystems/languages';
+import { type Entry, type FileChange, GONE, isFile, isGone } from '@whoosh/workspace/domain';
+import { type Repository } from '@whoosh/workspace/git';
 import { SOURCES } from '../checks/domain/report-queries.ts';
 import { type CommitRun } from '../checks/types.ts';
-import { type FileChange, GONE, isFile, isGone, type Entry } from '../git/domain/diff.ts';
-import { type Repository } from '../git/repository.ts';
 import { type Change, divideChange, WHOLE } from './domain/change/change.ts';
 import { type ChangedFile } from './domain/change/changed-file.ts';
 import { reachableScripts } from './domain/change/scripts.ts';

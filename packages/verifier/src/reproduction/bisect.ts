@@ -1,6 +1,6 @@
 /** Finds the first commit on which a test fails. */
 import { type reproduction } from '@whoosh/contracts';
-import { type Repository } from '../git/repository.ts';
+import { type Repository } from '@whoosh/workspace/git';
 
 /** This limit is enough for 100,000 commits, unless the test cannot run on some. */
 export const BISECTION_COMMITS_MAX = 20;

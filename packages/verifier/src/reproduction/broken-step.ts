@@ -1,7 +1,7 @@
 /** A commit can break the install or the setup, and with it all checks. */
 import { type upkeep } from '@whoosh/contracts';
+import { type Step } from '@whoosh/workspace';
 import { type Verifier } from '../checks/types.ts';
-import { type Step } from '../environment/types.ts';
 import { type Failure, findFirstBad } from './find-first-bad.ts';
 
 /** A cached install would pass while a registry is down, so the step really runs. Returns undefined when it does not begin or end. */

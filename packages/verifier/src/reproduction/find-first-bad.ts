@@ -1,6 +1,6 @@
 /** Finds a commit before a failure of the default branch, and bisects from there. */
 import { type upkeep } from '@whoosh/contracts';
-import { type Repository } from '../git/repository.ts';
+import { type Repository } from '@whoosh/workspace/git';
 import { bisect } from './bisect.ts';
 
 /** Without a commit that is known to pass, the search tries those that lie so far back. A long step can miss a repair. */

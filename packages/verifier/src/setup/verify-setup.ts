@@ -2,12 +2,11 @@
 import { join } from 'node:path';
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { Cache } from '../cache/cache.ts';
+import { Cache, type EnvironmentOptions } from '@whoosh/workspace';
+import { type FileChange, GONE } from '@whoosh/workspace/domain';
+import { type Repository } from '@whoosh/workspace/git';
 import { neededFor } from '../checks/domain/static-checks.ts';
 import { type CommitRun, type RunRequest } from '../checks/types.ts';
-import { type EnvironmentOptions } from '../environment/types.ts';
-import { type FileChange, GONE } from '../git/domain/diff.ts';
-import { type Repository } from '../git/repository.ts';
 import { roleOf } from '../proof/domain/change/file-roles.ts';
 import { readTests } from '../proof/domain/change/test-cases.ts';
 import { openVerifier, type VerifierOptions } from '../verify.ts';

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { findTestBubblewrap } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { TestRepository } from '../test-repository.ts';
+import { openIsolation } from '@whoosh/workspace/testing';
+import { TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from '../open-verifier.ts';
 import { BUILD_CASES } from './build-cases.ts';
-import { openIsolation } from './open-isolation.ts';
 
 const bubblewrap = await findTestBubblewrap();
 /** Each file gets the same time in each checkout. */
@@ -38,7 +39,7 @@ test.runIf(bubblewrap).each(CASES)(
     await using isolation = await openIsolation(bubblewrap, shared.path);
     await using origin = await TestRepository.create(plan, files, isolation);
     const runOn = async (commit: string) => {
-      await using verifier = origin.openVerifier({ timeoutMs: 5 * 60_000 });
+      await using verifier = verifierOf(origin, { timeoutMs: 5 * 60_000 });
       const { outcomes, texts, missing } = await verifier.checks.runOn(
         { commit, checks: plan.checks },
         verifier.background,

@@ -2,15 +2,14 @@
 import assert from 'node:assert';
 import { isReportedAs, runnerRequest, withRunnerOptions } from '@whoosh/ecosystems/runners';
 import { expect } from 'vitest';
+import { type Environment, readCommitRules } from '@whoosh/workspace';
+import { type Isolation } from '@whoosh/workspace/isolation';
 import { createChecks } from '../../src/checks/checks.ts';
 import { namedFailures } from '../../src/checks/domain/report-queries.ts';
 import { checkResult } from '../../src/checks/domain/verdict.ts';
 import { type Checks, type CommitRun } from '../../src/checks/types.ts';
-import { readCommitRules } from '../../src/environment/read-plan.ts';
-import { type Environment } from '../../src/environment/types.ts';
-import { type Isolation } from '../../src/isolation/isolation.ts';
 import { NO_BACKGROUND, type VerifierOptions, verifyChange } from '../../src/verify.ts';
-import { TestRepository } from '../test-repository.ts';
+import { TestRepository } from '@whoosh/workspace/testing';
 import { type FoundSample } from './samples.ts';
 
 export type OpenEnvironment = (options: VerifierOptions) => Environment;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { afterAll, test } from 'vitest';
-import { Cache } from '../../src/cache/cache.ts';
+import { Cache } from '@whoosh/workspace';
+import { openIsolation } from '@whoosh/workspace/testing';
 import { expectConformance } from './conform.ts';
-import { openIsolation } from './open-isolation.ts';
 import { type RecordedRun, recordInto, replay, saveRecording } from './recording.ts';
 import { ALL_SAMPLES } from './samples.ts';
 

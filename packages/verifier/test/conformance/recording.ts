@@ -8,10 +8,9 @@ import { homedir, hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { REPORT_FILES, runnerRequest } from '@whoosh/ecosystems/runners';
-import { createEnvironment } from '../../src/environment/environment.ts';
-import { type RunOptions, type Workspace } from '../../src/environment/types.ts';
+import { createEnvironment, type RunOptions, type Workspace } from '@whoosh/workspace';
 import { NO_BACKGROUND, type VerifierOptions } from '../../src/verify.ts';
-import { writeFiles } from '../test-repository.ts';
+import { writeFiles } from '@whoosh/workspace/testing';
 import { type OpenEnvironment } from './conform.ts';
 import { type FoundSample } from './samples.ts';
 

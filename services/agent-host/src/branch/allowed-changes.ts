@@ -1,7 +1,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { canonicalJson } from '@whoosh/stdx';
-import { type FileChange, isGitLink } from '@whoosh/verifier/domain';
+import { type FileChange, isGitLink } from '@whoosh/workspace/domain';
 import { type Checkout } from '../git/checkout.ts';
 import { filesOutsideLfs } from '../git/lfs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { type work } from '@whoosh/contracts';
-import { shellWord, type Workspace } from '@whoosh/verifier';
+import { shellWord, type Workspace } from '@whoosh/workspace';
 import { type Checkout } from '../git/checkout.ts';
 
 const COMMIT_HOOKS = ['pre-commit', 'prepare-commit-msg', 'commit-msg'];

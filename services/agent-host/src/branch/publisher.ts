@@ -1,4 +1,4 @@
-import { GitError } from '@whoosh/verifier/git';
+import { GitError } from '@whoosh/workspace/git';
 import { RoundFailure } from '../results/round-failure.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { hasLfsObjects } from '../git/lfs.ts';

@@ -1,5 +1,5 @@
 /** Puts the own changes of a branch onto another commit, without a merge commit. */
-import { type Commit } from '@whoosh/verifier/domain';
+import { type Commit } from '@whoosh/workspace/domain';
 import { withCredit } from './domain/messages.ts';
 import { COMMITS_MAX, type ReplayParts } from './replay.ts';
 

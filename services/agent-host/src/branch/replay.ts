@@ -1,4 +1,4 @@
-import { type Commit, type FileChange } from '@whoosh/verifier/domain';
+import { type Commit, type FileChange } from '@whoosh/workspace/domain';
 import { type Snapshot } from '../git/checkout.ts';
 import { UNKNOWN_AUTHOR } from '../git/open-repository.ts';
 import { type Remote } from '../git/remote.ts';

@@ -1,4 +1,4 @@
-import { type MergedTree } from '@whoosh/verifier/domain';
+import { type MergedTree } from '@whoosh/workspace/domain';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { resolutionNotices } from './domain/conflicts.ts';
 import { isOwnCommit, type ReplayParts } from './replay.ts';

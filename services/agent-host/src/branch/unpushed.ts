@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { secretsIn } from '@whoosh/stdx';
-import { type Commit, parseDiff } from '@whoosh/verifier/domain';
+import { type Commit, parseDiff } from '@whoosh/workspace/domain';
 import { newLfsObjects } from '../git/lfs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { referenceOf, type ReplayParts } from './replay.ts';

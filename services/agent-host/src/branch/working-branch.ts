@@ -1,7 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { saysUnfinished } from '@whoosh/contracts/sentences';
 import { assert, pathList } from '@whoosh/stdx';
-import { type FileChange, type MergedTree } from '@whoosh/verifier/domain';
+import { type FileChange, type MergedTree } from '@whoosh/workspace/domain';
 import { type Snapshot } from '../git/checkout.ts';
 import { isProposal, mergedProposals } from '../rules/proposals.ts';
 import { type AllowedTree, allowedTree } from './allowed-changes.ts';

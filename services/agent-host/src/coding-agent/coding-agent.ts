@@ -2,8 +2,8 @@ import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Failure } from '@whoosh/agent-profiles/providers';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Workspace } from '@whoosh/verifier';
-import { type Isolation } from '@whoosh/verifier/isolation';
+import { type Workspace } from '@whoosh/workspace';
+import { type Isolation } from '@whoosh/workspace/isolation';
 
 /** How a turn ended. The text is the agent's last message. */
 export interface TurnEnd {

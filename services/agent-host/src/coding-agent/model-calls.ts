@@ -8,7 +8,7 @@ import { type usage } from '@whoosh/contracts';
 import { AwakeTime } from '@whoosh/lifecycle';
 import { type Failure, findModelRoute, RELAY_HEADERS } from '@whoosh/agent-profiles/providers';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Sandbox, UNCONFINED } from '@whoosh/verifier/isolation';
+import { type Sandbox, UNCONFINED } from '@whoosh/workspace/isolation';
 import { type ProviderWatcher } from './coding-agent.ts';
 import { isAnswerOfProxy, RELAY_UNREACHABLE, repeatAfterMs } from './domain/failed-call.ts';
 import { RelayAnswer } from './relay-answer.ts';

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { type Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { missingProgram } from '@whoosh/agent-profiles';
-import { VerifierError } from '@whoosh/verifier';
-import { type StartedProcess } from '@whoosh/verifier/isolation';
+import { WorkspaceError } from '@whoosh/workspace';
+import { type StartedProcess } from '@whoosh/workspace/isolation';
 import { pinCommand } from './agent-program.ts';
 import { AgentUnusable, type CodingAgentOptions } from './coding-agent.ts';
 
@@ -47,7 +47,7 @@ export async function startProgram({
   try {
     await once(child, 'spawn');
   } catch (cause) {
-    if (cause instanceof VerifierError) throw new AgentUnusable(cause.message, { cause });
+    if (cause instanceof WorkspaceError) throw new AgentUnusable(cause.message, { cause });
     throw new AgentUnusable(missingProgram({ command: [...command] }), { cause });
   }
   const closed = once(child, 'close');

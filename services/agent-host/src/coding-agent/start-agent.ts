@@ -1,7 +1,7 @@
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Isolation } from '@whoosh/verifier/isolation';
+import { type Isolation } from '@whoosh/workspace/isolation';
 import { type Env } from '../config.ts';
 import { type Transcript } from '../transcript/transcript.ts';
 import { AcpAgent } from './acp-agent.ts';

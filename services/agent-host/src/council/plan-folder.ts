@@ -14,7 +14,7 @@ import {
   writeGateTests,
 } from '@whoosh/repository-rules/plans';
 import { decodeFile, encodingOf } from '@whoosh/stdx';
-import { type Files } from '@whoosh/verifier/isolation';
+import { type Files } from '@whoosh/workspace/isolation';
 import { type ArtifactKind, fileOf } from './domain/documents.ts';
 
 /** Replaces the project plan in a checkout in which no agent has worked. Other files of the folder stay. */

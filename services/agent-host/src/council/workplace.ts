@@ -3,15 +3,15 @@ import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
 import { type Check, planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
+import { recallPlan } from '@whoosh/verifier';
 import {
   createEnvironment,
   endsPreparation,
-  recallPlan,
   rulesWithFile,
   runCommand,
   showCommand,
-} from '@whoosh/verifier';
-import { type Isolation } from '@whoosh/verifier/isolation';
+} from '@whoosh/workspace';
+import { type Isolation } from '@whoosh/workspace/isolation';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { endAgentPrograms } from '../coding-agent/environment.ts';
 import { startAgent } from '../coding-agent/start-agent.ts';

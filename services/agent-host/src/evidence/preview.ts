@@ -2,8 +2,9 @@
 import { join } from 'node:path';
 import { type previews } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
-import { planOfChange, takePictures } from '@whoosh/verifier';
-import { hasNoCode } from '@whoosh/verifier/domain';
+import { takePictures } from '@whoosh/verifier';
+import { planOfChange } from '@whoosh/workspace';
+import { hasNoCode } from '@whoosh/workspace/domain';
 import { choosePages, describePreview, type Side, type StoredShot } from '../results/describe-preview.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { openEnvironment } from '../round/open-environment.ts';

@@ -7,12 +7,11 @@ import {
   type CheckRun,
   type Checks,
   createChecks,
-  type Environment,
   type OnPassed,
-  planOfChange,
   runGuards,
   startEarly,
 } from '@whoosh/verifier';
+import { type Environment, planOfChange } from '@whoosh/workspace';
 import { isStaticCheck, unmet } from '@whoosh/verifier/domain';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { criteriaPrompt, environmentPrompt } from '../prompts/acceptance.ts';

@@ -3,14 +3,8 @@ import { join } from 'node:path';
 import { type previews } from '@whoosh/contracts';
 import { proposedRulesFile, RULES_FILE } from '@whoosh/repository-rules';
 import { findForbiddenEdits } from '@whoosh/repository-rules/plans';
-import {
-  createEnvironment,
-  examineSetup,
-  listUncovered,
-  readCommitRules,
-  unreviewedOptions,
-  verifySetup,
-} from '@whoosh/verifier';
+import { examineSetup, listUncovered, unreviewedOptions, verifySetup } from '@whoosh/verifier';
+import { createEnvironment, readCommitRules } from '@whoosh/workspace';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type SetupStart } from '../prompts/setup.ts';

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
-import { type MergedTree } from '@whoosh/verifier/domain';
-import { GitError, type GitOptions, type GitRunner, lfsNotice, usesLfs } from '@whoosh/verifier/git';
-import { type Files } from '@whoosh/verifier/isolation';
+import { type MergedTree } from '@whoosh/workspace/domain';
+import { GitError, type GitOptions, type GitRunner, lfsNotice, usesLfs } from '@whoosh/workspace/git';
+import { type Files } from '@whoosh/workspace/isolation';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { EXCLUDED, isAgentFile } from './domain/ignored.ts';
 import { lfsServerNotice } from './domain/missing-files.ts';

@@ -1,6 +1,6 @@
 import { quietLog } from '@whoosh/testkit';
-import { GitError, GitRunner } from '@whoosh/verifier/git';
-import { noSandbox } from '@whoosh/verifier/isolation';
+import { GitError, GitRunner } from '@whoosh/workspace/git';
+import { noSandbox } from '@whoosh/workspace/isolation';
 import { afterEach, expect, test, vi } from 'vitest';
 import { isWorthRepeating } from './domain/transfer-problem.ts';
 

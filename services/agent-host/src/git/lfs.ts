@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type FileChange, isFile } from '@whoosh/verifier/domain';
-import { usesLfs } from '@whoosh/verifier/git';
+import { type FileChange, isFile } from '@whoosh/workspace/domain';
+import { usesLfs } from '@whoosh/workspace/git';
 import { type WorkRepository } from './work-repository.ts';
 
 /** Each pointer is smaller, says the specification of Git LFS. */

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { glob, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CacheEntry } from '@whoosh/verifier';
-import { GitError, type GitOptions, type GitRunner } from '@whoosh/verifier/git';
+import { type CacheEntry } from '@whoosh/workspace';
+import { GitError, type GitOptions, type GitRunner } from '@whoosh/workspace/git';
 import { type Origin } from './domain/git-config.ts';
 
 const FETCH = ['fetch', '--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];

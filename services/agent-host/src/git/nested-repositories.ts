@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { encodePaths } from '@whoosh/verifier/domain';
-import { type GitOptions } from '@whoosh/verifier/git';
-import { type Files, staysInside } from '@whoosh/verifier/isolation';
+import { encodePaths } from '@whoosh/workspace/domain';
+import { type GitOptions } from '@whoosh/workspace/git';
+import { type Files, staysInside } from '@whoosh/workspace/isolation';
 
 const EMPTY_FILE = 'e69de29bb2d1d6434b8b29ae775ad8c2e48c5391';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Files } from '@whoosh/verifier/isolation';
+import { type Files } from '@whoosh/workspace/isolation';
 
 const BYTES_MAX = 64 * 1024;
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { GitError, type GitRunner } from '@whoosh/verifier/git';
-import { staysInside } from '@whoosh/verifier/isolation';
+import { GitError, type GitRunner } from '@whoosh/workspace/git';
+import { staysInside } from '@whoosh/workspace/isolation';
 import { submoduleNotice } from './domain/missing-files.ts';
 
 /** A submodule can be on a host that never answers. So an outage does not get the patience that the own repository gets. */

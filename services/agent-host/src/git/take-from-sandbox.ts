@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { settleAll } from '@whoosh/lifecycle';
-import { type GitRunner } from '@whoosh/verifier/git';
+import { type GitRunner } from '@whoosh/workspace/git';
 
 const LFS_OBJECT = /^lfs\/objects\/([0-9a-f]{2})\/([0-9a-f]{2})\/(\1\2[0-9a-f]{60})$/;
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { GitError, type GitRunner, Repository } from '@whoosh/verifier/git';
+import { GitError, type GitRunner, Repository } from '@whoosh/workspace/git';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { type Mirror } from './mirror.ts';
 import { takeFromSandbox } from './take-from-sandbox.ts';

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type environments } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type TrustedInstall, type TrustedInstalls } from '@whoosh/verifier';
+import { type TrustedInstall, type TrustedInstalls } from '@whoosh/workspace';
 import { type ArchiveSession, downloadArchive } from './archive-transfer.ts';
 import { withRetry } from '../with-retry.ts';
 

@@ -1,4 +1,5 @@
-import { readCommitRules, recallPlan } from '@whoosh/verifier';
+import { recallPlan } from '@whoosh/verifier';
+import { readCommitRules } from '@whoosh/workspace';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { laterQuestionsPrompt } from '../prompts/follow-ups.ts';
 import { checksOf, MISSING_PLAN, planPrompt } from '../prompts/plan.ts';

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { type reproduction } from '@whoosh/contracts';
-import { reproduce, runProgram } from '@whoosh/verifier';
+import { reproduce } from '@whoosh/verifier';
+import { runProgram } from '@whoosh/workspace';
 import { suggest } from '../branch/suggestion.ts';
 import { RoundChecks } from '../evidence/round-checks.ts';
 import { followUp, laterReviewItemsPrompt } from '../prompts/follow-ups.ts';

@@ -3,7 +3,7 @@ import { access, mkdtemp, mkdtempDisposable, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
-import { TemporaryFolders } from '@whoosh/verifier/isolation';
+import { TemporaryFolders } from '@whoosh/workspace/isolation';
 import { expect, test } from 'vitest';
 import { FolderLimit } from './folder-limit.ts';
 

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { pause } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { sizeMib } from '@whoosh/verifier';
-import { type TemporaryFolders } from '@whoosh/verifier/isolation';
+import { sizeMib } from '@whoosh/workspace';
+import { type TemporaryFolders } from '@whoosh/workspace/isolation';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 
 const INTERVAL_MS = 10_000;

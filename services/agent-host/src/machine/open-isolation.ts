@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { findProgram, machineSandbox } from '@whoosh/verifier';
+import { findProgram, machineSandbox } from '@whoosh/workspace';
 import {
   type Isolation,
   landlock,
@@ -17,7 +17,7 @@ import {
   sandboxIsolation,
   SYSTEM_FOLDERS,
   TemporaryFolders,
-} from '@whoosh/verifier/isolation';
+} from '@whoosh/workspace/isolation';
 import { AGENT_PROGRAMS } from '../coding-agent/domain/adapters/adapters.ts';
 import { LOGIN_FILES, LOGIN_HOSTS } from '../coding-agent/domain/logins.ts';
 import { type StartEnv } from '../config.ts';

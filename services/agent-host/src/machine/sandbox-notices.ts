@@ -1,4 +1,4 @@
-import { type Isolation } from '@whoosh/verifier/isolation';
+import { type Isolation } from '@whoosh/workspace/isolation';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 
 /** The result names this many hosts that a sandbox could not reach. */

@@ -2,7 +2,8 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { Cache, RunSlots } from '@whoosh/verifier';
+import { RunSlots } from '@whoosh/verifier';
+import { Cache } from '@whoosh/workspace';
 import { type Env, type StartEnv } from '../config.ts';
 
 export function openCache(

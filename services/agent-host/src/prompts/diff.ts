@@ -1,7 +1,7 @@
 /** Fits a diff into a prompt, so that no large file hides another one. */
 import { isWrittenByTool } from '@whoosh/ecosystems';
 import { pathList } from '@whoosh/stdx';
-import { type DiffPart, splitDiff } from '@whoosh/verifier/domain';
+import { type DiffPart, splitDiff } from '@whoosh/workspace/domain';
 import { limited, marked } from './marked.ts';
 
 const DIFF_CHARACTERS_MAX = 200_000;

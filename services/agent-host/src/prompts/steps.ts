@@ -1,5 +1,5 @@
 /** What people and the agent read about a preparation that has failed. */
-import { endOfOutput } from '@whoosh/verifier/domain';
+import { endOfOutput } from '@whoosh/workspace/domain';
 import { marked } from './marked.ts';
 
 /** The part of a workspace's `Step` that prompts need. */

@@ -1,5 +1,5 @@
 import { taskPlans } from '@whoosh/contracts';
-import { splitDiff } from '@whoosh/verifier/domain';
+import { splitDiff } from '@whoosh/workspace/domain';
 import { fitList } from './fit-submission.ts';
 
 /** A folder in the task plan covers its files. The test of a reproduction needs no plan. */

@@ -1,13 +1,12 @@
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { choosePlan, recallPlan } from '@whoosh/verifier';
 import {
-  choosePlan,
   type CommitRules,
-  recallPlan,
   createEnvironment,
   type Environment,
   type EnvironmentOptions,
   readCommitRules,
-} from '@whoosh/verifier';
+} from '@whoosh/workspace';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 import { endOfWork, type Round } from './round.ts';

@@ -9,7 +9,7 @@ import {
   readCommitRules,
   type Step,
   type Workspace,
-} from '@whoosh/verifier';
+} from '@whoosh/workspace';
 import { BaseBranch } from '../branch/base-branch.ts';
 import { Publisher, BranchGone } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';

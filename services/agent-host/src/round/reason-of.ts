@@ -1,7 +1,7 @@
 import { type tasks, type work } from '@whoosh/contracts';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { VerifierError } from '@whoosh/verifier';
-import { GitError } from '@whoosh/verifier/git';
+import { WorkspaceError } from '@whoosh/workspace';
+import { GitError } from '@whoosh/workspace/git';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { failureCause } from '../coding-agent/domain/failed-call.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
@@ -13,7 +13,7 @@ export function reasonOf(cause: unknown, log: Log): string {
   if (
     cause instanceof AgentUnusable ||
     cause instanceof RoundFailure ||
-    cause instanceof VerifierError ||
+    cause instanceof WorkspaceError ||
     cause instanceof GitError
   ) {
     log.warn({ err: cause }, 'round failed');

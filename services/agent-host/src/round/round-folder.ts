@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AgentProfile } from '@whoosh/agent-profiles';
-import { type Isolation } from '@whoosh/verifier/isolation';
+import { type Isolation } from '@whoosh/workspace/isolation';
 import * as z from 'zod';
 import { loginOf } from '../machine/open-isolation.ts';
 

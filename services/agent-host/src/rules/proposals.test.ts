@@ -1,4 +1,4 @@
-import { type FileChange } from '@whoosh/verifier/domain';
+import { type FileChange } from '@whoosh/workspace/domain';
 import { expect, test } from 'vitest';
 import { isProposal, mergedProposals, withProposals, withRealNames } from './proposals.ts';
 

@@ -1,4 +1,4 @@
-import { type FileChange, GONE } from '@whoosh/verifier/domain';
+import { type FileChange, GONE } from '@whoosh/workspace/domain';
 import { isInstruction } from './protected-files.ts';
 
 /**

@@ -7,7 +7,7 @@ import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { readCommitRules } from '@whoosh/verifier';
+import { readCommitRules } from '@whoosh/workspace';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { type StartEnv } from '../config.ts';
 import { openRepository } from '../git/open-repository.ts';

@@ -4,14 +4,8 @@
  */
 import { environments } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import {
-  findBreakage,
-  findBrokenTests,
-  openVerifier,
-  planOfChange,
-  runGuards,
-  verifyChange,
-} from '@whoosh/verifier';
+import { findBreakage, findBrokenTests, openVerifier, runGuards, verifyChange } from '@whoosh/verifier';
+import { planOfChange } from '@whoosh/workspace';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { explainChecks } from '../results/explain-checks.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';

@@ -1,7 +1,8 @@
 /** Checks a later head of the pull request of a setup. The environment of its base does not work, so that of the head itself counts. */
 import { type environments } from '@whoosh/contracts';
 import { RULES_FILE } from '@whoosh/repository-rules';
-import { readCommitRules, verifySetup } from '@whoosh/verifier';
+import { verifySetup } from '@whoosh/verifier';
+import { readCommitRules } from '@whoosh/workspace';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { setupEvidence } from '../results/setup-evidence.ts';
 import { type RunResult } from './domain/run-result.ts';

@@ -1,5 +1,6 @@
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { choosePlan, type CommitRun, readCommitRules, recallPlan } from '@whoosh/verifier';
+import { choosePlan, type CommitRun, recallPlan } from '@whoosh/verifier';
+import { readCommitRules } from '@whoosh/workspace';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { resultStore } from '../installs/result-store.ts';
 import { trustedInstalls } from '../installs/trusted-installs.ts';

@@ -1,6 +1,7 @@
 import { type environments } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type CommitRules, type EnvironmentOptions, type PlanChoices, type RunSlots } from '@whoosh/verifier';
+import { type PlanChoices, type RunSlots } from '@whoosh/verifier';
+import { type CommitRules, type EnvironmentOptions } from '@whoosh/workspace';
 
 /** A run whose default branch, or the base branch of its pull request, has been fetched, and has valid rules. */
 export interface OpenRun {

@@ -1,7 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RestError } from '@whoosh/deployed-agent';
-import { buildInstall, recallPlan } from '@whoosh/verifier';
+import { recallPlan } from '@whoosh/verifier';
+import { buildInstall } from '@whoosh/workspace';
 import { withRetry } from '../with-retry.ts';
 import { uploadArchive } from '../installs/archive-transfer.ts';
 import { failedRun, missingSecrets, type RunResult } from './domain/run-result.ts';

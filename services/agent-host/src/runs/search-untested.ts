@@ -1,5 +1,6 @@
 import { type acceptance, type untested } from '@whoosh/contracts';
-import { findUntested, openVerifier, planOfChange } from '@whoosh/verifier';
+import { findUntested, openVerifier } from '@whoosh/verifier';
+import { planOfChange } from '@whoosh/workspace';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { finishedSearch } from '../results/untested-search.ts';
 import { verifierOptions } from './choose-for-run.ts';

@@ -31,7 +31,7 @@ await superviseAgent({
   launcher: '/opt/whoosh/agent.sh',
   // Without the home folder of root, Node looks up that of the user.
   environment: { ...process.env, HOME: undefined },
-  landlockProblem: async () => await (await import('@whoosh/verifier/isolation')).landlockProblem(),
+  landlockProblem: async () => await (await import('@whoosh/workspace/isolation')).landlockProblem(),
   user: AGENT_USER,
   output: process.stdout,
   signal: stopping.signal,

@@ -1,7 +1,7 @@
 /** The sandboxes of a host that runs as in a container. `make test-swarm` tries them in a real one. */
 import { randomUUID } from 'node:crypto';
 import { processesWith } from '@whoosh/lifecycle';
-import { landlockProblem } from '@whoosh/verifier/isolation';
+import { landlockProblem } from '@whoosh/workspace/isolation';
 import { describe, expect, test } from 'vitest';
 import { TASK } from '../play-round.ts';
 import { TestGateway } from '../test-gateway.ts';

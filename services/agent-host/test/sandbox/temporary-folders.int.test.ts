@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { until } from '@whoosh/testkit';
-import { landlockProblem } from '@whoosh/verifier/isolation';
+import { landlockProblem } from '@whoosh/workspace/isolation';
 import { expect, test } from 'vitest';
 import { TASK } from '../play-round.ts';
 import { TestGateway } from '../test-gateway.ts';

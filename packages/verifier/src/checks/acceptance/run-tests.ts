@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { type acceptance } from '@whoosh/contracts';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { pathList } from '@whoosh/stdx';
-import { type Workspace, type Progress } from '../../environment/types.ts';
+import { type Progress, type Workspace } from '@whoosh/workspace';
 import { outcomeOf } from '../domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from '../domain/preparation.ts';
 import { printedFolders } from '../run-check.ts';

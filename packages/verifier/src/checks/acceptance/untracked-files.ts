@@ -1,7 +1,7 @@
 /** Gives each acceptance test the files that the preparation has left, in the checkout and in the home folder. */
 import { join } from 'node:path';
 import { CACHE_FOLDERS } from '@whoosh/ecosystems';
-import { type FileStatus, type Files } from '../../isolation/files.ts';
+import { type Files, type FileStatus } from '@whoosh/workspace/isolation';
 
 /** Dependencies, caches and builds are too large to search after each test, and too slow to make again. So all tests share them. */
 const SHARED = new Set(['.git', '.whoosh', ...CACHE_FOLDERS]);

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
-import { type Step } from '../../environment/types.ts';
+import { type Step } from '@whoosh/workspace/domain';
 import { type Outcome } from './outcome.ts';
 import { describeStep } from './preparation.ts';
 import { checkResult } from './verdict.ts';

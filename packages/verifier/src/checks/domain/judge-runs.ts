@@ -2,7 +2,7 @@
 import { type work } from '@whoosh/contracts';
 import { isPassed } from '@whoosh/contracts/check-verdicts';
 import { type Check } from '@whoosh/repository-rules';
-import { type Step } from '../../environment/types.ts';
+import { type Step } from '@whoosh/workspace/domain';
 import { type Outcome } from './outcome.ts';
 import { blockedResults, brokenSteps, describeStepWithOutput, findBlockingStep } from './preparation.ts';
 import { isStaticCheck } from './static-checks.ts';

@@ -1,8 +1,7 @@
 /** What a failed step of the preparation means for the checks. */
 import { type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
-import { endOfOutput } from '../../environment/domain/end-of-output.ts';
-import { type Step } from '../../environment/types.ts';
+import { endOfOutput, type Step } from '@whoosh/workspace/domain';
 
 export function describeStep({ name, isGuessed }: Step): string {
   return `The ${isGuessed ? 'recognised ' : ''}step \`${name}\` has failed.`;

@@ -7,7 +7,7 @@ import { type CheckCause } from '@whoosh/contracts/check-verdicts';
 import { hasRunnerMessage } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
-import { endOfOutput } from '../../environment/domain/end-of-output.ts';
+import { endOfOutput } from '@whoosh/workspace/domain';
 import { isPass, hasNoTests } from './judge-run.ts';
 import { quoteError, sharedObstacle } from './obstacle.ts';
 import { countTests, type Outcome, type Tests } from './outcome.ts';

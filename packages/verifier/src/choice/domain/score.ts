@@ -2,13 +2,13 @@ import { planChoices, type work } from '@whoosh/contracts';
 import { describeTests, isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
 import { type Check, type Score } from '@whoosh/repository-rules';
 import { beginningOf, pathList } from '@whoosh/stdx';
+import { endOfOutput } from '@whoosh/workspace/domain';
 import { judgeAlone } from '../../checks/domain/judge-alone.ts';
 import { isPass } from '../../checks/domain/judge-run.ts';
 import { countTests, mentionsSkips } from '../../checks/domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from '../../checks/domain/preparation.ts';
 import { isStaticCheck } from '../../checks/domain/static-checks.ts';
 import { type CommitRun } from '../../checks/types.ts';
-import { endOfOutput } from '../../environment/domain/end-of-output.ts';
 
 type Tried = Pick<CommitRun, 'outcomes' | 'texts' | 'missing' | 'failedSteps'>;
 

@@ -8,7 +8,7 @@ import {
   isFile,
   isGitLink,
   isSame,
-} from '@whoosh/verifier/domain';
+} from '@whoosh/workspace/domain';
 
 const CONFLICTS_MAX = 50;
 

@@ -1,7 +1,7 @@
 /** What git would commit, and WHOOSH does not. The pull request names all of it. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { pathList } from '@whoosh/stdx';
-import { type FileChange, isSame } from '@whoosh/verifier/domain';
+import { type FileChange, isSame } from '@whoosh/workspace/domain';
 import { isProposal, realName, withRealNames } from '../../rules/proposals.ts';
 import { isInstruction } from '../../rules/protected-files.ts';
 

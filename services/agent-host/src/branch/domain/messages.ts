@@ -1,5 +1,5 @@
 import { maskSecrets, withoutControls } from '@whoosh/stdx';
-import { type Author, type Commit } from '@whoosh/verifier/domain';
+import { type Author, type Commit } from '@whoosh/workspace/domain';
 import { truncateText } from '../../results/fit-submission.ts';
 import { withoutClosingWords } from './sanitize-commit-text.ts';
 

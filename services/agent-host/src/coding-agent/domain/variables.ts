@@ -1,6 +1,6 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { EXTENDED_VARIABLES } from '@whoosh/ecosystems';
-import { type Variables } from '@whoosh/verifier/domain';
+import { type Variables } from '@whoosh/workspace/domain';
 
 /** The host adds to these variables, so they already contain the value of the profile. */
 const EXTENDED = new Set(['PATH', ...EXTENDED_VARIABLES]);

@@ -1,4 +1,4 @@
-import { type Author } from '@whoosh/verifier/domain';
+import { type Author } from '@whoosh/workspace/domain';
 
 export interface GitAccess {
   readonly author: Author;

@@ -1,7 +1,7 @@
 import { type reproduction, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { assert } from '@whoosh/stdx';
-import { VerifierError } from '@whoosh/verifier';
+import { WorkspaceError } from '@whoosh/workspace';
 import { conflictPrompt, type MergeConflicts } from '../../branch/domain/conflicts.ts';
 import { sanitizeCommitText } from '../../branch/domain/sanitize-commit-text.ts';
 import { Hooks } from '../../branch/hooks.ts';
@@ -259,7 +259,7 @@ class Executor {
     // The fix is finished, so a limit that ends this turn must not make the round fail.
     await this.#take(followUp(request)).catch((cause: unknown) => {
       if (
-        !(cause instanceof RoundFailure || cause instanceof VerifierError) ||
+        !(cause instanceof RoundFailure || cause instanceof WorkspaceError) ||
         endOfWork(this.#round).aborted
       )
         throw cause;

@@ -1,5 +1,5 @@
 import { shorten } from '@whoosh/stdx';
-import { splitDiff } from '@whoosh/verifier/domain';
+import { splitDiff } from '@whoosh/workspace/domain';
 import { type NewEntry } from './entry.ts';
 
 const FILES_MAX = 30;

@@ -1,6 +1,6 @@
 import { acceptance } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { hasNoCode } from '../../../environment/domain/new-project.ts';
+import { hasNoCode } from '@whoosh/workspace/domain';
 import { outcomeOf } from '../../domain/outcome.ts';
 import { criterionResults, outcomeOfTest } from './results.ts';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import { type Readable } from 'node:stream';
-import { VerifierError } from '../verifier-error.ts';
+import { WorkspaceError } from '../workspace-error.ts';
 import { type ProcessTree, type SandboxBackend, type SandboxFiles } from './backend.ts';
 import { FILE_BYTES_MAX } from './inside/file-operations.ts';
 import { encode, KEY_BYTES, type Operations, type Reply, unwrap } from './inside/protocol.ts';
@@ -67,7 +67,7 @@ export class RunningSandbox implements AsyncDisposable {
     name: Name,
     ...args: Parameters<Operations[Name]>
   ): Promise<Awaited<ReturnType<Operations[Name]>>> {
-    if (this.hasEnded) throw new VerifierError(await this.ended);
+    if (this.hasEnded) throw new WorkspaceError(await this.ended);
     const id = (this.#lastId += 1);
     using _limit =
       name === 'wait'
@@ -82,7 +82,7 @@ export class RunningSandbox implements AsyncDisposable {
     });
     this.#waiting.delete(id);
     if (error === undefined) return unwrap(value) as Awaited<ReturnType<Operations[Name]>>;
-    throw this.hasEnded ? new VerifierError(error) : new Error(error);
+    throw this.hasEnded ? new WorkspaceError(error) : new Error(error);
   }
 
   /** Returns the key with which the first process opens streams for `receive`. */
@@ -98,7 +98,7 @@ export class RunningSandbox implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#end('The sandbox was closed.');
     await this.ended;
-    if (!this.#isEmpty) throw new VerifierError('A process has outlived its sandbox.');
+    if (!this.#isEmpty) throw new WorkspaceError('A process has outlived its sandbox.');
   }
 
   #end(reason: string): void {

@@ -8,7 +8,7 @@ import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Cache } from '../src/cache/cache.ts';
 import { noSandbox } from '../src/isolation/isolation.ts';
-import { openIsolation } from './conformance/open-isolation.ts';
+import { openIsolation } from './open-isolation.ts';
 import { LOOPBACK_ADDRESSES, planOfFile } from './server-plans.ts';
 import { outputOf, TestRepository } from './test-repository.ts';
 

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { deleteFolder, Semaphore } from '@whoosh/lifecycle';
 import { isWithin } from '@whoosh/stdx';
 import { UNCONFINED } from '../../isolation/sandbox.ts';
-import { VerifierError } from '../../verifier-error.ts';
+import { WorkspaceError } from '../../workspace-error.ts';
 import { spellings } from '../domain/relocation.ts';
 import { type SecretMask } from '../domain/secret-mask.ts';
 import { runProgram } from '../programs.ts';
@@ -138,7 +138,7 @@ async function endProcesses(tooled: TooledCheckout): Promise<void> {
   await tooled.isolation.sandboxOf(tooled.checkout).stop();
   for (const folder of [tooled.checkout, tooled.home])
     if (!(await lstat(folder)).isDirectory())
-      throw new VerifierError(`The install has replaced the folder ${folder}.`);
+      throw new WorkspaceError(`The install has replaced the folder ${folder}.`);
 }
 
 /** Each folder comes before its content. Sockets, temporary files and git's own files are left out. */

@@ -1,7 +1,7 @@
 /** The verification cannot go on. The message is written for the people who wait for its result. */
-export class VerifierError extends Error {
-  override readonly name = 'VerifierError';
+export class WorkspaceError extends Error {
+  override readonly name = 'WorkspaceError';
 }
 
 /** The caller has named a checkout, a commit or a rules file that cannot be used. */
-export class InvalidInput extends VerifierError {}
+export class InvalidInput extends WorkspaceError {}

@@ -8,11 +8,12 @@ import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { quietLog, sharePythonLayer } from '@whoosh/testkit';
 import { Cache } from '../src/cache/cache.ts';
 import { createEnvironment } from '../src/environment/environment.ts';
-import { type Workspace, type CommandEntry } from '../src/environment/types.ts';
+import { type Workspace, type CommandEntry, type EnvironmentOptions } from '../src/environment/types.ts';
 import { type Isolation, noSandbox } from '../src/isolation/isolation.ts';
 import { type LocalRepository, openLocalRepository } from '../src/local/local-repository.ts';
 import { UserCheckout } from '../src/local/user-checkout.ts';
-import { openVerifier, type VerifierOptions } from '../src/verify.ts';
+
+type Options = EnvironmentOptions & Pick<LocalRepository, 'repository'>;
 
 const EMPTY_PLAN: EnvironmentPlan = {
   tools: [],
@@ -103,7 +104,7 @@ export class TestRepository implements AsyncDisposable {
     return new Cache({ folder: join(this.folder, name), isShared, mibMax: 10_000, log: quietLog() });
   }
 
-  options(changed: Partial<VerifierOptions> = {}): VerifierOptions {
+  options(changed: Partial<Options> = {}): Options {
     const { plan = this.plan } = changed;
     return {
       plan,
@@ -124,11 +125,12 @@ export class TestRepository implements AsyncDisposable {
     };
   }
 
-  openVerifier(changed: Partial<VerifierOptions> = {}): ReturnType<typeof openVerifier> {
-    return this.#resources.use(openVerifier(this.options(changed)));
+  /** Disposes of the resource before the folder is deleted. */
+  use<Resource extends AsyncDisposable>(resource: Resource): Resource {
+    return this.#resources.use(resource);
   }
 
-  async open(changed: Partial<VerifierOptions> & { readonly commit?: string } = {}): Promise<Workspace> {
+  async open(changed: Partial<Options> & { readonly commit?: string } = {}): Promise<Workspace> {
     const options = this.options(changed);
     const checkout = join(options.folder, 'checkout');
     if (options.isolation.isConfined)

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, test, vi } from 'vitest';
 import { processesWith } from '@whoosh/lifecycle';
-import { describeStepWithOutput } from '../src/checks/domain/preparation.ts';
+import { endOfOutput } from '../src/environment/domain/end-of-output.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
 const DOWNLOAD = join(import.meta.dirname, '../src/environment/tools/download-micromamba.ts');
@@ -158,7 +158,7 @@ test('when a tool cannot be installed, or a package needs a newer one, the notic
   vi.stubEnv('PATH', `${programs}:${process.env['PATH']}`);
   const workspace = await repository.open();
   const ran = `ran with ${(await outputOf(workspace, 'python3 --version')).toLowerCase()}.`;
-  const notices = workspace.steps.map(describeStepWithOutput);
+  const notices = workspace.steps.map(({ output }) => endOfOutput(output));
   expect(notices).toEqual([expect.stringContaining(ran), expect.stringContaining(ran)]);
   expect(notices[1]).toContain('Requires-Python >=3.99');
 });

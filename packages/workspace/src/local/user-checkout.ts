@@ -1,7 +1,7 @@
 import { copyFile, stat, utimes } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { git, GitError, type GitOptions } from '../git/git.ts';
-import { InvalidInput } from '../verifier-error.ts';
+import { InvalidInput } from '../workspace-error.ts';
 
 /** A hook gets these variables. They would make git ignore the folder in which it runs. */
 const REPOSITORY_VARIABLE = /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|PREFIX|COMMON_DIR|OBJECT_DIRECTORY)$/;

@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises';
 import { join } from 'node:path';
 import { quietLog } from '@whoosh/testkit';
-import { machineSandbox, SandboxSettings } from '../../src/environment/machine-sandbox.ts';
-import { type Isolation } from '../../src/isolation/isolation.ts';
-import { sandboxIsolation } from '../../src/isolation/sandbox-isolation.ts';
-import { SYSTEM_FOLDERS, TemporaryFolders } from '../../src/isolation/temporary-folders.ts';
+import { machineSandbox, SandboxSettings } from '../src/environment/machine-sandbox.ts';
+import { type Isolation } from '../src/isolation/isolation.ts';
+import { sandboxIsolation } from '../src/isolation/sandbox-isolation.ts';
+import { SYSTEM_FOLDERS, TemporaryFolders } from '../src/isolation/temporary-folders.ts';
 
 /** A sandbox that reaches the registries. */
 export async function openIsolation(bubblewrap: string | undefined, shared: string): Promise<Isolation> {

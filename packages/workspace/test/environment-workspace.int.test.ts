@@ -159,7 +159,7 @@ test('a server that has overwritten its environment ends when the verifier is ki
   using reserved = await reservePort();
   const line = `exec env -i ${NODE} server.cjs ${reserved.port}`;
   const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../src/environment/run-command.ts')};
-    const { noSandbox } = await import(${JSON.stringify(import.meta.resolve('@whoosh/verifier/isolation'))});
+    const { noSandbox } = await import(${JSON.stringify(import.meta.resolve('@whoosh/workspace/isolation'))});
     new Command(process.argv[1], { folder: '.', isolation: noSandbox(), environment: {}, run: 'run' }).endWithParent();`;
   const verifier = spawn(process.execPath, ['--input-type=module', '-e', script, line], {
     cwd: checkout,

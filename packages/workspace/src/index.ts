@@ -1,0 +1,34 @@
+export { Cache, type CacheEntry } from './cache/cache.ts';
+export { sizeMib } from './cache/size-mib.ts';
+export { BROWSER_FLAGS, browserProgram } from './environment/browser.ts';
+export { createEnvironment } from './environment/environment.ts';
+export { buildInstall } from './environment/install/build-install.ts';
+export { machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
+export { describeMachine, toolEnvironment } from './environment/machine.ts';
+export { findProgram, runProgram, shellWord } from './environment/programs.ts';
+export {
+  bareRules,
+  type CommitRules,
+  planOfChange,
+  readCommitRules,
+  rulesWithFile,
+  withChoice,
+} from './environment/read-plan.ts';
+export { runCommand } from './environment/run-command.ts';
+export { lockPort, reservePort } from './environment/services/ports.ts';
+export { endsPreparation, showCommand, withCause } from './environment/shown-command.ts';
+export {
+  type CheckoutSource,
+  type Environment,
+  type EnvironmentOptions,
+  type Progress,
+  type RunningCommand,
+  type RunOptions,
+  type Step,
+  type TrustedInstall,
+  type TrustedInstalls,
+  type Workspace,
+} from './environment/types.ts';
+export { openLocalRepository } from './local/local-repository.ts';
+export { UserCheckout } from './local/user-checkout.ts';
+export { InvalidInput, WorkspaceError } from './workspace-error.ts';
