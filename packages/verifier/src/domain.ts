@@ -2,11 +2,7 @@
 export { unmet } from './checks/acceptance/domain/results.ts';
 export { Outcome } from './checks/domain/outcome.ts';
 export { describeStep, findBlockingStep } from './checks/domain/preparation.ts';
-export { isStaticCheck } from './checks/domain/static-checks.ts';
 export { judgeAlone } from './checks/domain/judge-alone.ts';
-export { type Change } from './proof/domain/change/change.ts';
-export { findWeakeningFiles } from './proof/domain/change/weakening-files.ts';
-export { type Claim, kindOf } from './proof/domain/kind.ts';
 export { storedName } from './reproduction/domain/failures.ts';
 export { type SetupVerdict } from './setup/domain/judge-setup.ts';
 export { type CommitPictures } from './preview/domain/shots.ts';

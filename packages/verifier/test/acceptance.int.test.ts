@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { verifyChange } from '../src/verify.ts';
 import { checksOf, declared, TestRepository } from '@whoosh/workspace/testing';
-import { verifierOf } from './open-verifier.ts';
+import { verifierOf, verifyChange } from './open-verifier.ts';
 
 const FOLDER = 'docs/kickoff/1-tool';
 const OWN_TEST = `${FOLDER}/acceptance/greets.sh`;

@@ -1,14 +1,10 @@
 /** The rules of the build caches, with a shell line in place of a compiler. `conformance/builds.agent.test.ts` has the real ones. */
 import { appendFileSync, globSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createEnvironment } from '@whoosh/workspace';
-import { createChecks } from '../src/checks/checks.ts';
 import { RunSlots } from '../src/checks/run-slots.ts';
-import { type ResultStore } from '../src/checks/stored-results.ts';
-import { type RunRequest } from '../src/checks/types.ts';
-import { NO_BACKGROUND, type VerifierOptions, verifyChange } from '../src/verify.ts';
+import { type RunRequest, type VerifierOptions } from '../src/checks/types.ts';
 import { checksOf, declared, outputOf, TestRepository } from '@whoosh/workspace/testing';
-import { verifierOf } from './open-verifier.ts';
+import { verifierOf, verifyChange } from './open-verifier.ts';
 
 /** The check prints the names of the commits that have written its cache. */
 const checks = checksOf(['mkdir -p "$GOCACHE" && cat name >> "$GOCACHE/log" && cat "$GOCACHE/log"']);
@@ -20,7 +16,7 @@ async function writers(
   options: Partial<VerifierOptions> = {},
 ) {
   await using verifier = verifierOf(origin, options);
-  const run = await verifier.checks.runOn({ commit: origin.main, checks, ...request }, verifier.background);
+  const run = await verifier.run({ reason: 'checks', commit: origin.main, checks, ...request });
   return run.outcomes.get(checks[0]!)?.output.trim();
 }
 
@@ -62,39 +58,33 @@ test('a damaged cache is dropped and filled again', async () => {
   ]);
 });
 
-test('a stored result of the base saves its run, unless the cache lacks the dependencies of that commit', async () => {
+test('the base runs for the cache only while that lacks its dependencies', async () => {
   const install = { ...declared('true'), key: ['lock'] };
   await using origin = await TestRepository.create({ checks, install }, { 'go.mod': '', name: 'main ' });
-  const stored = new Map<string, string>();
-  const store: ResultStore = {
-    read: ({ commit, digest }) => Promise.resolve(stored.get(commit + digest) ?? null),
-    write: ({ commit, digest }, result) => Promise.resolve(stored.set(commit + digest, result)),
+  const check = async (files: Record<string, string>) => {
+    const [base, head] = [origin.main, origin.commit(files)];
+    const found = await verifyChange(verifierOf(origin), { base, head });
+    origin.main = head;
+    return found.checks[0]?.output.trim();
   };
-  /** Returns the output of the base that a round would use. */
-  const round = async () => {
-    const options = { ...origin.options(),  store, slots: new RunSlots(origin.cache(), 1, true)  };
-    await using environment = createEnvironment(options);
-    const folders = { checkout: `${options.folder}/checkout`, home: `${options.folder}/home` };
-    await options.source.checkOut(folders.checkout, origin.main);
-    await environment.open(folders);
-    await using own = createChecks({ ...options, environment });
-    origin.transcript.length = 0;
-    own.prepareBase(origin.main, checks);
-    const { outcomes } = await own.onBase(origin.main, checks, NO_BACKGROUND);
-    return { hasRun: origin.transcript.length > 0, output: outcomes.get(checks[0]!)?.output.trim() };
-  };
-  const merge = async (files: Record<string, string>) => {
-    const commit = origin.commit(files);
-    await writers(origin, { commit, isBase: true }, { store });
-    origin.main = commit;
-  };
-  await writers(origin, { isBase: true }, { store });
-  expect(await round()).toEqual({ hasRun: false, output: 'main' });
-  await merge({ name: 'fix ' });
-  expect(await round()).toEqual({ hasRun: false, output: 'main fix' });
-  await merge({ name: 'update ', lock: '2' });
-  expect(await round()).toEqual({ hasRun: true, output: 'main update' });
-  expect(await round()).toEqual({ hasRun: false, output: 'main update' });
+  expect(await check({ name: 'fix ' })).toBe('main fix');
+  expect(await check({ name: 'update ', lock: '2' })).toBe('main update');
+  expect(await check({ name: 'next ' })).toBe('main update next');
+});
+
+test('a repeat gets no cache that its first run has lacked', async () => {
+  await using origin = await create();
+  const verifier = verifierOf(origin);
+  const request = {
+    commit: origin.commit({ name: 'fix ' }),
+    checks,
+    side: 'change',
+    start: 'new',
+    reason: 'checks',
+  } as const;
+  await verifier.run(request);
+  await writers(origin);
+  expect((await verifier.run(request)).outcomes.get(checks[0]!)?.output.trim()).toBe('fix');
 });
 
 test.each([0, 2])(

@@ -6,7 +6,7 @@ import { freePort } from '@whoosh/testkit';
 import { afterEach, expect, test } from 'vitest';
 import { type ResultStore } from '../src/checks/stored-results.ts';
 import { TestRepository } from '@whoosh/workspace/testing';
-import { verifierOf } from './open-verifier.ts';
+import { verifierOf, verifyChange } from './open-verifier.ts';
 
 const NODE = JSON.stringify(process.execPath);
 let resources = new AsyncDisposableStack();
@@ -49,11 +49,11 @@ async function open(
         ({ title, status }) => title?.includes('without the change') && status === 'running',
       ).length,
     /** Commits the files, and checks them with a new verifier. */
-    check: (changed: Record<string, string>) =>
-      verifierOf(repository, { folder, store: results }).checks.run(
-        { head: repository.commit(changed), base: repository.main },
-        background,
-      ),
+    async check(changed: Record<string, string>) {
+      const verifier = verifierOf(repository, { folder, store: results, author: () => background });
+      const found = await verifyChange(verifier, { head: repository.commit(changed), base: repository.main });
+      return { ...found, results: found.checks, hasStoppedBackground: background.hasLostBackground };
+    },
   };
 }
 

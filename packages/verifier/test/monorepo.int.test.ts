@@ -2,9 +2,8 @@ import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { assert } from '@whoosh/stdx';
 import { expect, test } from 'vitest';
 import { readCommitRules } from '@whoosh/workspace';
-import { verifyChange } from '../src/verify.ts';
 import { TestRepository } from '@whoosh/workspace/testing';
-import { verifierOf } from './open-verifier.ts';
+import { verifierOf, verifyChange } from './open-verifier.ts';
 
 /** Each call of the result commits a change, and verifies it against the commit before, with one store of results. */
 async function changesOf(origin: TestRepository) {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { readCommitRules } from '@whoosh/workspace';
 import { choosePlan } from '../src/choice/choose-plan.ts';
 import { checksOf, TestRepository } from '@whoosh/workspace/testing';
+import { verifierOf } from './open-verifier.ts';
 
 test('a guess that waits for the server of the workflow is stopped long before the limit of a check', async () => {
   const checks = checksOf([
@@ -21,8 +22,8 @@ test('a guess that waits for the server of the workflow is stopped long before t
     {
       choices: { isIsolated: true, read: () => Promise.resolve(null), write: () => Promise.resolve() },
       decidesAnew: false,
-      optionsFor: (plan) => Promise.resolve(origin.options({ plan, timeoutMs: 3_600_000 })),
+      verifierOf: (plan) => Promise.resolve(verifierOf(origin, { plan, timeoutMs: 3_600_000 })),
     },
   );
-  expect(chosen.rules.choice).toMatchObject({ uses: 'workflow', reason: 'guess_incomplete' });
+  expect(chosen.choice).toMatchObject({ uses: 'workflow', reason: 'guess_incomplete' });
 });

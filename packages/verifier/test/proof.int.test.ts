@@ -37,9 +37,14 @@ describe('with node:test', () => {
     expect([verdict, runs.length]).toEqual(['no_test', 1]);
   });
 
-  test('a test that passes anyway is no proof, and a repaired one is named', async () => {
+  test('a test that passes anyway is no proof, and a whole run of the base names a repaired one', async () => {
     const base = { 'test/old.test.mjs': HEADER + testOf('was red', -5) };
-    expect(await prove({ ...FIX, 'test/abs.test.mjs': OLD + testOf('keeps 2', 2) }, base)).toMatchObject({
+    expect(
+      await prove(
+        { ...FIX, 'test/helpers.mjs': 'export {};\n', 'test/abs.test.mjs': OLD + testOf('keeps 2', 2) },
+        base,
+      ),
+    ).toMatchObject({
       verdict: 'passes_without',
       note: 'Existing tests that fail on the base and pass with the change: was red.',
     });
@@ -110,9 +115,10 @@ describe('with node:test', () => {
     `import fs from 'node:fs';\n${HEADER}test('drains', () => {\n  fs.appendFileSync('${folder}/runs', 'x');\n  assert.ok(![${failsIn.join()}].includes(fs.statSync('${folder}/runs').size));\n});\n`;
 
   test.each([
-    ['the second run on the base', [2, 4]],
-    ['the third run with the change', [2, 3, 4, 6]],
-    ['the first run with the change', [1, 3, 4, 5]],
+    ['a repeat on the base and its confirmation', [4]],
+    ['a repeat with the change and its confirmation', [3, 4, 5, 6, 7]],
+    ['every second run', [2, 4, 6, 8, 10, 12]],
+    ['the first run with the change', [1, 6, 7, 8]],
   ])('a test whose result differs in %s is flaky', async (_, failsIn) => {
     await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
     const found = await prove({ ...FIX, 'test/new.test.mjs': flakyTest(folder.path, failsIn) });
@@ -124,7 +130,7 @@ describe('with node:test', () => {
     await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
     const found = await prove({ ...FIX, ...NEW }, { 'test/other.test.mjs': flakyTest(folder.path, []) });
     expect(found.verdict).toBe('proven');
-    expect(await readFile(`${folder.path}/runs`, 'utf8'), 'the change and the base').toBe('xx');
+    expect(await readFile(`${folder.path}/runs`, 'utf8'), 'only the suite of the change').toBe('x');
   });
 
   test('a test that needs the one before it is judged with all tests', async () => {
@@ -206,7 +212,7 @@ describe('with node:test', () => {
     expect(found).toMatchObject({
       verdict: 'proven',
       tests: ['test/abs.test.mjs › negates (-1)'],
-      runs: { length: 7 },
+      runs: { length: 6 },
     });
   });
 

@@ -1,8 +1,7 @@
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
-import { verifyChange } from '../src/verify.ts';
 import { checksOf, TestRepository } from '@whoosh/workspace/testing';
-import { verifierOf } from './open-verifier.ts';
+import { verifierOf, verifyChange } from './open-verifier.ts';
 
 export interface Example {
   readonly checks: readonly string[];

@@ -6,9 +6,8 @@ import { findTestBubblewrap, quietLog } from '@whoosh/testkit';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { machineSandbox, SandboxSettings } from '@whoosh/workspace';
 import { sandboxIsolation, TemporaryFolders } from '@whoosh/workspace/isolation';
-import { verifyChange } from '../src/verify.ts';
 import { checksOf, TestRepository } from '@whoosh/workspace/testing';
-import { verifierOf } from './open-verifier.ts';
+import { verifierOf, verifyChange } from './open-verifier.ts';
 
 const bubblewrap = await findTestBubblewrap();
 

@@ -1,5 +1,9 @@
 export { Cache, type CacheEntry } from './cache/cache.ts';
 export { sizeMib } from './cache/size-mib.ts';
+export { type CheckoutOptions, openCheckout } from './checkout/open-checkout.ts';
+export { openReusableCheckout, type ReusableCheckout } from './checkout/reusable-checkout.ts';
+export { readGit, type TrackedFiles } from './checkout/tracked-files.ts';
+export { rememberUntrackedFiles } from './checkout/untracked-files.ts';
 export { BROWSER_FLAGS, browserProgram } from './environment/browser.ts';
 export { createEnvironment } from './environment/environment.ts';
 export { buildInstall } from './environment/install/build-install.ts';

@@ -25,6 +25,7 @@ export type WorkSession = Pick<AgentSession, 'agentId' | 'role' | 'taskId' | 're
 export type KnownRound = Pick<
   Round,
   | 'task'
+  | 'isTrusted'
   | 'answeredFeedback'
   | 'session'
   | 'readTask'
@@ -51,14 +52,13 @@ export async function openRound(
 ): Promise<Round> {
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
   assert(endpoint, 'checked when the environment was read');
-  const { task, readTask, cache, transcript, signal, log } = known;
+  const { task, isTrusted, readTask, cache, transcript, signal, log } = known;
   const reports = roundReport(task.claims, report);
   const workingTime = workingTimeOf(session, signal, log);
   // Its error is thrown below, when the folders are open.
   workingTime.catch(() => undefined);
   // A host that was killed can have left processes, which would change the same checkout.
   await killProcessesWith('WHOOSH_RUN', run);
-  const isTrusted = task.request?.pull?.is_trusted !== false;
   const isolation = resources.use(await openIsolation({ limit, env, folder: path, isTrusted, log }));
   const folder = await RoundFolder.open(path, isolation, profile);
   const access = {

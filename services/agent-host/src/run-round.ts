@@ -6,6 +6,7 @@ import { type Env } from './config.ts';
 import { type HostWork } from './host-work.ts';
 import { FolderLimit } from './machine/folder-limit.ts';
 import { openCache, openRunSlots } from './machine/shared-resources.ts';
+import { hasTrustedCode } from './round/domain/approach.ts';
 import { RoundTimer } from './round/round-timer.ts';
 import { type Activity } from './status/domain/activity.ts';
 import { Transcript } from './transcript/transcript.ts';
@@ -67,7 +68,7 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
     const answeredFeedback = task.candidate?.feedback ?? result?.feedback ?? 0;
     const readTask = () => withRetry(() => rest.work(taskId), signal, log);
     const parts = { session, readTask, timer, cache, slots, transcript, signal, folderFull, log };
-    const known = { task, answeredFeedback, ...parts };
+    const known = { task, answeredFeedback, isTrusted: hasTrustedCode(task.request), ...parts };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
     const open = () => openRound({ ...options, run, path: folder, limit }, known, resources);
     const { submit, hasFailed } = await workInRole(open, role, known);
@@ -79,7 +80,7 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
       // Without any result, the task would wait for ever.
       return withRetry(() => submit(session, common, cause.message), signal, log);
     });
-    return !hasFailed && task.request?.pull?.is_trusted !== false;
+    return !hasFailed && known.isTrusted;
   } finally {
     await killProcessesWith('WHOOSH_RUN', run);
     report(end);

@@ -1,25 +1,32 @@
 /** Runs one check in a prepared workspace, and asks its runners to name each test. */
 import { join } from 'node:path';
+import { isCollectedAsTest } from '@whoosh/ecosystems';
 import {
   REPORT_FILES,
   runnerFiles,
   runnerRequest,
   runnerVariables,
   separateTasks,
-  type WantedTests,
 } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
-import { withCause, type Workspace } from '@whoosh/workspace';
+import { readGit, withCause, type Workspace } from '@whoosh/workspace';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
 import { watchReports } from './report-files.ts';
-import { findTestFiles } from './tracked-files.ts';
+import { type RunRequest } from './types.ts';
+
+/** More names could exceed the limit of a variable, and would save little. */
+const TEST_FILES_MAX = 200;
 
 export async function runCheck(
   workspace: Workspace,
   home: string,
   check: Check,
-  { timeoutMs = Infinity, ...asked }: WantedTests & { readonly timeoutMs?: number | undefined },
+  {
+    timeoutMs = Infinity,
+    label = '',
+    ...asked
+  }: Pick<RunRequest, 'only' | 'isRepeat' | 'timeoutMs' | 'label'>,
 ): Promise<Run> {
   const { checkout } = workspace;
   const { files, temporary } = workspace.isolation;
@@ -34,7 +41,7 @@ export async function runCheck(
     await watchReports(files, folder, REPORT_FILES.inRequestFolder),
   ];
   const variables = runnerVariables(workspace.variables, request);
-  const result = await workspace.run(check.name, line.line, { variables, timeoutMs });
+  const result = await workspace.run(check.name, line.line, { variables, timeoutMs, label });
   // The same tests can be in both.
   const own = await readOwn();
   const reports = own.length > 0 ? own : await readAsked();
@@ -80,4 +87,23 @@ export function printedFolders(
 ): Record<'checkout' | 'home', string> {
   const sandbox = isolation.sandboxOf(checkout);
   return { checkout: sandbox.translate(checkout), home: sandbox.translate(home) };
+}
+
+/** Returns the test files that have one of these titles. Returns none when a title is in no such file, because a helper can define a test. */
+async function findTestFiles(workspace: Workspace, titles: readonly string[]): Promise<string[]> {
+  if (titles.length === 0) return [];
+  const args = [
+    'grep',
+    '-zoFI',
+    '--no-line-number',
+    '--no-column',
+    '--no-color',
+    ...titles.flatMap((title) => ['-e', title]),
+  ];
+  // git fails when it finds nothing.
+  const lines = (await readGit(workspace, args).catch(() => '')).split('\n').map((line) => line.split('\0'));
+  const inTests = lines.filter(([path = '']) => isCollectedAsTest(path));
+  const found = new Set(inTests.map(([, title]) => title));
+  const paths = [...new Set(inTests.map(([path = '']) => path))];
+  return titles.every((title) => found.has(title)) && paths.length <= TEST_FILES_MAX ? paths : [];
 }

@@ -11,6 +11,8 @@ export interface RunSlot extends AsyncDisposable {
 export class RunSlots {
   /** Whether runs have no port and no file in common. */
   readonly isSeparate: boolean;
+  /** Each of these deletes checkouts that no run uses now, and returns whether there were any. */
+  readonly idleCheckouts: Set<() => Promise<boolean>> = new Set();
   readonly #cache: Pick<Cache, 'tryLock'>;
   readonly #slots: number;
   readonly #closed = new AbortController();
@@ -37,11 +39,6 @@ export class RunSlots {
     return undefined;
   }
 
-  /** A run needs no free slot while the one that is needed now waits for it. */
-  borrow(): RunSlot | undefined {
-    return this.#open(new AsyncDisposableStack());
-  }
-
   #open(locks: AsyncDisposableStack): RunSlot | undefined {
     if (this.#closed.signal.aborted) return undefined;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -57,9 +54,10 @@ export class RunSlots {
     };
   }
 
-  /** Ends the runs that have a slot, and gives no further one. Returns whether there were any. */
+  /** Makes room on the disk, and gives no further slot. Returns whether it has ended a run or deleted a checkout. */
   async close(): Promise<boolean> {
     this.#closed.abort();
-    return (await Promise.all(this.#taken)).length > 0;
+    const { length } = await Promise.all(this.#taken);
+    return (await Array.fromAsync(this.idleCheckouts, (close) => close())).includes(true) || length > 0;
   }
 }

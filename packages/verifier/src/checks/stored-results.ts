@@ -9,6 +9,8 @@ import { checkResult } from './domain/verdict.ts';
 
 /** Dependencies without a fixed version change while the files stay the same. */
 const PASS_AGE_MAX_MS = 24 * 3_600_000;
+const REUSED =
+  '[The same files have passed this check in an earlier run, so it did not run again. That run has printed:]';
 
 /** `passedAt` is set when the whole run has passed at once, and left nothing to report. */
 const Stored = Outcome.extend({ passedAt: z.number().optional() });
@@ -19,6 +21,8 @@ type ResultKey = Readonly<Record<'commit' | 'digest', string>>;
 
 /** Keeps the outcomes of checks for later verifications of the same repository. */
 export interface ResultStore {
+  /** With this, the checks of a change always run. */
+  readonly isOnlyForBases?: boolean;
   read(key: ResultKey): Promise<string | null>;
   write(key: ResultKey, result: string): Promise<unknown>;
 }
@@ -26,11 +30,6 @@ export interface ResultStore {
 interface Options extends Pick<EnvironmentOptions, 'plan' | 'variables' | 'isolation' | 'log'> {
   readonly repository: Pick<Repository, 'treeOf'>;
   readonly store?: ResultStore | undefined;
-}
-
-interface BaseOutcomes {
-  readonly missing: readonly string[];
-  readonly outcomes: ReadonlyMap<Check, Outcome>;
 }
 
 /** Finds and stores outcomes by files and environment. When the store fails, the check only runs again. */
@@ -43,30 +42,32 @@ export class StoredResults {
     this.#machine = options.store && describeMachine(options);
   }
 
-  /** Undefined unless all are stored. Without a check, nothing stored shows that the preparation has passed. */
-  async find(commit: string, checks: readonly Check[]): Promise<Map<Check, Stored> | undefined> {
+  async find(commit: string, checks: readonly Check[]): Promise<Map<Check, Stored>> {
     const { store, log } = this.#options;
-    if (store === undefined || checks.length === 0) return undefined;
     const outcomes = new Map<Check, Stored>();
     try {
       for (const check of checks) {
-        const text = await store.read(await this.#key(commit, check));
-        if (text === null) return undefined;
-        outcomes.set(check, Stored.parse(JSON.parse(text)));
+        const text = await store?.read(await this.#key(commit, check));
+        if (text) outcomes.set(check, Stored.parse(JSON.parse(text)));
       }
-      return outcomes;
     } catch (error) {
       log.warn({ err: error, commit }, 'stored result not read, running the check');
-      return undefined;
     }
+    return outcomes;
   }
 
-  /** As `find`, for outcomes that can be the verdict on a change. A failure never is: it runs again. */
+  /** Returns outcomes that can be the verdict on a change. A failure never is: it runs again. */
   async findPassed(commit: string, checks: readonly Check[]): Promise<Map<Check, Outcome> | undefined> {
-    const found = await this.find(commit, checks);
-    return found?.values().every(({ passedAt = 0 }) => Date.now() - passedAt < PASS_AGE_MAX_MS)
-      ? found
-      : undefined;
+    const outcomes = new Map<Check, Outcome>();
+    for (const check of checks) {
+      const found = (await this.find(commit, [check])).get(check);
+      if (found === undefined || Date.now() - (found.passedAt ?? 0) >= PASS_AGE_MAX_MS) return undefined;
+      outcomes.set(check, {
+        ...found,
+        output: `${REUSED}\n${found.output.slice(REUSED.length + 1 - work.CHECK_OUTPUT_CHARACTERS_MAX)}`,
+      });
+    }
+    return outcomes;
   }
 
   /** A check that has met an obstacle or has no verdict is not stored, because the next run may have what it lacks. */
@@ -75,7 +76,10 @@ export class StoredResults {
     if (store === undefined) return;
     try {
       for (const [check, outcome] of outcomes) {
-        const result = [{ ...outcome, ...(hasPassed && { passedAt: Date.now() }) }, withoutNames(outcome)]
+        const result = [
+          { ...outcome, ...(hasPassed && !store.isOnlyForBases && { passedAt: Date.now() }) },
+          withoutNames(outcome),
+        ]
           .map(textOf)
           .find(({ length }) => length <= work.BASE_RESULT_CHARACTERS_MAX);
         const alone = checkResult(check, outcome, [], { outcome, missing: [] });
@@ -85,11 +89,6 @@ export class StoredResults {
     } catch (error) {
       log.warn({ err: error, commit }, 'result not stored');
     }
-  }
-
-  /** In an incomplete checkout, the outcomes say nothing about the commit. */
-  async storeBase(commit: string, { missing, outcomes }: BaseOutcomes): Promise<void> {
-    if (missing.length === 0) await this.store(commit, outcomes, false);
   }
 
   async #key(commit: string, check: Check): Promise<ResultKey> {

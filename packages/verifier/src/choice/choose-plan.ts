@@ -1,7 +1,5 @@
 /** Decides once for each pair of environment plans which of them runs, by trying them on a base commit. */
-import { join } from 'node:path';
 import { type planChoices } from '@whoosh/contracts';
-import { deleteFolder } from '@whoosh/lifecycle';
 import {
   chooseByRuns,
   chooseWithoutRuns,
@@ -9,11 +7,9 @@ import {
   type EnvironmentPlan,
   mayMissTests,
 } from '@whoosh/repository-rules';
-import { type CommitRules, createEnvironment, type EnvironmentOptions, withChoice } from '@whoosh/workspace';
-import { runChecksAlone } from '../checks/run-checks.ts';
-import { StoredResults } from '../checks/stored-results.ts';
-import { type ChecksOptions, type CommitRun } from '../checks/types.ts';
+import { type CommitRules, withChoice } from '@whoosh/workspace';
 import { listUncovered } from '../checks/uncovered-code.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { scoreRun } from './domain/score.ts';
 
 /** Keeps the choices of one repository. */
@@ -25,13 +21,11 @@ export interface PlanChoices {
   write(stored: planChoices.StoredChoice): Promise<unknown>;
 }
 
-type RunOptions = EnvironmentOptions & Pick<ChecksOptions, 'repository' | 'store'>;
-
 export interface ChoiceRequest {
   readonly choices: PlanChoices;
   /** A person has asked for it, so the plans run although a choice is stored. */
   readonly decidesAnew: boolean;
-  readonly optionsFor: (plan: EnvironmentPlan) => Promise<RunOptions>;
+  readonly verifierOf: (plan: EnvironmentPlan) => Promise<Verifier>;
 }
 
 /** Without its server, each test can wait for a connection. So a translation with servers runs first, and the guess gets twice its time and this. */
@@ -44,31 +38,29 @@ export async function recallPlan(rules: CommitRules, choices: PlanChoices): Prom
   return withChoice(rules, stored?.digest === digest ? stored.choice : choice);
 }
 
-/** Returns the rules with the chosen plan, and with its run on their commit if the decision has needed one. */
+/** Returns the rules with the chosen plan. */
 export async function choosePlan(
   rules: CommitRules,
-  { choices, decidesAnew, optionsFor }: ChoiceRequest,
-): Promise<{ readonly rules: CommitRules; readonly run?: CommitRun | undefined }> {
+  { choices, decidesAnew, verifierOf }: ChoiceRequest,
+): Promise<CommitRules> {
   const { candidates, commit } = rules;
   const { guess, translation = guess } = candidates;
   const { choice: plain, digest, stored } = await lookUp(rules, choices);
-  if (plain.reason !== 'undecided') return { rules: withChoice(rules, plain) };
+  if (plain.reason !== 'undecided') return withChoice(rules, plain);
   if (!decidesAnew && stored?.digest === digest && (stored.only_for ?? commit) === commit)
-    return { rules: withChoice(rules, stored.choice) };
+    return withChoice(rules, stored.choice);
   const tryTranslation = async () =>
-    await tryPlan(await optionsFor(translation), commit, 'on the base, as in the workflow');
+    await tryPlan(await verifierOf(translation), commit, 'on the base, as in the workflow');
   const startMs = performance.now();
   const early = translation.services.length > guess.services.length ? await tryTranslation() : undefined;
-  const timeoutMs = early?.score.passed
-    ? 2 * Math.ceil(performance.now() - startMs) + GUESS_EXTRA_MS
-    : Infinity;
-  const first = await tryPlan(await optionsFor(guess), commit, 'on the base, as guessed', timeoutMs);
-  const second = early ?? (mayMissTests(candidates, first.score) ? await tryTranslation() : undefined);
-  const { choice, isFinal } = chooseByRuns(first.score, second?.score, stored?.choice);
+  const timeoutMs = early?.passed ? 2 * Math.ceil(performance.now() - startMs) + GUESS_EXTRA_MS : Infinity;
+  const first = await tryPlan(await verifierOf(guess), commit, 'on the base, as guessed', timeoutMs);
+  const second = early ?? (mayMissTests(candidates, first) ? await tryTranslation() : undefined);
+  const { choice, isFinal } = chooseByRuns(first, second, stored?.choice);
   // A base that stays broken for several commits must not make its fallback final.
   const isStillBroken = stored?.only_for != null && choice.reason === 'translation_fails';
   await choices.write({ digest, choice, only_for: isFinal && !isStillBroken ? null : commit });
-  return { rules: withChoice(rules, choice), run: (choice.uses === 'guess' ? first : second)?.run };
+  return withChoice(rules, choice);
 }
 
 async function lookUp({ candidates }: CommitRules, choices: PlanChoices) {
@@ -78,17 +70,11 @@ async function lookUp({ candidates }: CommitRules, choices: PlanChoices) {
   return { choice, digest, stored: choice.reason === 'undecided' ? await choices.read(digest) : null };
 }
 
-/** The outcomes are stored, so that the first change need not repeat them on its base. */
-async function tryPlan(options: RunOptions, commit: string, label: string, timeoutMs: number = Infinity) {
-  const { plan, repository } = options;
-  const { checks } = plan;
-  if (checks.every(({ isLinter }) => isLinter)) return { score: scoreRun([], NO_RUN, []) };
-  await using resources = new AsyncDisposableStack();
-  const folder = resources.adopt(join(options.folder, 'choice'), (path) => deleteFolder(path));
-  const environment = resources.use(createEnvironment(options));
-  const run = await runChecksAlone({ ...options, folder, environment }, { commit, checks, label, timeoutMs });
+/** The verifier keeps the outcomes, so that the first change need not repeat them on its base. */
+async function tryPlan(verifier: Verifier, commit: string, label: string, timeoutMs: number = Infinity) {
+  const { all: checks, repository, options } = verifier;
+  if (checks.every(({ isLinter }) => isLinter)) return scoreRun([], NO_RUN, []);
+  const run = await verifier.run({ commit, checks, label, timeoutMs, reason: 'plan_choice', isBase: true });
   options.signal.throwIfAborted();
-  const hasEnded = run.outcomes.values().every(({ exitCode }) => exitCode !== null);
-  if (hasEnded) await new StoredResults(options).storeBase(commit, run);
-  return { run, score: scoreRun(checks, run, listUncovered(plan, await repository.paths(commit), run)) };
+  return scoreRun(checks, run, listUncovered(options.plan, await repository.paths(commit), run));
 }

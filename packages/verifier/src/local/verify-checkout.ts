@@ -1,7 +1,9 @@
 /** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type proof, type untested, type work } from '@whoosh/contracts';
+import { type OpenAnswer, type RunRecord } from '@whoosh/contracts/verification';
 import {
-  chooseWithoutRuns,
   type ChosenPlan,
   offerTranslation,
   planWarnings,
@@ -9,28 +11,27 @@ import {
   RULES_FILE,
   WORKFLOW_FOLDERS,
 } from '@whoosh/repository-rules';
-import { pathList } from '@whoosh/stdx';
+import { decodeFile, pathList } from '@whoosh/stdx';
 import {
   type CommitRules,
   InvalidInput,
   openLocalRepository,
-  planOfChange,
   readCommitRules,
   rulesWithFile,
   type UserCheckout,
   WorkspaceError,
-  withChoice,
 } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
 import { findBlockingStep } from '../checks/domain/preparation.ts';
-import { type Verifier } from '../checks/types.ts';
+import { type VerifierOptions } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
+import { unfinished } from '../pipeline/domain/evidence.ts';
+import { Pipeline } from '../pipeline/pipeline.ts';
+import { type Verification } from '../pipeline/verification.ts';
 import { findUntested } from '../untested/find-untested.ts';
-import { openVerifier, type VerifierOptions, verifyChange } from '../verify.ts';
 import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
-import { findBlamed, findGap, isGuessBetter } from '../choice/domain/fallback.ts';
-import { describeResult } from '../choice/domain/score.ts';
+import { localStores } from './local-stores.ts';
 
 /** What is about to be verified. Without a change, `base` is undefined. */
 export type Subject = ChosenCommits & ChosenPlan;
@@ -40,6 +41,8 @@ export interface CheckoutEvidence extends Subject {
   /** Null without a change. */
   readonly proof: proof.Proof | null | undefined;
   readonly untested?: untested.UntestedChanges | undefined;
+  readonly runs: readonly RunRecord[];
+  readonly open?: readonly OpenAnswer[];
 }
 
 export interface CheckoutOptions
@@ -51,35 +54,72 @@ export interface CheckoutOptions
     > {
   /** Whether to search for changes that no test needs. The default is in `.whoosh.yaml`. */
   readonly untested?: boolean | undefined;
-  /** Is called before any code of the repository runs, and again before a fallback to the guess. */
+  /** Is called when the plan is chosen. */
   readonly onStart: (subject: Subject) => void;
+  readonly onAnswer?: (evidence: CheckoutEvidence) => void;
 }
 
 /**
  * The rules are those of the change, so that a person can try them before a commit. All else follows a pull request: the files of the base
  * decide what is recognised, and only the base's install is cached. When nothing but the rules differs from the base, the checks run once,
- * and no failure is excused.
+ * and no failure is excused. When the signal stops it, it returns what is known by then.
  */
 export async function verifyCheckout(
   checkout: UserCheckout,
   options: CheckoutOptions,
 ): Promise<CheckoutEvidence> {
-  const opened = await openSubject(checkout, options);
-  const { rules } = opened;
-  const verify = (choice: Subject['choice']) =>
-    verifyWith({ ...opened, rules: withChoice(rules, choice) }, options);
-  const plain = chooseWithoutRuns(rules.candidates, options.isolation.isConfined);
-  if (plain.reason !== 'undecided') return await verify(plain);
-  const translated = await verify({ uses: 'workflow', reason: 'first_choice' });
-  const finding = findGap(translated);
-  if (finding === undefined || rules.candidates.guess.checks.every(({ isLinter }) => isLinter))
-    return translated;
-  const guessed = await verify({ uses: 'guess', reason: 'translation_fails', finding });
-  if (isGuessBetter(guessed, translated)) return guessed;
-  const blamed = findBlamed(guessed);
-  const notice = `These results are those of the workflow's steps. WHOOSH has also tried the guessed steps, which were no better. ${blamed ? describeResult(blamed) : (findGap(guessed) ?? '')}`;
-  return { ...translated, notices: [...translated.notices, notice.trim()] };
+  const { local, rules, commits } = await openSubject(checkout, options);
+  const { head, base } = commits;
+  const runs: RunRecord[] = [];
+  using results = await options.cache.use('results', checkout.gitFolder);
+  await using pipeline = new Pipeline({
+    ...options,
+    ...local,
+    ...localStores(results.folder, options.isolation.isConfined),
+    rules,
+    isTrusted: true,
+    repositoryKey: checkout.gitFolder,
+    findDefaultCommit: () => rules.commit,
+    timeoutMs: (rules.file.limits.turn_minutes ?? 0) * 60_000 || options.timeoutMs,
+    report: () => undefined,
+    onRun: (record) => runs.push(record),
+  });
+  let verification: Verification | undefined;
+  const describe = (found?: Found): CheckoutEvidence => {
+    const { candidates, choice } = pipeline.rules;
+    const { plan } = verification?.verifier.options ?? pipeline.rules;
+    const offer = offerTranslation(pipeline.rules, 'whoosh prove --plan');
+    const notices = [commits.notices, planWarnings(pipeline.rules), offer ?? [], found?.notices ?? []].flat();
+    const open = ['checks', 'proof', 'weakened'] as const;
+    const nothing = {
+      checks: plan.checks.map(({ name }) => unfinished(name)),
+      proof: base ? undefined : null,
+      open,
+    };
+    return { ...commits, candidates, choice, plan, ...(found ?? nothing), notices, runs };
+  };
+  try {
+    await pipeline.choose({ anew: base === undefined });
+    if (base) {
+      const title = await readTitle(local.repository, base.commit, head);
+      verification = await pipeline.open({
+        base: base.commit,
+        head,
+        proof: { title },
+        onAnswer: (found) => options.onAnswer?.(describe(found)),
+      });
+    }
+    options.onStart(describe());
+    return describe(
+      await (verification ? checkChange(verification, rules.file, options.untested) : checkAlone(pipeline)),
+    );
+  } catch (error) {
+    if (!options.signal.aborted) throw error;
+    return describe(verification?.evidence());
+  }
 }
+
+type Found = Pick<CheckoutEvidence, 'checks' | 'proof' | 'untested' | 'notices' | 'open'>;
 
 /** Returns the text of a `.whoosh.yaml` with the translation of the workflows, or else with the guess. No code of the repository runs. */
 export async function proposeForCheckout(checkout: UserCheckout, options: OpenOptions): Promise<string> {
@@ -105,7 +145,8 @@ async function openSubject(checkout: UserCheckout, options: OpenOptions) {
   const { repository } = local;
   const chosen = await chooseCommits(checkout, repository, options);
   const { head } = chosen;
-  const own = await readCommitRules(repository, head);
+  const text = await readOwnRules(checkout, repository, head);
+  const own = await readCommitRules(repository, head, text);
   if (typeof own === 'string') throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${own}.`);
   const changed = (await repository.changes(chosen.base?.commit ?? head, head)).map(({ path }) => path);
   const base = changed.some((path) => path !== RULES_FILE) ? chosen.base : undefined;
@@ -117,54 +158,46 @@ async function openSubject(checkout: UserCheckout, options: OpenOptions) {
     changed.some((path) => WORKFLOW_FOLDERS.some((folder) => path.startsWith(folder)));
   const notices = [
     ...chosen.notices,
-    ...ruleNotices(own, base !== undefined && changed.includes(RULES_FILE)),
+    ...ruleNotices(own, text !== undefined || (base !== undefined && changed.includes(RULES_FILE))),
     ...(hasNewWorkflow ? ['The change edits a workflow. WHOOSH reads only those of the base.'] : []),
   ];
-  return { checkout, local, rules, commits: { ...chosen, base, notices } };
+  return { local, rules, commits: { ...chosen, base, notices } };
 }
 
-async function verifyWith(
-  { checkout, local, rules, commits }: Awaited<ReturnType<typeof openSubject>>,
-  options: CheckoutOptions,
-): Promise<CheckoutEvidence> {
-  const { repository } = local;
-  const { head, base } = commits;
-  const plan = await planOfChange(repository, head, rules, false);
-  const areNew = plan !== rules.plan;
-  const offer = offerTranslation(rules, 'whoosh prove --plan');
-  const notices = [...commits.notices, ...planWarnings(rules), ...(offer === undefined ? [] : [offer])];
-  const subject = { ...commits, candidates: rules.candidates, choice: rules.choice, plan, notices };
-  options.onStart(subject);
-  await using verifier = openVerifier({
-    ...options,
-    ...local,
-    plan,
-    repositoryKey: checkout.gitFolder,
-    defaultBranch: areNew ? undefined : { commit: base?.commit ?? head, plan },
-    timeoutMs: (rules.file.limits.turn_minutes ?? 0) * 60_000 || options.timeoutMs,
-    report: () => undefined,
-  });
-  const found = base
-    ? await checkChange(verifier, { base: base.commit, head, areNew }, rules.file, options.untested)
-    : { ...(await checkAlone(verifier, subject)), proof: null };
-  return { ...subject, ...found, notices: [...notices, ...found.notices] };
+/** Returns the file of the working tree when it is uncommitted, or when the commit has none. */
+async function readOwnRules(
+  checkout: UserCheckout,
+  repository: Repository,
+  head: string,
+): Promise<string | undefined> {
+  const text = await readFile(join(checkout.folder, RULES_FILE)).then(decodeFile, () => undefined);
+  if (text === undefined) return undefined;
+  const commits = [head, (await checkout.findCommit('HEAD')) ?? head];
+  const known = await Promise.all(commits.map((commit) => repository.read(commit, RULES_FILE)));
+  const isCommitted = known.some((each) => each?.replaceAll('\r', '') === text.replaceAll('\r', ''));
+  return isCommitted && known[0] !== undefined ? undefined : text;
 }
 
 async function checkChange(
-  verifier: Verifier,
-  change: { readonly base: string; readonly head: string; readonly areNew: boolean },
+  verification: Verification,
   { untested_changes: mode, untested_minutes: minutes }: CommitRules['file'],
   isAsked: boolean | undefined,
-): Promise<Pick<CheckoutEvidence, 'checks' | 'proof' | 'untested' | 'notices'>> {
-  const title = await readTitle(verifier.repository, change.base, change.head);
-  const { run, untested: planned, ...found } = await verifyChange(verifier, { ...change, proof: { title } });
-  if (!(isAsked ?? mode !== 'off')) return found;
+): Promise<Found> {
+  const { run, ...found } = await verification.finish();
+  if (!(isAsked ?? mode !== 'off') || found.open.length > 0) return found;
+  const planned = verification.planUntested(found.proof);
   const without = (reason: string) =>
     isAsked ? { ...found, notices: [...found.notices, `No search for untested changes: ${reason}.`] } : found;
   if (found.checks.some(({ status }) => status === 'failed')) return without('a check has failed');
   const limitMs = minutes && minutes * 60_000;
-  const request = { ...change, run, suiteMs: run?.durationMs, stable: found.proof?.tests, limitMs };
-  const result = planned === 'needs_runs' ? await findUntested(verifier, request) : planned;
+  const request = {
+    ...verification.request,
+    run,
+    suiteMs: run?.durationMs,
+    stable: found.proof?.tests,
+    limitMs,
+  };
+  const result = planned === 'needs_runs' ? await findUntested(verification.verifier, request) : planned;
   return result
     ? { ...found, untested: result }
     : without('it needs tests that run, and changed code that is no refactoring');
@@ -189,29 +222,32 @@ function ruleNotices({ plan: { secrets, image }, notices }: CommitRules, hasChan
   ];
 }
 
-async function checkAlone(
-  { checks, all, background, repository }: Verifier,
-  { head, plan }: Subject,
-): Promise<Pick<CheckoutEvidence, 'checks' | 'notices'>> {
-  const run = await checks.runOn({ commit: head, checks: all }, background);
+async function checkAlone(pipeline: Pipeline): Promise<Found> {
+  const { plan, commit } = pipeline.rules;
+  const run = await pipeline.checkBase();
   const step = findBlockingStep(run.failedSteps);
   if (step !== undefined) {
     const { name, exitCode, output } = step;
     const note = `This step has failed, so no check has run. It runs: ${step.run}`;
     return {
       checks: [{ name, status: 'could_not_run', cause: 'preparation', exit_code: exitCode, output, note }],
+      proof: null,
       notices: [],
     };
   }
-  const results = all.map((check) => judgeAlone(check, run.outcomes.get(check), run.missing, undefined));
-  const uncovered = listUncovered(plan, await repository.paths(head), run).map((name): work.CheckResult => ({
-    name,
-    status: 'could_not_run',
-    cause: 'uncovered',
-    exit_code: null,
-    output: '',
-  }));
-  return { checks: [...results.map(withoutExcuse), ...uncovered], notices: run.missing };
+  const results = plan.checks.map((check) =>
+    judgeAlone(check, run.outcomes.get(check), run.missing, undefined),
+  );
+  const uncovered = listUncovered(plan, await pipeline.options.repository.paths(commit), run).map(
+    (name): work.CheckResult => ({
+      name,
+      status: 'could_not_run',
+      cause: 'uncovered',
+      exit_code: null,
+      output: '',
+    }),
+  );
+  return { checks: [...results.map(withoutExcuse), ...uncovered], proof: null, notices: run.missing };
 }
 
 /** A check in which nothing passes has failed on this commit, unless the environment explains that. */

@@ -1,22 +1,23 @@
 /** Starts the application of one commit in a fresh checkout, and takes pictures of its pages. */
-import { mkdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { previews, proof } from '@whoosh/contracts';
-import { deleteFolder, findBrowser } from '@whoosh/lifecycle';
+import { findBrowser } from '@whoosh/lifecycle';
 import {
   BROWSER_FLAGS,
   browserProgram,
   endsPreparation,
-  type Environment,
+  type CheckoutOptions,
   type EnvironmentOptions,
   lockPort,
+  openCheckout,
   reservePort,
   runCommand,
   type RunningCommand,
   shellWord,
 } from '@whoosh/workspace';
+import { UNCONFINED } from '@whoosh/workspace/isolation';
 import { describeStep } from '../checks/domain/preparation.ts';
 import { type CameraRequest, type CommitPictures, Shot, type TakenShot } from './domain/shots.ts';
 
@@ -27,12 +28,7 @@ const POLL_MS = 100;
 const NO_BROWSER =
   'The machine or the image of the agent has no Chromium. `whoosh doctor` says how to get it.';
 
-export interface PictureOptions extends Pick<
-  EnvironmentOptions,
-  'isolation' | 'source' | 'folder' | 'run' | 'signal' | 'timeoutMs'
-> {
-  readonly environment: Environment;
-}
+type PictureOptions = CheckoutOptions & Pick<EnvironmentOptions, 'run' | 'timeoutMs'>;
 
 export interface PictureRequest {
   readonly commit: string;
@@ -66,27 +62,16 @@ async function inFreshCheckout(
   request: PictureRequest,
   browser: string,
 ): Promise<CommitPictures> {
-  const { environment, isolation, source, folder, signal } = options;
+  const { isolation, signal } = options;
   await using resources = new AsyncDisposableStack();
   const port = request.port ?? resources.use(await reservePort()).port;
   if (request.port !== undefined && !isolation.ownNetwork)
     while (resources.use(await lockPort(port)) === undefined) await wait(POLL_MS, undefined, { signal });
-  await deleteFolder(folder);
-  await mkdir(folder, { recursive: true });
-  resources.defer(() => deleteFolder(folder));
-  const root = await realpath(folder);
-  const [checkout, home] = [join(root, 'checkout'), join(root, 'home')];
-  resources.use(await isolation.openSandbox({ writable: [root], usesFixedPath: true }));
-  await source.checkOut(checkout, request.commit);
-  const isOpen = () => isolation.sandboxOf(checkout).accepts(port);
   // Otherwise the pictures would show that program.
-  if (await isOpen())
+  if (isolation.ownNetwork?.isFree(port) !== true && (await UNCONFINED.accepts(port)))
     return failed(`Another program uses port ${port}. Without \`preview.port\`, WHOOSH chooses a free one.`);
-
-  const builds = { checkedCommit: undefined };
-  const workspace = resources.use(
-    await environment.open({ checkout, home, signal, builds, label: request.label }),
-  );
+  const { workspace, home } = resources.use(await openCheckout(options, request));
+  const isOpen = () => isolation.sandboxOf(home).accepts(port);
   const blocking = workspace.steps.find(endsPreparation);
   if (blocking) return failed(describeStep(blocking), blocking.output);
   const application = resources.use(workspace.start(request.start, { PORT: String(port) }));

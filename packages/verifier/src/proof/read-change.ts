@@ -140,7 +140,7 @@ export async function commitEdits(
   }
   const tree = await repository.apply(base, changes);
   if (tree === (await repository.treeOf(head))) return head;
-  // The same edits give the same commit, so that a run that has begun early is found.
+  // The same edits give the same commit, so that its checkout is used again.
   return await repository.known.ask('edited', [tree, base], () =>
     repository.line(['commit-tree', tree, '-p', base], { input: 'Only the tests of the change' }),
   );

@@ -1,20 +1,23 @@
 /** A commit can break the install or the setup, and with it all checks. */
 import { type upkeep } from '@whoosh/contracts';
 import { type Step } from '@whoosh/workspace';
-import { type Verifier } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { type Failure, findFirstBad } from './find-first-bad.ts';
 
 /** A cached install would pass while a registry is down, so the step really runs. Returns undefined when it does not begin or end. */
 export async function runStep(
-  { checks, background }: Verifier,
+  verifier: Verifier,
   name: string,
   commit: string,
 ): Promise<'passed' | 'failed' | undefined> {
   const label = `only the preparation, on ${commit.slice(0, 10)}`;
-  const { steps } = await checks.runOn(
-    { commit, checks: [], skipsInstallCache: name === 'install', label },
-    background,
-  );
+  const { steps } = await verifier.run({
+    commit,
+    checks: [],
+    skipsInstallCache: name === 'install',
+    label,
+    reason: 'reproduction',
+  });
   const step = steps.find((each) => each.name === name);
   if (step?.exitCode == null) return undefined;
   return step.status === 'failed' ? 'failed' : 'passed';

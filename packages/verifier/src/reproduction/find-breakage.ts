@@ -7,7 +7,8 @@ import { isCutShort, isPass } from '../checks/domain/judge-run.ts';
 import { countTests, type Run } from '../checks/domain/outcome.ts';
 import { describeStep } from '../checks/domain/preparation.ts';
 import { isStaticCheck } from '../checks/domain/static-checks.ts';
-import { type CommitRun, type Verifier } from '../checks/types.ts';
+import { type CommitRun } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { errorsByTest } from '../proof/domain/runs/missing-names.ts';
 import { examineStep } from './broken-step.ts';
 import { describeUndecided, newFailures, type Outcomes, repairedOf, testsWith } from './domain/failures.ts';
@@ -33,28 +34,29 @@ interface History {
   readonly head: string;
   /** The search for a commit that passes tries these in their order. */
   readonly older: readonly string[];
+  readonly skipsInstallCache: boolean;
 }
 
 /**
  * Runs all checks on the tip. A failed step of the preparation is examined first, because it explains the failures after it. Otherwise the
  * first new failure that a bisection can trace to a commit decides. The result also lists the known failures that have gone.
- *
- * @param verifier with `needsSecrets`, only the tip can be installed, so no commit gets the blame for an install
  */
 export async function findBreakage(
-  verifier: Verifier & { readonly needsSecrets?: boolean },
+  verifier: Verifier,
   head: string,
   order: upkeep.BreakageOrder,
 ): Promise<upkeep.Breakage> {
-  const { repository, checks, all, background } = verifier;
+  const { repository, all } = verifier;
+  // Then only the tip can be installed, so no commit gets the blame for an install.
+  const needsSecrets = verifier.options.plan.secrets.length > 0;
   if (all.length === 0)
     return {
       ...unknown('WHOOSH knows no checks. "checks" in .whoosh.yaml can name them.'),
       repaired: [],
       has_no_checks: true,
     };
-  const skipsInstallCache = order.known.includes('install') && !verifier.needsSecrets;
-  const run = await checks.runOn({ commit: head, checks: all, skipsInstallCache }, background);
+  const skipsInstallCache = order.known.includes('install') && !needsSecrets;
+  const run = await verifier.run({ commit: head, checks: all, skipsInstallCache, reason: 'reproduction' });
   const [step] = run.failedSteps;
   const passing = repairedOf(outcomesOf(run), order.known);
   const repaired = order.known.filter((known) => {
@@ -63,7 +65,7 @@ export async function findBreakage(
   });
   if (step !== undefined && order.known.includes(step.name)) return { verdict: 'known', repaired };
   const older = await olderCommits(repository, head, order.good);
-  if (step?.exitCode != null && !(step.name === 'install' && verifier.needsSecrets)) {
+  if (step?.exitCode != null && !(step.name === 'install' && needsSecrets)) {
     const isGreen = !order.is_red_in_ci && run.outcomes.size > 0 && run.outcomes.values().every(isPass);
     const broken = await examineStep(
       verifier,
@@ -75,9 +77,9 @@ export async function findBreakage(
   }
   // An older commit must not pass only because its install is cached.
   const finding = await examineChecks(
-    { ...verifier, skipsInstallCache: step?.name === 'install' },
+    verifier,
     run,
-    { head, older },
+    { head, older, skipsInstallCache: step?.name === 'install' },
     order,
   );
   if (finding.verdict === 'unknown' && step !== undefined)
@@ -96,7 +98,6 @@ async function examineChecks(
   history: History,
   order: upkeep.BreakageOrder,
 ): Promise<Finding> {
-  const { checks, background } = verifier;
   if (run.outcomes.size === 0) return unknown(['The checks could not run.', ...run.missing].join(' '));
   // A nested project that cannot run here must not keep the branch from ever passing.
   const judged = [...run.outcomes].filter(([{ nestedIn }, it]) => nestedIn === undefined || !isCutShort(it));
@@ -119,7 +120,11 @@ async function examineChecks(
   if (open.length > 0) return unknown(open.join(' '));
   if (outcomes.some(([, { exitCode }]) => exitCode !== 0)) return { verdict: 'known' };
   for (let count = 1; order.is_red_in_ci && count < RUNS_AGAINST_CI; count += 1) {
-    const again = await checks.runOn({ commit: history.head, checks: [...counted.keys()] }, background);
+    const again = await verifier.run({
+      commit: history.head,
+      checks: [...counted.keys()],
+      reason: 'reproduction',
+    });
     const [flaky] = suspectsOf(again, []);
     if (flaky?.isCutShort) return unknown(describeUndecided(outcomesOf(again)).join(' '));
     if (flaky !== undefined) return describe('flaky', flaky, flaky.failing.tests);
@@ -176,9 +181,13 @@ function describe(verdict: Finding['verdict'], { check, failing, run }: Suspect,
 }
 
 /** Repeats the failed tests on the tip. Those that fail in every run are bisected, and the others are flaky. */
-async function examine(verifier: Verifier, suspect: Suspect, { head, older }: History): Promise<Finding> {
+async function examine(
+  verifier: Verifier,
+  suspect: Suspect,
+  { head, older, skipsInstallCache }: History,
+): Promise<Finding> {
   const { check, failing } = suspect;
-  let chosen = { tests: failing.tests, source: failing.source };
+  let chosen = { tests: failing.tests, source: failing.source, skipsInstallCache };
   let runs = await repeat(verifier, check, head, chosen, RUNS - 1);
   if (chosen.source !== undefined && testsWith('passed', runs, failing).length === failing.tests.length) {
     // A test can fail only after another one.

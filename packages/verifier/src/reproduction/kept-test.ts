@@ -1,8 +1,8 @@
 /** Finds out whether a fix has kept the test that has reproduced its bug. */
 import { type reproduction } from '@whoosh/contracts';
-import { SOURCES, hasFailure } from '../checks/domain/report-queries.ts';
-import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
-import { type Verifier } from '../checks/types.ts';
+import { SOURCES, hasFailure, passedTests } from '../checks/domain/report-queries.ts';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { findWeakened, type Weakening } from '../proof/domain/change/weakened.ts';
 import { isNameOf } from '../proof/domain/runs/reported-tests.ts';
 import { commitEdits, readChange } from '../proof/read-change.ts';
@@ -14,10 +14,11 @@ const PREFIX = 'Compared with the reproduction:';
  * one line of plain text for each way in which `head` has a weaker test.
  */
 export async function findWeakenedReproduction(
-  { repository, checks, all, background }: Verifier,
+  verifier: Verifier,
   { commit: base, diff = '', tests }: reproduction.Reproduction,
   head: string,
 ): Promise<string[]> {
+  const { repository, all } = verifier;
   if (!(await repository.has(base)))
     return [`${PREFIX} it is unknown whether its test is kept, because its commit is gone.`];
   const env = await repository.index(base);
@@ -37,17 +38,21 @@ export async function findWeakenedReproduction(
   );
   if (change.undo === undefined || change.testFiles.length === 0) return [];
   const commit = await commitEdits(repository, { base: head, head: original }, change.undo.edits);
+  const checks = all.filter((check) => !isStaticCheck(check));
   const request = {
     commit,
-    checks: neededFor(
-      all,
-      all.filter((check) => !isStaticCheck(check)),
-    ),
+    checks,
+    side: 'change',
+    reason: 'reproduction',
     label: 'with the test of the reproduction',
-  };
-  const outcomes = [...(await checks.runOn(request, background)).outcomes.values()];
+  } as const;
+  const run = async (only?: readonly string[]) => [
+    ...(await verifier.run({ ...request, only })).outcomes.values(),
+  ];
   // Without a report, the reproduction names its files.
   const isFile = (test: string) => written.some(({ path }) => path === test);
+  const alone = tests.some(isFile) ? [] : await run(tests);
+  const outcomes = tests.every((test) => alone.flatMap(passedTests).includes(test)) ? alone : await run();
   const fails = (test: string) =>
     outcomes.some((outcome) =>
       isFile(test) ? outcome.exitCode !== 0 : SOURCES.some((source) => hasFailure(outcome[source], test)),

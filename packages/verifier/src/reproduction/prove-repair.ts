@@ -1,10 +1,10 @@
 /** The proof for the fix of a red default branch or a failed update: its failing tests, as the base has them. */
 import { type upkeep } from '@whoosh/contracts';
-import { type Verifier } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { type Verdict } from '../proof/domain/runs/verdict.ts';
 import { commitEdits, type Commits } from '../proof/read-change.ts';
-import { RUNS_OF_A_PROOF } from '../proof/runs.ts';
+import { RUNS_OF_A_PROOF } from '../proof/domain/runs/repeats.ts';
 import { runStep } from './broken-step.ts';
 import { testsWith } from './domain/failures.ts';
 import { stableTests } from './domain/judge.ts';
@@ -19,22 +19,25 @@ const WITH_UPDATE = '"Before" is the update without this repair.';
  * @param update the commit on which they fail, when that is not the base
  */
 export async function proveRepair(
-  verifier: Verifier & { readonly commits: Commits; readonly change: Change },
+  verifier: Verifier,
+  { change, ...commits }: Commits & { readonly change: Change },
   failing: upkeep.FailingTests,
   update?: string,
 ): Promise<Verdict | undefined> {
-  const { repository, all, commits, change } = verifier;
+  const { repository, all } = verifier;
   const { source } = failing;
   if (failing.is_step) return await proveStep(verifier, commits, failing);
   const check = all.find(({ name }) => name === failing.check);
   if (check === undefined || change.changedCommands.length > 0) return undefined;
-  const run = (commit: string, tests: readonly string[]) =>
-    repeat(verifier, check, commit, { tests, source }, RUNS_OF_A_PROOF);
+  const run = (commit: string, tests: readonly string[], side: 'base' | 'change' = 'base') =>
+    repeat(verifier, check, commit, { tests, source, side }, RUNS_OF_A_PROOF);
   const tests = testsWith('failed', await run(update ?? commits.base, failing.tests), failing);
   if (tests.length === 0) return undefined;
   const back = { base: commits.head, head: commits.base };
-  const withOldTests = change.undo ? await commitEdits(repository, back, change.undo.edits) : commits.head;
-  const passing = stableTests(await run(withOldTests, tests), { tests, source }, 'passed');
+  const withOldTests = change.undo?.edits.size
+    ? await commitEdits(repository, back, change.undo.edits)
+    : commits.head;
+  const passing = stableTests(await run(withOldTests, tests, 'change'), { tests, source }, 'passed');
   if (passing.length < tests.length) return undefined;
   return {
     verdict: 'proven',

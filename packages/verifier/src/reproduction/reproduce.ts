@@ -2,15 +2,15 @@
 import { type reproduction } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
-import { type Run } from '../checks/domain/outcome.ts';
-import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
-import { type Verifier } from '../checks/types.ts';
+import { type Run, runOf } from '../checks/domain/outcome.ts';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
+import { type RunRequest } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { mentions } from '../proof/domain/change/changed-file.ts';
 import { missingNames } from '../proof/domain/runs/missing-names.ts';
-import { withBrokenTests } from '../proof/prove.ts';
+import { withBrokenTests } from '../proof/domain/change/loadable-tests.ts';
 import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
-import { runOf } from '../proof/runs.ts';
 import { bisect } from './bisect.ts';
 import { judgeCommit, type Judgement, judgeTest, stableTests, type Tests } from './domain/judge.ts';
 
@@ -36,7 +36,9 @@ type Finding = Pick<
 >;
 
 /** The base with only the tests of the change. */
-interface NewTests extends Verifier, Commits {
+interface NewTests extends Commits {
+  readonly verifier: Verifier;
+  readonly repository: Verifier['repository'];
   readonly change: Change;
   readonly since: string | undefined;
 }
@@ -59,7 +61,9 @@ export async function reproduce(
   const head = await commitEdits(repository, commits, change.edits);
   const patch = await toPatch(head);
   if (typeof patch !== 'object') return { commit: base, ...unknown(patch ?? 'No test was written.') };
-  const { note, ...finding } = await runNewTests({ ...verifier, base, head, change, since });
+  const { note, ...finding } = await runNewTests({ verifier, repository, base, head, change, since }).finally(
+    verifier.closeCheckouts,
+  );
   const product = change.product.map(({ path }) => path);
   const leftOut =
     product.length === 0
@@ -74,22 +78,25 @@ function unknown(note: string, failure?: string): Finding {
 }
 
 async function runNewTests(written: NewTests): Promise<Finding> {
-  const { checks, all, background, base, head, change } = written;
-  const testChecks = all.filter((check) => !isStaticCheck(check));
+  const { verifier, base, head, change } = written;
+  const testChecks = verifier.all.filter((check) => !isStaticCheck(check));
   if (testChecks.length === 0)
     return unknown('The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.');
-  const before = await checks.onBase(base, testChecks, background);
-  const run = await checks.runOn(
-    { commit: head, checks: neededFor(all, testChecks), label: 'with only the new test' },
-    background,
-  );
+  const before = await outcomesOnBase(verifier, base, testChecks);
+  const run = await verifier.run({
+    commit: head,
+    checks: testChecks,
+    side: 'base',
+    label: 'with only the new test',
+    reason: 'reproduction',
+  });
   if (run.outcomes.size === 0) return unknown(['The checks could not run.', ...run.missing].join(' '));
   const judged: [Check, Run, Judgement][] = [];
   for (const check of testChecks) {
     const tested = runOf(run, check);
     if (tested === undefined) continue;
     const absent = await findAbsent(written, tested.text);
-    judged.push([check, tested, judgeTest({ base: before.outcomes.get(check), tested }, change, absent)]);
+    judged.push([check, tested, judgeTest({ base: before.get(check), tested }, change, absent)]);
   }
   for (const [check, , judgement] of judged)
     if (judgement.is === 'failing') return await confirmFailure(written, check, judgement);
@@ -99,7 +106,7 @@ async function runNewTests(written: NewTests): Promise<Finding> {
       !(judgement.hasRun || (await noticesBrokenTests(written, check, tested)))
     )
       continue;
-    const runs = await repeat(written, check, head, judgement, RUNS - 1);
+    const runs = await repeat(written.verifier, check, head, judgement, RUNS - 1);
     const tests = stableTests(runs, judgement, 'passed', tested.exitCode);
     return tests.length < judgement.tests.length
       ? byChance()
@@ -107,6 +114,23 @@ async function runNewTests(written: NewTests): Promise<Finding> {
   }
   const open = judged.map(([, , judgement]) => judgement).find((each) => each.is === 'unknown');
   return open ? unknown(open.note, open.failure) : unknown('The checks do not run the new test.');
+}
+
+async function outcomesOnBase(verifier: Verifier, commit: string, checks: readonly Check[]) {
+  const seen = verifier.baseRuns.flatMap(({ request, run }) =>
+    request.commit === commit ? [...run.outcomes] : [],
+  );
+  const known = new Map([...(await verifier.stored.find(commit, checks)), ...seen]);
+  if (checks.every((check) => known.has(check))) return known;
+  return (
+    await verifier.run({
+      commit,
+      checks,
+      reason: 'reproduction',
+      isBase: true,
+      label: 'without the new test',
+    })
+  ).outcomes;
 }
 
 function byChance(failure?: string): Finding {
@@ -120,11 +144,11 @@ async function confirmFailure(
 ): Promise<Finding> {
   const { repository, base, head, since } = written;
   const { source, failure } = first;
-  const tests = stableTests(await repeat(written, check, head, first, RUNS - 1), first, 'failed');
+  const tests = stableTests(await repeat(written.verifier, check, head, first, RUNS - 1), first, 'failed');
   if (tests.length === 0) return byChance(failure);
   const test = async (commit: string) => {
     const runs = await repeat(
-      written,
+      written.verifier,
       check,
       await withTests(written, commit),
       { tests, source },
@@ -133,7 +157,7 @@ async function confirmFailure(
     const result = judgeCommit(runs, { tests, source }, failure);
     if (result !== 'bad' || source !== undefined) return result;
     // The exit code can also come from another test.
-    const [without] = await repeat(written, check, commit, { tests, source }, 1);
+    const [without] = await repeat(written.verifier, check, commit, { tests, source }, 1);
     return without?.exitCode === 0 ? 'bad' : 'unknown';
   };
   const bisection = since === undefined ? undefined : await bisect({ repository, since, bad: base, test });
@@ -149,20 +173,20 @@ async function confirmFailure(
 
 /** Runs only these tests. When the runner then misses one, it runs all. */
 export async function repeat(
-  { checks, all, background, skipsInstallCache = false }: Verifier,
+  verifier: Verifier,
   check: Check,
   commit: string,
-  tests: Tests,
+  { side = 'base', skipsInstallCache, ...tests }: Tests & Pick<RunRequest, 'side' | 'skipsInstallCache'>,
   times: number,
 ): Promise<readonly Run[]> {
-  const request = {
-    commit,
-    checks: neededFor(all, [check]),
-    skipsInstallCache,
-    label: `the chosen tests, on ${commit.slice(0, 10)}`,
+  const label = `the chosen tests, on ${commit.slice(0, 10)}`;
+  const request = { commit, side, checks: [check], skipsInstallCache, label, isRepeat: true };
+  const run = async (only?: readonly string[]) => {
+    const runs = await Array.fromAsync({ length: times }, () =>
+      verifier.run({ ...request, only, reason: 'reproduction' }),
+    );
+    return runs.flatMap((each) => runOf(each, check) ?? []);
   };
-  const run = async (only?: readonly string[]) =>
-    (await checks.runOn({ ...request, times, only }, background)).repeats;
   if (tests.source === undefined) return await run();
   const runs = await run(tests.tests);
   const seen = (['passed', 'failed'] as const).flatMap((result) =>
@@ -184,7 +208,7 @@ async function withTests({ repository, base, head }: NewTests, commit: string): 
 /** A check that still passes with broken test files does not run them. */
 async function noticesBrokenTests(written: NewTests, check: Check, tested: Run): Promise<boolean> {
   const commit = await commitEdits(written.repository, written, withBrokenTests(written.change));
-  const [broken] = await repeat(written, check, commit, { tests: [], source: undefined }, 1);
+  const [broken] = await repeat(written.verifier, check, commit, { tests: [], source: undefined }, 1);
   return broken !== undefined && broken.exitCode !== tested.exitCode;
 }
 

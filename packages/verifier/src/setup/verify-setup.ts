@@ -5,11 +5,10 @@ import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { Cache, type EnvironmentOptions } from '@whoosh/workspace';
 import { type FileChange, GONE } from '@whoosh/workspace/domain';
 import { type Repository } from '@whoosh/workspace/git';
-import { neededFor } from '../checks/domain/static-checks.ts';
-import { type CommitRun, type RunRequest } from '../checks/types.ts';
+import { type CommitRun, type RunRequest, type VerifierOptions } from '../checks/types.ts';
+import { Verifier } from '../checks/verifier.ts';
 import { roleOf } from '../proof/domain/change/file-roles.ts';
 import { readTests } from '../proof/domain/change/test-cases.ts';
-import { openVerifier, type VerifierOptions } from '../verify.ts';
 import { judgeSetup, type SetupVerdict } from './domain/judge-setup.ts';
 import { type TestFile } from './domain/reach.ts';
 import { baseName } from '../proof/domain/change/changed-file.ts';
@@ -42,7 +41,7 @@ export async function verifySetup(options: SetupOptions, commit: string): Promis
     { ...options, plan: lenient },
     {
       commit: await breakFiles(repository, commit, files),
-      checks: neededFor(plan.checks, tests),
+      checks: tests,
       label: 'with broken test files, where it must fail',
     },
   );
@@ -75,9 +74,9 @@ export function unreviewedOptions(
   return { ...options, cache, defaultBranch: undefined };
 }
 
-async function runAlone(options: SetupOptions, request: RunRequest): Promise<CommitRun> {
-  await using verifier = openVerifier({ ...options, ...unreviewedOptions(options), store: undefined });
-  return await verifier.checks.runOn({ ...request, skipsInstallCache: true }, verifier.background);
+async function runAlone(options: SetupOptions, request: Omit<RunRequest, 'reason'>): Promise<CommitRun> {
+  await using verifier = new Verifier({ ...options, ...unreviewedOptions(options), store: undefined });
+  return await verifier.run({ ...request, reason: 'checks', skipsInstallCache: true });
 }
 
 /** Some languages have tests in their source files, so those are read too. */

@@ -1,7 +1,8 @@
 /** Takes each part of a change back, and sees whether a test notices. */
 import { type acceptance, type untested } from '@whoosh/contracts';
 import { findNeeded } from '../checks/needed-checks.ts';
-import { type CommitRun, type Verifier } from '../checks/types.ts';
+import { type CommitRun } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { findTestChecks } from '../proof/domain/cause.ts';
 import { chooseNewTests } from '../proof/domain/change/choose-tests.ts';
 import { findLikelyCheck } from '../proof/domain/change/likely-check.ts';
@@ -63,13 +64,8 @@ export async function findUntested(
     limitMs = request.limitMs ?? Math.max(limitMs, SUITE_RUNS_MAX * suite.usualMs);
     return Math.max(1, startMs + limitMs - performance.now());
   };
-  const common = {
-    head,
-    fillBuilds: verifier.checks.fillBuildsFrom(base),
-    leftMs,
-  };
-  const narrowed = { ...verifier, all: needed };
-  const suite: TestSet = new TestSet(narrowed, {
+  const common = { head, base, among: needed, leftMs };
+  const suite: TestSet = new TestSet(verifier, {
     ...common,
     checks,
     order,
@@ -86,7 +82,7 @@ export async function findUntested(
       checks,
       choice.tests.map(({ path }) => path),
     );
-  const chosen = likely && new TestSet(narrowed, { ...common, checks: [likely], only: choice.names });
+  const chosen = likely && new TestSet(verifier, { ...common, checks: [likely], only: choice.names });
   const own = (await chosen?.works()) ? chosen : undefined;
   const verdicts = await judgeAll(parts, {
     stable: new Set(request.stable),

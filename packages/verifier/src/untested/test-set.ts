@@ -1,12 +1,10 @@
 /** Runs one set of tests without a part of the change. Each run has a fresh checkout, so no build or database of another one reaches it. */
 import { type Check } from '@whoosh/repository-rules';
-import { isPass } from '../checks/domain/judge-run.ts';
-import { countTests } from '../checks/domain/outcome.ts';
-import { neededFor } from '../checks/domain/static-checks.ts';
-import { hasPassed } from '../checks/early-runs.ts';
-import { type CommitRun, type RunRequest, type Verifier } from '../checks/types.ts';
+import { hasPassed, isPass } from '../checks/domain/judge-run.ts';
+import { countTests, runOf } from '../checks/domain/outcome.ts';
+import { type CommitRun, type RunRequest } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
-import { runOf } from '../proof/runs.ts';
 import { type Effect, joinChecks, judgeRemoval } from './domain/judge-removal.ts';
 import { findMissedTest } from './domain/missed-test.ts';
 import { type Part } from './domain/parts.ts';
@@ -15,7 +13,7 @@ import { type Part } from './domain/parts.ts';
 const SLOWDOWN_MAX = 3;
 const EXTRA_MS = 5_000;
 
-export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'fillBuilds'> {
+export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'base' | 'among'> {
   readonly head: string;
   readonly checks: readonly Check[];
   readonly leftMs: () => number;
@@ -114,14 +112,10 @@ export class TestSet {
   }
 
   async #run(commit: string, label: string): Promise<CommitRun> {
-    const { checks, all, background } = this.#verifier;
-    const { head, only, order, fillBuilds, leftMs, checks: wanted } = this.#options;
+    const { head, leftMs } = this.#options;
     const timeoutMs = Math.ceil(Math.min(leftMs(), SLOWDOWN_MAX * (this.testMs ?? Infinity) + EXTRA_MS));
     const startMs = performance.now();
-    const run = await checks.runOn(
-      { commit, checks: neededFor(all, wanted), only, order, fillBuilds, label, timeoutMs },
-      background,
-    );
+    const run = await this.#verifier.run({ ...this.#options, commit, label, timeoutMs, reason: 'untested' });
     const { durationMs = 0 } = run;
     this.#checkoutMs = Math.min(this.#checkoutMs ?? Infinity, performance.now() - startMs - durationMs);
     if (commit === head || hasPassed(run)) this.testMs = Math.min(this.testMs ?? Infinity, durationMs);

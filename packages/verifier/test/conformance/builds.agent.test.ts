@@ -40,10 +40,11 @@ test.runIf(bubblewrap).each(CASES)(
     await using origin = await TestRepository.create(plan, files, isolation);
     const runOn = async (commit: string) => {
       await using verifier = verifierOf(origin, { timeoutMs: 5 * 60_000 });
-      const { outcomes, texts, missing } = await verifier.checks.runOn(
-        { commit, checks: plan.checks },
-        verifier.background,
-      );
+      const { outcomes, texts, missing } = await verifier.run({
+        reason: 'checks',
+        commit,
+        checks: plan.checks,
+      });
       const [[text = ''], [outcome]] = [texts.values(), outcomes.values()];
       expect(missing).toEqual([]);
       if (replayedOutput) expect(text).not.toMatch(replayedOutput);

@@ -4,11 +4,11 @@ import { isReportedAs, runnerRequest, withRunnerOptions } from '@whoosh/ecosyste
 import { expect } from 'vitest';
 import { type Environment, readCommitRules } from '@whoosh/workspace';
 import { type Isolation } from '@whoosh/workspace/isolation';
-import { createChecks } from '../../src/checks/checks.ts';
 import { namedFailures } from '../../src/checks/domain/report-queries.ts';
 import { checkResult } from '../../src/checks/domain/verdict.ts';
-import { type Checks, type CommitRun } from '../../src/checks/types.ts';
-import { NO_BACKGROUND, type VerifierOptions, verifyChange } from '../../src/verify.ts';
+import { type CommitRun, type VerifierOptions } from '../../src/checks/types.ts';
+import { Verifier } from '../../src/checks/verifier.ts';
+import { verifyChange } from '../open-verifier.ts';
 import { TestRepository } from '@whoosh/workspace/testing';
 import { type FoundSample } from './samples.ts';
 
@@ -34,13 +34,9 @@ export async function expectConformance(
   expectKnownCommand(sample);
 
   const options = origin.options({ plan: rules.plan });
-  await using environment = openEnvironment(options);
-  await using checks = createChecks({ ...options, environment, folder: `${options.folder}/checks` });
-  const runs = watchRuns(checks);
-  const evidence = await verifyChange(
-    { repository, checks, all, background: NO_BACKGROUND },
-    { base, head, proof: { title: 'Fix it' } },
-  );
+  await using verifier = new Verifier({ ...options, environment: openEnvironment(options) });
+  const runs = watchRepeats(verifier);
+  const evidence = await verifyChange(verifier, { base, head, proof: { title: 'Fix it' } });
   expect(evidence.run?.failedSteps, 'the failed steps').toEqual([]);
   expect(
     evidence.checks.filter(({ status }) => status !== 'passed'),
@@ -51,8 +47,9 @@ export async function expectConformance(
   expectNamedTests(sample, evidence.run);
   expectRepeats(sample, runs);
 
-  const unfixed = (await checks.runOn({ commit: tested, checks: all }, NO_BACKGROUND)).outcomes.get(check);
-  const before = (await checks.onBase(base, all, NO_BACKGROUND)).outcomes.get(check);
+  const run = async (commit: string) =>
+    (await verifier.run({ commit, checks: all, reason: 'checks' })).outcomes.get(check);
+  const [unfixed, before] = [await run(tested), await run(base)];
   assert(unfixed);
   expect(
     checkResult(check, unfixed, [], { outcome: before, missing: [] }),
@@ -66,13 +63,13 @@ export async function expectConformance(
   });
 }
 
-/** Returns a list that gets each further run. A mock would forget its calls when a concurrent test begins. */
-function watchRuns(checks: Checks): readonly CommitRun[] {
+/** Returns a list that gets each repeat. A mock would forget its calls when a concurrent test begins. */
+function watchRepeats(verifier: Verifier): readonly CommitRun[] {
   const runs: CommitRun[] = [];
-  const runOn = checks.runOn.bind(checks);
-  checks.runOn = async (request, background) => {
-    const run = await runOn(request, background);
-    runs.push(run);
+  const runOn = verifier.run.bind(verifier);
+  verifier.run = async (request) => {
+    const run = await runOn(request);
+    if (request.isRepeat) runs.push(run);
     return run;
   };
   return runs;
@@ -102,7 +99,7 @@ function expectNamedTests({ runner, testName }: FoundSample, run: CommitRun | un
 
 /** Each repeat has really run the new test. With a runner that can choose, it has run no other. */
 function expectRepeats({ runner, testName }: FoundSample, runs: readonly CommitRun[]): void {
-  const repeats = runs.flatMap((run) => run.repeats);
+  const repeats = runs.flatMap((run) => [...run.outcomes.values()]);
   expect(repeats.map(({ exitCode }) => exitCode === 0).toSorted(), 'which repeats pass').toEqual([
     false,
     false,

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { REPORT_FILES, runnerRequest } from '@whoosh/ecosystems/runners';
 import { createEnvironment, type RunOptions, type Workspace } from '@whoosh/workspace';
-import { NO_BACKGROUND, type VerifierOptions } from '../../src/verify.ts';
+import { type VerifierOptions } from '../../src/checks/types.ts';
 import { writeFiles } from '@whoosh/workspace/testing';
 import { type OpenEnvironment } from './conform.ts';
 import { type FoundSample } from './samples.ts';
@@ -97,13 +97,17 @@ export function replay(sample: FoundSample): OpenEnvironment {
     open({ checkout }) {
       const root = dirname(checkout);
       const workspace: Workspace = {
-        ...NO_BACKGROUND,
+        countBackground: () => Promise.resolve(0),
+        stopBackground: done,
+        lacksBuilds: false,
+        resume: () => undefined,
+        saveData: () => Promise.resolve(() => Promise.resolve(true)),
         checkout,
         isolation: options.isolation,
         variables: { PATH: process.env['PATH'] ?? '' },
         readableFolders: [],
         steps: [],
-        saveBuilds: done,
+        saveBuilds: () => Promise.resolve(false),
         refresh: done,
         start() {
           throw new Error('A recording has no servers.');

@@ -17,7 +17,7 @@ export interface CacheOptions {
   readonly log: Log;
 }
 
-export type CacheKind = 'repository' | 'tools' | 'install' | 'build' | 'unpacked';
+export type CacheKind = 'repository' | 'tools' | 'install' | 'build' | 'unpacked' | 'results';
 
 /** Dispose allows other processes to delete it. */
 export interface CacheEntry extends Disposable {

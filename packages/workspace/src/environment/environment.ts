@@ -1,4 +1,4 @@
-import { findUnbuiltCommit, openBuildCaches } from './builds/build-cache.ts';
+import { openBuildCaches } from './builds/build-cache.ts';
 import { DefaultInstall } from './install/default-install.ts';
 import { Installer } from './install/installer.ts';
 import { Layers } from './layers.ts';
@@ -14,7 +14,6 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
   const tools = resources.use(new Tools(common));
   const defaultInstall = resources.use(new DefaultInstall(common, tools));
   const allLayers = resources.use(new Layers(common));
-  let unbuiltCommit: string | undefined;
   const open: Environment['open'] = async ({
     checkout,
     home,
@@ -22,6 +21,7 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     isResumed = false,
     skipsInstallCache,
     builds: use,
+    beforeSetup,
     signal,
   }) => {
     const options = signal ? { ...common, signal: AbortSignal.any([common.signal, signal]) } : common;
@@ -38,17 +38,12 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     const held = unfinished.use(new AsyncDisposableStack());
     const builds =
       isResumed || skipsInstallCache ? [] : await openBuildCaches(options, { tooled, use, layers }, held);
-    if (use === undefined) unbuiltCommit = await findUnbuiltCommit(options, tooled, builds);
     const workspace = unfinished.use(
       new PreparedWorkspace(options, { tooled, installer, services, builds, held }),
     );
-    await workspace.prepare(isResumed);
+    await workspace.prepare(isResumed, beforeSetup);
     resources.use(unfinished.move());
     return workspace;
   };
-  return {
-    open,
-    lacksBuilds: (commit) => commit === unbuiltCommit,
-    [Symbol.asyncDispose]: () => resources.disposeAsync(),
-  };
+  return { open, [Symbol.asyncDispose]: () => resources.disposeAsync() };
 }

@@ -30,10 +30,14 @@ export interface CommitRules extends ChosenPlan {
   readonly isEmpty?: boolean;
 }
 
-/** Reads the rules of a commit, and completes them by its other files. Returns the problem when `.whoosh.yaml` is invalid. */
-export async function readCommitRules(repository: Repository, commit: string): Promise<CommitRules | string> {
+/** Reads the rules of a commit, and completes them by its other files. Returns the problem when `.whoosh.yaml` is invalid. `text` replaces that file. */
+export async function readCommitRules(
+  repository: Repository,
+  commit: string,
+  text?: string,
+): Promise<CommitRules | string> {
   const paths = await repository.paths(commit);
-  const source = await repository.read(commit, RULES_FILE);
+  const source = text ?? (await repository.read(commit, RULES_FILE));
   const file = readRulesFile(source);
   if (typeof file === 'string') return file;
   const misnamed = await findMisnamed(repository, commit, paths);

@@ -53,6 +53,8 @@ export interface Step {
 
 export interface RunOptions {
   readonly input?: string;
+  /** This label replaces that of the workspace. */
+  readonly label?: string | undefined;
   /** These variables replace those of the workspace. */
   readonly variables?: Readonly<Record<string, string>>;
   /** This limit can only lower the limit of the environment. */
@@ -75,8 +77,12 @@ export interface Workspace extends AsyncDisposable {
   start(line: string, variables: Readonly<Record<string, string>>): RunningCommand;
   /** After the files have changed: installs when the key has changed, and runs `setup` again. */
   refresh(): Promise<void>;
-  /** Fills the build caches, if `BuildUse` allows it. This removes files, so no command may follow. */
-  saveBuilds(): Promise<void>;
+  /** Fills the build caches, if `BuildUse` allows it. Returns whether it has: that removes files, so no command may follow. */
+  saveBuilds(): Promise<boolean>;
+  /** Whether one of its build caches is empty or has expired. */
+  readonly lacksBuilds: boolean;
+  /** Whether `stopBackground` was called since the last preparation, so that further work needs a refresh. */
+  readonly hasLostBackground?: boolean;
   /** The number of processes that `setup` has left running. */
   countBackground(): Promise<number>;
   stopBackground(): Promise<void>;
@@ -86,8 +92,8 @@ export interface Workspace extends AsyncDisposable {
 export interface CheckoutSource {
   /** Replaces the folder. Returns what is missing in the checkout, such as a submodule, as sentences. */
   checkOut(folder: string, commit: string): Promise<readonly string[]>;
-  /** Undoes changes of tracked files, and returns their paths. */
-  restore(folder: string): Promise<readonly string[]>;
+  /** Gives the tracked files their contents in this commit, and returns the paths that have differed. */
+  restore(folder: string, commit: string): Promise<readonly string[]>;
 }
 
 /** How an install on the default branch has ended. */
@@ -137,28 +143,30 @@ export interface EnvironmentOptions {
 
 /** Marks the checkout of one run of checks. It can get layers, and waits for a slow build that another run is storing for the first time. */
 export interface BuildUse {
-  /** Is called with the commit of the default branch when a slow compiler has no cache, and nobody fills it. The checkout waits for it. */
+  /** Is called with the commit of the default branch when a slow compiler has an empty or expired cache, and nobody fills it. The checkout waits for it. */
   readonly fillBuilds?: ((commit: string) => Promise<void>) | undefined;
   /** The checkout has this commit, and runs whole checks and nothing else. On the default branch, it fills the cache. */
-  readonly checkedCommit: string | undefined;
+  readonly checkedCommit?: string | undefined;
+  /** The caches that earlier checkouts of this commit have lacked. A repeat must not differ from its first run, so it lacks them too. */
+  readonly lacked?: Set<string> | undefined;
+}
+
+export interface WorkspaceRequest {
+  readonly checkout: string;
+  readonly home: string;
+  /** The label is added to the titles in the transcript. */
+  readonly label?: string | undefined;
+  /** Whether a stopped process has prepared these folders before. */
+  readonly isResumed?: boolean;
+  readonly skipsInstallCache?: boolean | undefined;
+  readonly builds?: BuildUse;
+  /** Is called between the install and the services. */
+  readonly beforeSetup?: (checkout: string) => Promise<void>;
+  /** Ends the commands of this workspace alone. */
+  readonly signal?: AbortSignal;
 }
 
 export interface Environment extends AsyncDisposable {
-  /**
-   * Prepares an existing checkout: tools, install, services and setup. A failure is in the steps of the result.
-   *
-   * @param request `label` is added to the titles in the transcript. With `isResumed`, a stopped process has prepared these folders before
-   */
-  open(request: {
-    readonly checkout: string;
-    readonly home: string;
-    readonly label?: string;
-    readonly isResumed?: boolean;
-    readonly skipsInstallCache?: boolean | undefined;
-    readonly builds?: BuildUse;
-    /** Ends the commands of this workspace alone. */
-    readonly signal?: AbortSignal;
-  }): Promise<Workspace>;
-  /** Whether an agent's workspace on this commit of the default branch has found a build cache missing or outdated. */
-  lacksBuilds?(commit: string): boolean;
+  /** Prepares an existing checkout: tools, install, services and setup. A failure is in the steps of the result. */
+  open(request: WorkspaceRequest): Promise<Workspace>;
 }

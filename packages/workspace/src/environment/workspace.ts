@@ -31,7 +31,9 @@ export class PreparedWorkspace implements Workspace {
   readonly isolation: Isolation;
   readonly variables: Workspace['variables'];
   readonly readableFolders: readonly string[];
+  readonly lacksBuilds: boolean;
   steps: readonly Step[] = [];
+  hasLostBackground = false;
   readonly #options: EnvironmentOptions;
   readonly #parts: WorkspaceParts;
   /** The runs of `setup` whose processes may still live. */
@@ -44,12 +46,13 @@ export class PreparedWorkspace implements Workspace {
     this.#options = options;
     this.#parts = parts;
     this.isolation = options.isolation;
+    this.lacksBuilds = parts.builds.some(({ isOutdated }) => isOutdated);
     this.checkout = parts.tooled.checkout;
     this.variables = parts.tooled.commands.environment;
     this.readableFolders = parts.tooled.readableFolders;
   }
 
-  async prepare(isResumed: boolean): Promise<void> {
+  async prepare(isResumed: boolean, beforeSetup?: (checkout: string) => Promise<void>): Promise<void> {
     const { install, setup, tools, env } = this.#options.plan;
     const { tooled, installer, services } = this.#parts;
     const steps = [...tooled.toolSteps];
@@ -57,12 +60,14 @@ export class PreparedWorkspace implements Workspace {
     if (install !== undefined && mayContinue()) steps.push(await installer.install(install, isResumed));
     for (const build of this.#hasBuilds ? [] : this.#parts.builds) await build.restore();
     this.#hasBuilds = true;
+    await beforeSetup?.(this.checkout);
     if (mayContinue()) steps.push(...(await services.start(tooled)));
     if (setup !== undefined && mayContinue()) steps.push(await this.#setUp(setup));
     if ((install ?? setup) && mayContinue())
       await completeDownloads(this.isolation.files, tooled).catch((err: unknown) =>
         this.#options.log.warn({ err }, 'browser not offered to installed tools'),
       );
+    this.hasLostBackground = false;
     this.steps = await Promise.all(steps.map((step) => withUsedVersions(step, tools, tooled.commands)));
     const forMocks = Object.entries(await variablesForMocks(tooled.commands));
     this.#forMocks = Object.fromEntries(forMocks.filter(([name]) => !Object.hasOwn(env, name)));
@@ -76,8 +81,10 @@ export class PreparedWorkspace implements Workspace {
     const environment = { ...this.variables, ...this.#forMocks, ...options?.variables };
     const context = { ...this.#parts.tooled.commands, environment, input: options?.input };
     const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
-    return this.#show({ name, run: line }, () =>
-      runCommand(this.#parts.services.withHosts(line), context, timeoutMs),
+    return this.#show(
+      { name, run: line },
+      () => runCommand(this.#parts.services.withHosts(line), context, timeoutMs),
+      options?.label,
     );
   }
 
@@ -89,8 +96,8 @@ export class PreparedWorkspace implements Workspace {
     return command;
   }
 
-  async saveBuilds(): Promise<void> {
-    for (const build of this.#parts.builds) await build.save();
+  async saveBuilds(): Promise<boolean> {
+    return (await Array.fromAsync(this.#parts.builds, (build) => build.save())).includes(true);
   }
 
   async countBackground(): Promise<number> {
@@ -101,6 +108,7 @@ export class PreparedWorkspace implements Workspace {
   async stopBackground(): Promise<void> {
     const commands = this.#background;
     this.#background = [];
+    this.hasLostBackground = true;
     await Promise.all(commands.map((command) => command.stop()));
   }
 
@@ -132,9 +140,10 @@ export class PreparedWorkspace implements Workspace {
   #show(
     described: Pick<Step, 'name' | 'run'>,
     execute: () => Promise<CommandResult>,
+    label = this.#parts.tooled.display.label,
   ): Promise<CommandResult> {
     const { tooled, services } = this.#parts;
-    return showCommand(tooled.display, described, async () => {
+    return showCommand({ ...tooled.display, label }, described, async () => {
       const result = await execute();
       return result.exitCode === 0 ? result : withNotes(result, await services.describeEnded(tooled));
     });

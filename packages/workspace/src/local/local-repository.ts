@@ -40,17 +40,15 @@ export async function openLocalRepository(
   const repository = await borrow(folder, history, git);
   await writeFile(config, gitConfig);
   options.isolation.share({ readable: [folder, config] });
-  const commits = new Map<string, string>();
   const source: CheckoutSource = {
     async checkOut(path, commit) {
-      commits.set(path, commit);
       await deleteFolder(path);
       // Git LFS does not follow the alternates of an alternate.
       const objects = `${join(folder, 'objects')}\n${history.objects}`;
       return await checkOut(path, commit, { ...history, objects }, git);
     },
-    async restore(path) {
-      const [commit = 'HEAD', inside] = [commits.get(path), { checkout: path, cwd: path, hasPaths: true }];
+    async restore(path, commit) {
+      const inside = { checkout: path, cwd: path, hasPaths: true };
       const { output } = await git.run(
         ['diff', '--name-only', '--no-renames', '--ignore-submodules', '-z', commit, '--'],
         inside,

@@ -3,22 +3,21 @@ import { join } from 'node:path';
 import { type previews } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
 import { takePictures } from '@whoosh/verifier';
-import { planOfChange } from '@whoosh/workspace';
+import { type Environment } from '@whoosh/workspace';
 import { hasNoCode } from '@whoosh/workspace/domain';
 import { choosePages, describePreview, type Side, type StoredShot } from '../results/describe-preview.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
-import { openEnvironment } from '../round/open-environment.ts';
 import { type Prepared } from '../round/prepare.ts';
-import { endOfWork, type Round } from '../round/round.ts';
+import { type Round } from '../round/round.ts';
 
-type Needs = Pick<Prepared, 'read' | 'rules' | 'environment' | 'workspace'>;
+type Needs = Pick<Prepared, 'read' | 'pipeline' | 'workspace'>;
 
 interface Wanted {
   readonly head: string;
   readonly base?: string;
   readonly pages?: readonly string[] | undefined;
   /** The rules are those of `head`, so only their environment may run it. */
-  readonly hasOwnRules?: boolean;
+  readonly environment?: Environment;
 }
 
 /** The pages of earlier rounds still belong to the change, so their pictures are renewed. */
@@ -45,8 +44,9 @@ export async function takePreview(
   prepared: Needs,
   wanted: Wanted,
 ): Promise<previews.Preview | undefined> {
-  const { git, isolation, run, signal, log } = round;
-  const { read, rules } = prepared;
+  const { git, isolation, signal, log } = round;
+  const { read, pipeline } = prepared;
+  const { environment } = wanted;
   const { preview } = read.file;
   if (preview === undefined || !round.task.takes_preview) return undefined;
   const named = wanted.pages?.length ? wanted.pages : (preview.pages ?? ['/']);
@@ -61,19 +61,12 @@ export async function takePreview(
       if (side === 'before' && hasNoCode(await git.repository.paths(commit)))
         return { commit, shots: [], problem: { text: 'It has no application yet.' } };
       // A change can bring the first manifest, and so the first install.
-      const plan =
-        side === 'before' || wanted.hasOwnRules
-          ? read.plan
-          : await planOfChange(git.repository, commit, read, true);
-      await using own = plan === read.plan ? undefined : await openEnvironment(round, plan, rules, undefined);
+      const verifier =
+        side === 'before' || environment ? pipeline.verifier : await pipeline.verifierForChange(commit, true);
       const options = {
-        isolation,
-        run,
-        environment: own ?? prepared.environment,
-        source: git.source,
+        ...verifier.options,
+        ...(environment && { environment }),
         folder: join(round.folder.path, 'preview'),
-        timeoutMs: rules.limits.turnMinutes * 60_000,
-        signal: endOfWork(round),
       };
       const label = side === 'before' ? 'for the pictures of the base' : 'for the pictures';
       const taken = await takePictures(options, { ...preview, commit, pages, label });

@@ -9,11 +9,9 @@ import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type SetupStart } from '../prompts/setup.ts';
 import { type SetupEvidence, setupEvidence } from '../results/setup-evidence.ts';
-import { environmentOptions } from '../round/open-environment.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
 import { takePreview } from './preview.ts';
-import { RoundChecks } from './round-checks.ts';
 
 /** A file that is refused before its run has only problems. */
 export interface JudgedFile {
@@ -37,12 +35,9 @@ export class SetupChecks implements AsyncDisposable {
   /** Runs the checks of the base as a task would. */
   async examineBase(): Promise<SetupStart & { readonly isSetUp: boolean }> {
     const { repository } = this.#round.git;
-    const { base: commit, read, workspace } = this.#prepared;
+    const { base: commit, read, pipeline } = this.#prepared;
     const { plan } = read;
-    await using roundChecks = new RoundChecks(this.#round, this.#prepared);
-    const run = await roundChecks.withChecks(plan, (checks) =>
-      checks.runOn({ commit, checks: plan.checks }, workspace),
-    );
+    const run = await pipeline.checkBase();
     const verdict = await examineSetup(repository, commit, plan, run);
     const isCovered = listUncovered(plan, await repository.paths(commit), run).length === 0;
     return {
@@ -56,7 +51,7 @@ export class SetupChecks implements AsyncDisposable {
   /** Verifies the file of the present head, once for each commit. */
   async judgeHead(): Promise<JudgedFile> {
     const { repository } = this.#round.git;
-    const { branch, read: before, rules, workspace } = this.#prepared;
+    const { branch, read: before, pipeline, workspace } = this.#prepared;
     const { head } = branch;
     const problems = await this.#findProblems();
     if (problems.length > 0) return { problems };
@@ -65,11 +60,7 @@ export class SetupChecks implements AsyncDisposable {
     if (!read.file.checks?.length) return { problems: ['The file has no `checks`.'] };
 
     await workspace.stopBackground();
-    const options = {
-      ...(await environmentOptions(this.#round, read.plan, rules, undefined)),
-      repository,
-      folder: this.#folder,
-    };
+    const options = { ...pipeline.options, plan: read.plan, folder: this.#folder };
     const verdict = await this.#verdicts.getOrInsertComputed(head, () => verifySetup(options, head));
     const evidence = setupEvidence(
       before.plan,
@@ -85,20 +76,12 @@ export class SetupChecks implements AsyncDisposable {
 
   /** Tries the `preview` of the verified file, as far from secrets and shared caches as its checks. */
   async previewHead(): Promise<previews.Preview | undefined> {
-    const {
-      branch: { head },
-      rules,
-      workspace,
-    } = this.#prepared;
+    const { head } = this.#prepared.branch;
     const read = await readCommitRules(this.#round.git.repository, head);
     if (typeof read === 'string' || read.file.preview === undefined) return undefined;
-    const options = await environmentOptions(this.#round, read.plan, rules, undefined);
-    await using environment = createEnvironment(unreviewedOptions({ ...options, folder: this.#folder }));
-    return await takePreview(
-      this.#round,
-      { read, rules, workspace, environment },
-      { head, hasOwnRules: true },
-    );
+    const options = { ...this.#prepared.pipeline.options, plan: read.plan, folder: this.#folder };
+    await using environment = createEnvironment(unreviewedOptions(options));
+    return await takePreview(this.#round, { ...this.#prepared, read }, { head, environment });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

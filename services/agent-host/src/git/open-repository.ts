@@ -1,7 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type work } from '@whoosh/contracts';
-import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cache, type CheckoutSource, findProgram } from '@whoosh/workspace';
 import { type Author } from '@whoosh/workspace/domain';
@@ -96,7 +95,10 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
       author,
       maySign: mayPush && facts?.author !== undefined,
     }),
-    source: sourceOf(checkout),
+    source: {
+      checkOut: (path, commit) => checkout(path).create(commit),
+      restore: (path, commit) => checkout(path).restore(commit),
+    },
     gitConfig: config,
     checkout,
     tidy: () => mirror.tidy(),
@@ -111,19 +113,4 @@ async function findLfs(): Promise<boolean> {
     () => true,
     () => false,
   );
-}
-
-function sourceOf(checkout: (folder: string) => Checkout): CheckoutSource {
-  const commits = new Map<string, string>();
-  return {
-    checkOut(folder, commit) {
-      commits.set(folder, commit);
-      return checkout(folder).create(commit);
-    },
-    restore(folder) {
-      const commit = commits.get(folder);
-      assert(commit, 'the folder was checked out');
-      return checkout(folder).restore(commit);
-    },
-  };
 }

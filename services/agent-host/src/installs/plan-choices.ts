@@ -1,6 +1,6 @@
 import { type Rest } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type PlanChoices } from '@whoosh/verifier';
+import { type PipelineOptions } from '@whoosh/verifier';
 import { type StartEnv } from '../config.ts';
 import { withRetry } from '../with-retry.ts';
 
@@ -13,15 +13,8 @@ interface Host {
 
 const ATTEMPTS_MAX = 5;
 
-/**
- * Keeps at the monitor which environment plan runs. When that fails, as with a monitor of an earlier release, the plans are only tried again.
- *
- * @param isTrusted a host that runs the code of an outsider only reads
- */
-export function openPlanChoices(
-  { env, session: { rest }, signal, log }: Host,
-  isTrusted = true,
-): PlanChoices {
+/** Keeps at the monitor which environment plan runs. When that fails, as with a monitor of an earlier release, the plans are only tried again. */
+export function openPlanChoices({ env, session: { rest }, signal, log }: Host): PipelineOptions['choices'] {
   const send = <Reply>(request: () => Promise<Reply>) =>
     withRetry(request, signal, log, ATTEMPTS_MAX).catch((err: unknown) => {
       signal.throwIfAborted();
@@ -31,6 +24,6 @@ export function openPlanChoices(
   return {
     isIsolated: env.WHOOSH_AGENT_ISOLATED || env.WHOOSH_SANDBOX === 'on',
     read: (digest) => send(() => rest.planChoice(digest)),
-    write: async (stored) => isTrusted && (await send(() => rest.storePlanChoice(stored))),
+    write: (stored) => send(() => rest.storePlanChoice(stored)),
   };
 }

@@ -1,5 +1,5 @@
 import { type Rest } from '@whoosh/deployed-agent';
-import { type ResultStore } from '@whoosh/verifier';
+import { type PipelineOptions } from '@whoosh/verifier';
 
 /**
  * Stores the outcomes of checks at the monitor, where the other tasks of the repository find them.
@@ -11,7 +11,7 @@ export function resultStore(
   rest: Pick<Rest, 'baseResult' | 'storeBaseResult'>,
   id: string,
   isRetry = false,
-): ResultStore {
+): PipelineOptions['store'] {
   return {
     read: (key) => (isRetry ? Promise.resolve(null) : rest.baseResult({ id, ...key })),
     write: (key, result) => rest.storeBaseResult({ id, ...key, result }),

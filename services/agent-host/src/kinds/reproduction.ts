@@ -3,7 +3,6 @@ import { type reproduction } from '@whoosh/contracts';
 import { reproduce } from '@whoosh/verifier';
 import { runProgram } from '@whoosh/workspace';
 import { suggest } from '../branch/suggestion.ts';
-import { RoundChecks } from '../evidence/round-checks.ts';
 import { followUp, laterReviewItemsPrompt } from '../prompts/follow-ups.ts';
 import { checksOf, reproducePrompt, unknownTestPrompt } from '../prompts/plan.ts';
 import { failedStepsPrompt } from '../prompts/steps.ts';
@@ -19,7 +18,7 @@ export async function reproduceRound(round: Round): Promise<ExecutorResult> {
   const { task, log } = round;
   await using prepared = await prepare(round, { willPush: false });
   const { files, missing, read, workspace, branch } = prepared;
-  const [points, roundChecks] = [new ReviewItems(round), new RoundChecks(round, prepared)];
+  const points = new ReviewItems(round);
   await using turns = await startTurns(round, prepared, 'executing');
   const conversation = new Conversation(turns, { points, log });
   const checkout = [...checksOf(read.plan), ...missing, ...failedStepsPrompt(workspace.steps)];
@@ -31,7 +30,7 @@ export async function reproduceRound(round: Round): Promise<ExecutorResult> {
     answer = await conversation.ask(laterReviewItemsPrompt(later), []);
   const run = async () => {
     await branch.commit('Reproduce the report\n');
-    return await runTestOfAgent(round, prepared, roundChecks, task.request?.since);
+    return await runTestOfAgent(round, prepared, task.request?.since);
   };
   let found = answer.outcome === 'question' ? undefined : await run();
   if (found?.verdict === 'unknown' && answer.outcome === 'done' && read.plan.checks.length > 0) {
@@ -55,8 +54,7 @@ export async function reproduceRound(round: Round): Promise<ExecutorResult> {
 /** Runs the tests among the commits of the agent. */
 export async function runTestOfAgent(
   { git: { repository } }: Round,
-  { branch, publisher, workspace, read }: Prepared,
-  roundChecks: RoundChecks,
+  { branch, publisher, pipeline }: Prepared,
   since?: string,
 ): Promise<reproduction.Reproduction> {
   const commits = { base: await branch.origin(branch.head), head: branch.head };
@@ -70,12 +68,10 @@ export async function runTestOfAgent(
       runs: 0,
       note: `The test was not run, because ${problems.join('; ')}.`,
     };
-  return await roundChecks.withChecks(read.plan, (checks) =>
-    reproduce({ repository, checks, all: read.plan.checks, background: workspace }, commits, {
-      since,
-      toPatch: (head) => suggest(repository, commits.base, head),
-    }),
-  );
+  return await reproduce(pipeline.verifier, commits, {
+    since,
+    toPatch: (head) => suggest(repository, commits.base, head),
+  });
 }
 
 /** Whether an executor may end with "cannot_reproduce": only before its first push, and in no step of a project. */

@@ -2,14 +2,8 @@ import { RULES_FILE } from '@whoosh/agent-profiles';
 import { work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { settleAll } from '@whoosh/lifecycle';
-import {
-  bareRules,
-  type CommitRules,
-  type Environment,
-  readCommitRules,
-  type Step,
-  type Workspace,
-} from '@whoosh/workspace';
+import { type Pipeline } from '@whoosh/verifier';
+import { bareRules, type CommitRules, readCommitRules, type Step, type Workspace } from '@whoosh/workspace';
 import { BaseBranch } from '../branch/base-branch.ts';
 import { Publisher, BranchGone } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
@@ -25,7 +19,7 @@ import { stoppingFailure } from '../prompts/steps.ts';
 import { checkImage } from '../machine/image.ts';
 import { type Checkout } from '../git/checkout.ts';
 import { checkPush } from './check-push.ts';
-import { chooseForRound, openEnvironment } from './open-environment.ts';
+import { openPipeline } from './open-pipeline.ts';
 import { type Progress } from './round-folder.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { saveAttachments } from './save-attachments.ts';
@@ -37,7 +31,7 @@ export interface Prepared extends AsyncDisposable {
   readonly rules: RepositoryRules;
   readonly read: CommitRules;
   readonly guards: Guards;
-  readonly environment: Environment;
+  readonly pipeline: Pipeline;
   readonly workspace: Workspace;
   readonly checkout: Checkout;
   readonly branch: WorkingBranch;
@@ -93,10 +87,13 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     mcpNotices(profile),
   ]);
   const isExecutor = willPush || kind.pushesTo === null;
-  const read = await chooseForRound(round, found, rules, { isExecutor, isResumed: left !== undefined });
-  const environment = resources.use(
-    await openEnvironment(round, read.plan, rules, approach.isPrepared ? base : undefined),
-  );
+  let author: Workspace | undefined;
+  const wanted = { ...approach, rules: found, isExecutor, timeoutMs: rules.limits.turnMinutes * 60_000 };
+  const pipeline = resources.use(openPipeline(round, { ...wanted, author: () => author }));
+  // A retry decides anew, unless a stopped process has begun this round. A reviewer follows its executor.
+  const read = await pipeline.choose({
+    anew: task.attempt > 1 && task.rounds.length === 0 && isExecutor && !left,
+  });
   const guards = new Guards(task);
   const parts: BranchParts = {
     repository,
@@ -110,8 +107,8 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     secrets: round.secrets,
     pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: kind.pushesTo !== null },
   };
-  const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
-  resources.use(workspace);
+  const { workspace, branch } = await openWorkspace(round, pipeline, parts, left ?? head);
+  author = resources.use(workspace);
   const pushWarning = await probe;
   // The files on which the environment of a new project works come with its steps, but no step can repair the tools.
   const binding = workspace.steps.filter(({ name }) => task.project === undefined || name === 'tools');
@@ -135,7 +132,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     rules,
     guards,
     read,
-    environment,
+    pipeline,
     workspace,
     checkout,
     branch,
@@ -223,7 +220,7 @@ async function createCheckout(
 /** @param from the commit of a new checkout, or the progress in an existing one */
 async function openWorkspace(
   { folder }: Round,
-  environment: Environment,
+  { verifier }: Pipeline,
   parts: BranchParts,
   from: string | Progress,
 ): Promise<{ readonly workspace: Workspace; readonly branch: WorkingBranch }> {
@@ -231,7 +228,11 @@ async function openWorkspace(
   const branch = new WorkingBranch(parts, isResumed ? from : { head: from, baseline: from });
   if (isResumed) await parts.checkout.repair(from.head);
   const before = isResumed ? (await parts.checkout.snapshot()).tree : from;
-  const workspace = await environment.open({ checkout: folder.checkout, home: folder.home, isResumed });
+  const workspace = await verifier.options.environment.open({
+    checkout: folder.checkout,
+    home: folder.home,
+    isResumed,
+  });
   await branch.ignoreChangesSince(before);
   return { workspace, branch };
 }

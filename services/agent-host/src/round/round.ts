@@ -27,6 +27,7 @@ export interface Round {
   readonly workingTime: WorkingTime;
   readonly timer: RoundTimer;
   readonly git: OpenRepository;
+  readonly isTrusted: boolean;
   readonly isolation: Isolation;
   readonly cache: Cache;
   readonly slots: RunSlots;

@@ -7,6 +7,7 @@ import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
+import { Pipeline, type RunSlots } from '@whoosh/verifier';
 import { readCommitRules } from '@whoosh/workspace';
 import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { type StartEnv } from '../config.ts';
@@ -16,15 +17,17 @@ import { FolderLimit } from '../machine/folder-limit.ts';
 import { checkImage } from '../machine/image.ts';
 import { isIsolated, openIsolation } from '../machine/open-isolation.ts';
 import { openCache, openRunSlots } from '../machine/shared-resources.ts';
+import { hasTrustedCode } from '../round/domain/approach.ts';
 import { reasonOf } from '../round/reason-of.ts';
 import { type Activity } from '../status/domain/activity.ts';
 import { withRetry } from '../with-retry.ts';
 import { checkHead } from './check-head.ts';
 import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
-import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
 import { trySetup } from './try-setup.ts';
 import { openPlanChoices } from '../installs/plan-choices.ts';
+import { resultStore } from '../installs/result-store.ts';
+import { trustedInstalls } from '../installs/trusted-installs.ts';
 import { NEEDS_SANDBOX } from '../results/setup-evidence.ts';
 
 export interface RunOptions extends Pick<HostWork, 'onCleanEnd'> {
@@ -69,9 +72,9 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
   });
   options.report({ state: 'completed' });
   // Only an install gets the secrets of the repository.
-  const isHarmless = work?.kind !== 'install' && work?.head?.pull?.is_trusted !== false;
+  const isReusable = work?.kind !== 'install' && hasTrustedCode(work?.head);
   // After a search, the process cannot raise its priority again.
-  if (isHarmless && !work?.head?.search && result.outcome !== 'failed') options.onCleanEnd?.();
+  if (isReusable && !work?.head?.search && result.outcome !== 'failed') options.onCleanEnd?.();
 }
 
 async function workInFolder(
@@ -87,8 +90,10 @@ async function workInFolder(
   const readWork = () => withRetry(read, signal, log, READ_ATTEMPTS_MAX);
   try {
     const result = await workOnBranch({ ...options, signal, slots, limit }, readWork, folder);
-    signal.throwIfAborted();
-    return result;
+    options.signal.throwIfAborted();
+    return limit.full.aborted
+      ? { ...failedRun(reasonOf(limit.full.reason, log)), report: result.report }
+      : result;
   } catch (cause) {
     options.signal.throwIfAborted();
     if (limit.full.aborted) return failedRun(reasonOf(limit.full.reason, log));
@@ -105,7 +110,7 @@ async function workOnBranch(
     report,
     signal,
     log,
-  }: RunOptions & Pick<OpenRun, 'slots'> & { readonly limit: FolderLimit },
+  }: RunOptions & { readonly slots: RunSlots; readonly limit: FolderLimit },
   readWork: () => Promise<environments.RunWork>,
   folder: string,
 ): Promise<RunResult> {
@@ -117,7 +122,7 @@ async function workOnBranch(
   if (head?.search) setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const branch = head?.base_branch ?? work.git.default_branch;
   const branches = { base: branch, own: head?.pull ? branch : (head?.branch ?? branch) };
-  const isTrusted = head?.pull?.is_trusted !== false;
+  const isTrusted = hasTrustedCode(head);
   if (!isTrusted && !isIsolated(env)) return failedRun(NOT_ISOLATED);
   const remote = {
     endpoint,
@@ -139,28 +144,37 @@ async function workOnBranch(
   const { problem, notice } = checkImage(rules.plan.image, env);
   if (problem !== undefined) return failedRun(problem);
   const minutesMax = profile?.limits.turn_minutes ?? TURN_MINUTES_DEFAULT;
-  const run: OpenRun = {
+  const { repository, source, gitConfig } = opened;
+  await using pipeline = new Pipeline({
+    ...common,
+    rules,
+    isTrusted,
+    repository,
+    source,
+    gitConfig,
+    slots,
+    report,
+    repositoryKey: opened.key,
+    folder: join(folder, 'environment'),
+    variables: sharedProfileVariables(profile),
+    timeoutMs: Math.min(minutesMax, rules.file.limits.turn_minutes ?? minutesMax) * MINUTE_MS,
+    choices: openPlanChoices({ env, session, signal, log }),
+    store: resultStore(session.rest, work.id),
+    // The install is a run of its own on the default branch, so a process that runs checks never has a secret.
+    installs: trustedInstalls({ session, signal, log }),
+    findDefaultCommit: () => repository.branches.get(work.git.default_branch),
+    // The output is in the result. A transcript would store it in a stream of NATS.
+    transcript: { add: () => undefined, newId },
+    onRun: (record) => log.info({ record }, 'checks ran'),
+  });
+  const run = {
     work,
     session,
-    choices: openPlanChoices({ env, session, signal, log }, isTrusted),
-    slots,
-    commit,
-    rules,
+    pipeline,
     notices: [...rules.notices, ...(notice === undefined ? [] : [notice])],
-    options: {
-      ...common,
-      plan: rules.plan,
-      repositoryKey: opened.key,
-      source: opened.source,
-      gitConfig: opened.gitConfig,
-      folder: join(folder, 'environment'),
-      variables: sharedProfileVariables(profile),
-      timeoutMs: Math.min(minutesMax, rules.file.limits.turn_minutes ?? minutesMax) * MINUTE_MS,
-      // The output is in the result. A transcript would store it in a stream of NATS.
-      transcript: { add: () => undefined, newId },
-      report,
-    },
   };
-  if (head !== undefined) return await checkHead(run, opened.repository, head);
-  return await (work.kind === 'install' ? runInstall(run) : trySetup(run, opened.repository));
+  if (head === undefined && work.kind === 'install') return await runInstall(run);
+  const result = await (head ? checkHead(run, repository, head) : trySetup(run));
+  await common.cache.trim(signal);
+  return result;
 }

@@ -4,20 +4,20 @@
  */
 import { environments } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { findBreakage, findBrokenTests, openVerifier, runGuards, verifyChange } from '@whoosh/verifier';
-import { planOfChange } from '@whoosh/workspace';
+import { findBreakage, Verification } from '@whoosh/verifier';
+import { showAnswers } from '../evidence/show-answers.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { explainChecks } from '../results/explain-checks.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
-import { chooseForRun, verifierOptions } from './choose-for-run.ts';
+import { Transcript } from '../transcript/transcript.ts';
 import { checkSetup } from './check-setup.ts';
 import { searchUntested } from './search-untested.ts';
 import { firstSearch } from '../results/untested-search.ts';
 
 export async function checkHead(
-  opened: OpenRun,
+  run: OpenRun,
   repository: WorkRepository,
   {
     commit: head,
@@ -37,15 +37,10 @@ export async function checkHead(
     : repository.branches.get(branch) === head;
   if (!isThere)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
-  const run = await chooseForRun(opened, repository);
+  const { work, session, pipeline } = run;
+  const rules = await pipeline.choose();
+  const base = rules.commit;
   if (pending) return await searchUntested(run, repository, { head, order }, pending);
-  const {
-    work,
-    slots,
-    commit: base,
-    rules,
-    options: { cache, signal },
-  } = run;
   const isTip = branch === baseBranch;
   const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
   const checked = renewal ? await mergeForChecks(repository, head, base) : head;
@@ -56,36 +51,37 @@ export async function checkHead(
       commit: head,
       merged_into: mergedInto,
     });
-  const plan = isTip ? rules.plan : await planOfChange(repository, checked, rules, order !== undefined);
-  await using verifier = openVerifier({
-    ...(await verifierOptions(run, repository, plan)),
-    slots,
-    ...(isTip && !wanted && { plan: { ...plan, checks: [] } }),
-    ...(plan !== rules.plan && { defaultBranch: undefined }),
-  });
   if (wanted) {
-    const breakage = await findBreakage({ ...verifier, needsSecrets: plan.secrets.length > 0 }, head, wanted);
-    await cache.trim(signal);
+    const breakage = await findBreakage(pipeline.verifier, head, wanted);
     const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
     return { outcome, reason: null, report: { ...emptyReport(run), breakage } };
   }
   const commits = { head: checked, base: await repository.mergeBase(base, checked), order };
   if (renewal?.proof?.update) await fetchUpdate(repository, renewal.proof.update);
-  const evidence = await verifyChange(verifier, {
-    ...commits,
-    areNew: plan !== rules.plan,
-    proof: renewal?.proof ?? pull?.proof,
+  await using transcript = new Transcript({
+    agentId: session.agentId,
+    rest: session.rest,
+    log: pipeline.options.log,
   });
-  const { proof, notices, run: tried } = evidence;
-  const checks = [...evidence.checks, ...(await runGuards(verifier, guards, commits)).results];
+  const request = {
+    ...commits,
+    guards,
+    proof: renewal?.proof ?? pull?.proof,
+    onAnswer: showAnswers(transcript),
+  };
+  const verification = isTip
+    ? await Verification.open(await pipeline.verifierOf({ ...rules.plan, checks: [] }), request)
+    : await pipeline.open(request);
+  await verification.finish();
+  const { checks, proof, notices, run: tried } = verification.evidence(request.proof);
   const explained = explainChecks(checks, rules, work.repository);
-  const failing = pull && !pull.proof && findBrokenTests(evidence);
-  const search = pull?.proof && firstSearch(rules.file.untested_changes, evidence.untested, checks);
+  const failing = pull && !pull.proof && verification.findBrokenTests();
+  const search =
+    pull?.proof && firstSearch(rules.file.untested_changes, verification.planUntested(proof), checks);
   const merged =
     checked === head
       ? []
       : [`The checks have run on a merge of this commit with \`${baseBranch}\` at ${base.slice(0, 10)}.`];
-  await cache.trim(signal);
   const hasFailed = checks.some(isBlocking);
   return {
     outcome: hasFailed ? 'failed' : 'passed',

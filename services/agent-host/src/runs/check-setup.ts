@@ -9,7 +9,7 @@ import { type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 
 export async function checkSetup(
-  { options, rules }: OpenRun,
+  { pipeline: { options, rules } }: OpenRun,
   repository: WorkRepository,
   commit: string,
   report: environments.RunReport,

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RestError } from '@whoosh/deployed-agent';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { recallPlan } from '@whoosh/verifier';
 import { buildInstall } from '@whoosh/workspace';
 import { withRetry } from '../with-retry.ts';
@@ -17,20 +18,21 @@ const NOT_SHARED =
  * one is chosen. Only a plan that names secrets gets them.
  */
 export async function runInstall(run: OpenRun): Promise<RunResult> {
-  const { plan: chosen, candidates } = await recallPlan(run.rules, run.choices);
+  const { rules, choices } = run.pipeline.options;
+  const { plan: chosen, candidates } = await recallPlan(rules, choices);
   const { guess, translation = guess } = candidates;
-  const plans = [...new Set(run.choices.isIsolated ? [chosen, guess, translation] : [guess])];
+  const plans = [...new Set(choices.isIsolated ? [chosen, guess, translation] : [guess])];
   let result: RunResult = { ...failedRun(OUTDATED), outcome: 'outdated' };
   // A missing secret ends a run before its key is known, so such a plan comes last.
   for (const plan of plans.toSorted((one, other) => one.secrets.length - other.secrets.length))
-    if (result.outcome === 'outdated' && plan.install)
-      result = await installPlan({ ...run, options: { ...run.options, plan } });
+    if (result.outcome === 'outdated' && plan.install) result = await installPlan(run, plan);
   return result;
 }
 
-async function installPlan(run: OpenRun): Promise<RunResult> {
-  const { work, session, commit, options } = run;
-  const { plan, folder, cache, signal, log } = options;
+async function installPlan(run: OpenRun, plan: EnvironmentPlan): Promise<RunResult> {
+  const { work, session } = run;
+  const { options } = run.pipeline;
+  const { rules, folder, cache, signal, log } = options;
   const { install } = plan;
   if (install === undefined || work.key === null) return { ...failedRun(OUTDATED), outcome: 'outdated' };
   if (!cache.isShared && !work.needs_archive) return failedRun(NOT_SHARED);
@@ -50,7 +52,8 @@ async function installPlan(run: OpenRun): Promise<RunResult> {
   const archive = work.needs_archive ? join(folder, 'install.tar.gz') : undefined;
   const built = await buildInstall({
     ...options,
-    commit,
+    plan,
+    commit: rules.commit,
     secrets,
     requestedKey: work.key,
     ...(archive && { archive }),

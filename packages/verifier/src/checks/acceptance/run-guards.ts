@@ -1,21 +1,17 @@
 /** Runs the acceptance tests of finished projects on a change. Each commit runs its own version of them, so people can edit and delete them. */
 import { type acceptance, type work } from '@whoosh/contracts';
 import { FILE_NAMES, readGateTests } from '@whoosh/repository-rules/plans';
-import { type Change, type Verifier } from '../types.ts';
+import { type Verifier } from '../verifier.ts';
 import { criteriaWith, guardCheck, guardName } from './domain/guard-check.ts';
 
-export interface GuardRun {
-  /** One for each project that has tests. */
-  readonly results: readonly work.CheckResult[];
-  readonly hasStoppedBackground: boolean;
-}
-
+/** Returns one result for each project that has tests. */
 export async function runGuards(
-  { repository, checks, background }: Pick<Verifier, 'repository' | 'checks' | 'background'>,
+  verifier: Verifier,
   guards: readonly acceptance.Guard[],
-  commits: Pick<Change, 'base' | 'head'>,
-): Promise<GuardRun> {
-  const found = { results: [] as work.CheckResult[], hasStoppedBackground: false };
+  commits: Readonly<Record<'base' | 'head', string>>,
+): Promise<work.CheckResult[]> {
+  const { repository } = verifier;
+  const results: work.CheckResult[] = [];
   for (const guard of guards) {
     const { folder } = guard;
     const path = `${folder}/${FILE_NAMES.gate_tests[0]}`;
@@ -23,17 +19,23 @@ export async function runGuards(
       const all = only?.length === 0 ? [] : readGateTests(await repository.read(commit, path)).value.tests;
       const tests = all.filter(({ criterion }) => only?.includes(criterion) ?? true);
       if (tests.length === 0) return [];
-      const ended = await checks.runOn(
-        { commit, checks: [], order: { folder, tests, required: [] }, label },
-        background,
-      );
-      found.hasStoppedBackground ||= ended.hasStoppedBackground;
+      const side = commit === commits.head ? 'change' : 'base';
+      const order = { folder, tests, required: [] };
+      const ended = await verifier.run({
+        commit,
+        side,
+        checks: [],
+        order,
+        label,
+        reason: 'acceptance',
+        start: 'clean',
+      });
       return ended.acceptance ?? [];
     };
     const problem = findProblem(await repository.read(commits.head, path));
     if (problem !== undefined) {
       const note = `\`${path}\` is invalid. Correct it, or delete it to retire its tests. ${problem}`;
-      found.results.push({
+      results.push({
         name: guardName(guard),
         status: 'could_not_run',
         exit_code: null,
@@ -47,9 +49,9 @@ export async function runGuards(
     const base = await run(commits.base, 'on the base', failing);
     const blamed = failing.filter((id) => !criteriaWith('failed', base).includes(id));
     const again = await run(commits.head, 'again, to rule out chance', blamed);
-    if (head.length > 0) found.results.push(guardCheck(guard, { head, base, again }));
+    if (head.length > 0) results.push(guardCheck(guard, { head, base, again }));
   }
-  return found;
+  return results;
 }
 
 /** A typing error must not retire the tests. */

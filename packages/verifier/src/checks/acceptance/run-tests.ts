@@ -1,15 +1,13 @@
 /** Runs the acceptance tests of a project in the checkout of the checks, after them. So no test can spoil a check. */
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { type acceptance } from '@whoosh/contracts';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { pathList } from '@whoosh/stdx';
-import { type Progress, type Workspace } from '@whoosh/workspace';
+import { type Progress, rememberUntrackedFiles, type TrackedFiles, type Workspace } from '@whoosh/workspace';
 import { outcomeOf } from '../domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from '../domain/preparation.ts';
 import { printedFolders } from '../run-check.ts';
-import { listTrackedFiles, type TrackedFiles } from '../tracked-files.ts';
 import { criterionResults, outcomeOfTest, type TestOutcome } from './domain/results.ts';
-import { rememberUntrackedFiles } from './untracked-files.ts';
 
 const MINUTE_MS = 60_000;
 /** The limit of each command also applies, if it is lower. */
@@ -31,13 +29,7 @@ export async function prepareTests(
 ): Promise<() => Promise<acceptance.CriterionResult[]>> {
   const obstacle = findObstacle(workspace, tracked);
   if (obstacle !== undefined) return () => Promise.resolve(criterionResults(order, [], obstacle));
-  const { checkout, isolation } = workspace;
-  const untracked = await rememberUntrackedFiles(
-    isolation.files,
-    [checkout, home, isolation.temporary.find(home)],
-    new Set((await listTrackedFiles(workspace)).map((path) => join(checkout, path))),
-    (await workspace.countBackground()) > 0,
-  );
+  const untracked = await rememberUntrackedFiles(workspace, home);
   const failedSteps = workspace.steps.filter(({ status }) => status === 'failed').map(describeStepWithOutput);
   return async () => {
     const outcomes: TestOutcome[] = [];
@@ -47,11 +39,11 @@ export async function prepareTests(
       if (outcomes.some(({ criterion, status }) => criterion === test.criterion && status === 'failed'))
         continue;
       // The tests also run without the checks, so they must not depend on what a check has built.
-      const left = await untracked.restore({ keepsBuilds: outcomes.length > 0 });
+      const left = await untracked.restore(() => outcomes.length > 0);
       const name = `criterion ${test.criterion}`;
       report({ state: 'executing', notes: `tests the ${name}` });
       const result = await workspace.run(name, test.run, { timeoutMs: TEST_MINUTES_MAX * MINUTE_MS });
-      const paths = left.map((path) => relative(checkout, path));
+      const paths = left.map((path) => relative(workspace.checkout, path));
       const notes = paths.length === 0 ? [] : [`An earlier command has changed ${pathList(paths)}.`];
       const outcome = outcomeOf({
         isCut: false,

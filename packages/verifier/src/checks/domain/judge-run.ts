@@ -66,3 +66,10 @@ export function judgeTestInRun(
   if (listsAllPassed(report)) return unloaded.length === 0 ? 'absent' : 'unknown';
   return unloaded.some((file) => name.startsWith(file.name)) ? 'unknown' : 'passed';
 }
+
+export function hasPassed(run: {
+  readonly missing: readonly string[];
+  readonly outcomes: ReadonlyMap<unknown, Outcome>;
+}): boolean {
+  return run.missing.length === 0 && run.outcomes.values().every((each) => isPass(each) || hasNoTests(each));
+}

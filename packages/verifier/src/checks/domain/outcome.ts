@@ -55,6 +55,8 @@ export const Outcome = z.object({
   isSkipped: z.boolean().optional(),
   /** Whether this is the outcome of the check's failed `prepare`. */
   isUnprepared: z.boolean().optional(),
+  /** Whether only the tests have run that fail with the change. Such an outcome is never stored. */
+  isPartial: z.boolean().optional(),
   obstacle: Obstacle.optional(),
   /** The beginning of the error of the first failed test. */
   firstError: z.string().optional(),
@@ -219,4 +221,15 @@ function findGap(
 export interface Run extends Outcome {
   /** The whole output, and the reports. */
   readonly text: string;
+}
+
+export function runOf<Check>(
+  {
+    outcomes,
+    texts,
+  }: { readonly outcomes: ReadonlyMap<Check, Outcome>; readonly texts: ReadonlyMap<Check, string> },
+  check: Check,
+): Run | undefined {
+  const outcome = outcomes.get(check);
+  return outcome && { ...outcome, text: texts.get(check) ?? '' };
 }

@@ -13,6 +13,18 @@ export function sourceOf(outcome: Outcome | undefined): Source | undefined {
   return SOURCES.find((source) => countRun(outcome?.[source]) > 0);
 }
 
+export function reportOf(outcome: Outcome | undefined): Tests | undefined {
+  return outcome?.[sourceOf(outcome) ?? 'inFiles'] ?? outcome?.inOutput;
+}
+
+export function passedTests(outcome: Outcome | undefined): string[] {
+  return reportOf(outcome)?.names ?? [];
+}
+
+export function failedTests(outcome: Outcome | undefined): string[] {
+  return namedFailures(reportOf(outcome));
+}
+
 export function countRun(tests: Tests | undefined): number {
   return (tests?.passed ?? 0) + namedFailures(tests).length;
 }

@@ -135,6 +135,8 @@ function judgeFailure(
     return base.isUnprepared ? notChecked(head, [note]) : failed(`${note} It passes on the base commit.`);
   }
   const lists = compareTests(head, base);
+  if (base.isPartial && lists.new_failures)
+    return { ...failed('The base commit does not have the new failures.'), ...lists };
   if (hasCheckPassed(check, base) || hasNoTests(base)) {
     const early = head.exitCode === 0 && head.gap === 'rest' ? ` ${GAPS.rest[1]}` : '';
     return {
@@ -236,7 +238,10 @@ function compareTests(head: Outcome, base: Outcome): Pick<Verdict, 'new_failures
   };
 }
 
-function splitFailures(head: Tests | undefined, base: Tests | undefined) {
+export function splitFailures(
+  head: Tests | undefined,
+  base: Tests | undefined,
+): Record<'known' | 'others', string[]> {
   const causes = new Map(base?.failures.map(({ name, cause }) => [name, cause]));
   const { known = [], others = [] } = Object.groupBy(head?.failures ?? [], ({ name, cause }) =>
     causes.has(name) && causes.get(name) === cause ? 'known' : 'others',

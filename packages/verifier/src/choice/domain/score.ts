@@ -59,7 +59,7 @@ function countPassed(checks: readonly Check[], { outcomes }: Tried): Pick<Score,
 }
 
 /** Describes a result that is no plain pass. */
-export function describeResult(result: work.CheckResult): string {
+function describeResult(result: work.CheckResult): string {
   const { name, status, tests, note, output } = result;
   const hasFailed = status === 'failed' || isPassed(result);
   const end = endOfOutput(output);

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { BUILD_CACHES, type BuildCacheFacts } from '@whoosh/ecosystems';
 import { sha256Hex } from '@whoosh/stdx';
 import { type CacheEntry } from '../../cache/cache.ts';
-import { git, gitList, keyMatcher, pathOf, SUBMODULE_MODE } from '../install/install-key.ts';
+import { gitList, keyMatcher, pathOf, SUBMODULE_MODE } from '../install/install-key.ts';
 import { type Layers } from '../layers.ts';
 import { runCommand } from '../run-command.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';
@@ -85,17 +85,6 @@ function needsFilling(stored: StoredBuild | undefined, now: NonNullable<Parts['f
   return stored.dependencies !== now.dependencies || Date.now() - stored.storedAt > AGE_MAX_MS;
 }
 
-/** Returns the commit of the default branch, if this checkout has it, and a run of its checks would help later tasks. */
-export async function findUnbuiltCommit(
-  { cache, defaultBranch }: EnvironmentOptions,
-  tooled: TooledCheckout,
-  caches: readonly BuildCache[],
-): Promise<string | undefined> {
-  if (!cache.isShared || !caches.some(({ isOutdated }) => isOutdated)) return undefined;
-  const commit = (await git(tooled, ['rev-parse', 'HEAD'])).trim();
-  return commit === defaultBranch?.commit ? commit : undefined;
-}
-
 export class BuildCache {
   readonly isOutdated: boolean;
   readonly #options: EnvironmentOptions;
@@ -113,16 +102,22 @@ export class BuildCache {
   async restore(): Promise<void> {
     const { facts, entry, waits, use } = this.#parts;
     const { signal, log, isolation, timeoutMs, defaultBranch } = this.#options;
+    if (use?.lacked?.has(entry.folder)) return;
     // Runs that compile the same at the same time only slow each other.
     if (waits && (await readBuild(entry.folder)) === undefined) {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
       await using _ended = await entry.lock(limit).catch(() => undefined);
       signal.throwIfAborted();
     }
-    if (waits && defaultBranch && (await readBuild(entry.folder)) === undefined)
+    if (
+      waits &&
+      defaultBranch &&
+      this.isOutdated &&
+      (await readBuild(entry.folder))?.commit !== defaultBranch.commit
+    )
       await use?.fillBuilds?.(defaultBranch.commit);
     const build = await readBuild(entry.folder);
-    if (build?.checksum === undefined) return;
+    if (build?.checksum === undefined) return void use?.lacked?.add(entry.folder);
     // In a checkout, what the repository tracks or its install has built stays as it is.
     if (facts.side === 'checkout' && (await this.#existing(build.paths)).length > 0) return;
     let hasBegun = false;
@@ -139,11 +134,11 @@ export class BuildCache {
     }
   }
 
-  /** Does nothing unless this checkout fills the cache. After a failure the entry is empty, so one that has grown too large begins anew. */
-  async save(): Promise<void> {
+  /** Returns false unless this checkout fills the cache. After a failure the entry is empty, so one that has grown too large begins anew. */
+  async save(): Promise<boolean> {
     const { entry, fills, projects } = this.#parts;
     const { signal, log } = this.#options;
-    if (fills === undefined) return;
+    if (fills === undefined) return false;
     const empty = { ...fills, storedAt: Date.now(), paths: [] };
     try {
       const paths: string[] = [];
@@ -155,6 +150,7 @@ export class BuildCache {
       log.warn({ err: cause, folder: entry.folder }, 'build cache not stored');
       await writeBuild(entry.folder, empty).catch(() => undefined);
     }
+    return true;
   }
 
   async #mount(build: StoredBuild): Promise<boolean> {

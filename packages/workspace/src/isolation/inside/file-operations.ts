@@ -4,7 +4,7 @@ import * as fs from 'node:fs/promises';
 
 export type FileKind = 'file' | 'folder' | 'link' | 'other';
 
-export interface FileStatus extends Pick<Stats, 'mode' | 'size' | 'mtimeMs'> {
+export interface FileStatus extends Pick<Stats, 'mode' | 'size' | 'mtimeMs' | 'atimeMs'> {
   readonly kind: FileKind;
   /** Changes when the file is written or replaced. */
   readonly version: string;
@@ -73,8 +73,8 @@ async function readRegular(path: string, bytesMax: number, flags: number): Promi
 }
 
 function statusOf(stats: Stats): FileStatus {
-  const { mode, size, mtimeMs, ino, ctimeMs } = stats;
-  return { kind: kindOf(stats), mode, size, mtimeMs, version: `${ino} ${ctimeMs}` };
+  const { mode, size, mtimeMs, atimeMs, ino, ctimeMs } = stats;
+  return { kind: kindOf(stats), mode, size, mtimeMs, atimeMs, version: `${ino} ${ctimeMs}` };
 }
 
 function kindOf(entry: Stats | Dirent): FileKind {

@@ -1,8 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { planDetails } from '@whoosh/repository-rules';
-import { unrunTests } from '@whoosh/verifier';
-import { type Prover } from '../../evidence/prover.ts';
-import { type RoundChecks } from '../../evidence/round-checks.ts';
+import { type RoundEvidence } from '../../evidence/round-evidence.ts';
 import { unansweredNotice } from '../../prompts/follow-ups.ts';
 import { missingFileNotices } from '../../prompts/review-items.ts';
 import { failedStepNotices } from '../../prompts/steps.ts';
@@ -29,8 +27,7 @@ interface EndedWork {
   readonly hasOwnChange: boolean;
   /** The unfinished work that was pushed after a failure. Undefined without a failure. */
   readonly saved: string | null | undefined;
-  readonly roundChecks: RoundChecks;
-  readonly prover: Prover;
+  readonly evidence: RoundEvidence;
   readonly points: ReviewItems;
   readonly merges: Merges;
   readonly unanswered: readonly work.Feedback[];
@@ -45,13 +42,15 @@ export async function describeChange(
   ended: EndedWork,
 ): Promise<ExecutorResult> {
   const { task, answer, isDone, hasOwnChange, saved, unanswered, refusals } = ended;
-  const { roundChecks, prover, points, merges } = ended;
+  const { evidence, points, merges } = ended;
   const { branch, baseBranch, rules, start, missing, steps } = prepared;
   const { outcome, title, summary, description, answers } = answer;
-  const { plan, present } = roundChecks;
+  const { checked: present, guarded = [], verifier = prepared.pipeline.verifier } = evidence.present ?? {};
+  const { plan } = verifier.options;
   const tested = present?.head?.acceptance;
   const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
-  const explained = present && explainChecks(present.results, prepared.read, task.repository);
+  const { checks = [], proof, search } = head === null ? {} : await evidence.describe(head, task);
+  const explained = evidence.present && explainChecks(checks, prepared.read, task.repository);
   const recognised = planDetails({ ...prepared.read, plan });
   const criteria = (task.project?.corrects === 'request' ? task.project.criteria : [])
     .map(({ id }) => id)
@@ -68,8 +67,8 @@ export async function describeChange(
     ...(await baseBranch.notices(start, branch.head)),
     ...(present?.notices ?? []),
     ...(explained?.notices ?? []),
-    ...(await roundChecks.guardNotices()),
-    ...prover.notices,
+    ...(await evidence.guardNotices()),
+    ...evidence.notices,
     ...closedPathNotices(answer, { task, rules }),
     ...merges.notices,
     ...unanswered.map(unansweredNotice),
@@ -79,8 +78,6 @@ export async function describeChange(
     ...failedStepNotices(steps, present?.namedSteps),
     ...agentNotice(rules.agent, round.profile.id, task.request?.agent),
   ];
-  const proof = head === null ? undefined : await prover.proofOf(head, task);
-  const search = proof && isDone && task.takes_search ? prover.planSearch(proof) : undefined;
   const differences = head === null ? undefined : await comparePlan(round, prepared, task, head);
   const hasNewTitle =
     title !== undefined && title !== task.rounds.findLast((earlier) => earlier.title)?.title;
@@ -91,7 +88,7 @@ export async function describeChange(
     ...(task.takes_allow && answer.allow && { allow: answer.allow }),
     head,
     ...(proof && { proof }),
-    ...(search && { search }),
+    ...(search && isDone && task.takes_search && { search }),
     ...(task.takes_base && { base: roundBase(prepared, present) }),
     ...(differences && { plan_differences: differences }),
     ...(title && { title }),
@@ -100,9 +97,9 @@ export async function describeChange(
       describeWrongTest(answer, { task, guards: prepared.guards.all, paths: rules.paths })),
     ...(description && task.rounds.length > 0 && { description }),
     notices: [...new Set(notices)],
-    checks: [...(explained?.checks ?? []), ...roundChecks.guarded, ...unrunTests(proof), ...refusals],
+    checks: [...(explained?.checks ?? []), ...refusals],
     ...(tested && head === branch.head && { acceptance: [...tested] }),
-    has_checks: plan.checks.length > 0 || roundChecks.guarded.length > 0 || refusals.length > 0,
+    has_checks: plan.checks.length > 0 || guarded.length > 0 || refusals.length > 0,
     ...(recognised.length > 0 && { recognised }),
     answers: withoutEmptyFixes(answers, hasOwnChange || hasNewTitle),
     feedback: points.newestRead,

@@ -6,8 +6,7 @@ import { conflictPrompt, type MergeConflicts } from '../../branch/domain/conflic
 import { sanitizeCommitText } from '../../branch/domain/sanitize-commit-text.ts';
 import { Hooks } from '../../branch/hooks.ts';
 import { previewChange } from '../../evidence/preview.ts';
-import { Prover } from '../../evidence/prover.ts';
-import { RoundChecks } from '../../evidence/round-checks.ts';
+import { RoundEvidence } from '../../evidence/round-evidence.ts';
 import { clearScreenshots, uploadScreenshots } from '../../evidence/screenshots.ts';
 import {
   followUp,
@@ -46,8 +45,7 @@ const SAVE_INTERVAL_MS = 10 * 60_000;
 export async function executeRound(round: Round): Promise<ExecutorResult> {
   await using prepared = await prepare(round, { willPush: true });
   if (prepared.session === undefined) await clearScreenshots(round);
-  await using roundChecks = new RoundChecks(round, prepared);
-  const executor = new Executor(round, prepared, roundChecks);
+  const executor = new Executor(round, prepared);
   const result = await handOver(round, prepared, await executor.work());
   if (result.outcome === 'failed' || prepared.onlyReads) return result;
   const { screenshots, notices } = await uploadScreenshots(round);
@@ -64,9 +62,8 @@ export async function executeRound(round: Round): Promise<ExecutorResult> {
 class Executor {
   readonly #round: Round;
   readonly #prepared: Prepared;
-  readonly #roundChecks: RoundChecks;
+  readonly #evidence: RoundEvidence;
   readonly #candidate: CandidateOffer;
-  readonly #prover: Prover;
   readonly #questions: Questions;
   readonly #hooks: Hooks;
   readonly #merges: Merges;
@@ -76,20 +73,19 @@ class Executor {
   #task: work.TaskWork;
   /** Hooks that have refused the present work, although the agent has tried again. */
   #refusals: { commit?: work.CheckResult | undefined; push?: work.CheckResult | undefined } = {};
-  /** A merge has changed the checkout, or the checks had to stop its servers. */
+  /** A merge has changed the checkout. */
   #needsSetup = false;
   /** A merge of the base alone is no change of the agent. */
   #hasOwnChange: boolean;
   /** Set when the agent has ended with "cannot_reproduce". */
   #unreproduced: reproduction.Reproduction | undefined;
 
-  constructor(round: Round, prepared: Prepared, roundChecks: RoundChecks) {
+  constructor(round: Round, prepared: Prepared) {
     this.#round = round;
     this.#prepared = prepared;
-    this.#roundChecks = roundChecks;
+    this.#evidence = new RoundEvidence(round, prepared);
     this.#candidate = new CandidateOffer(round, prepared, () => this.#saveProgress());
-    this.#prover = new Prover(round, prepared, this.#roundChecks);
-    this.#questions = new Questions(prepared.rules, this.#prover);
+    this.#questions = new Questions(prepared.rules, this.#evidence);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
     this.#merges = new Merges(round, prepared, {
       onChange: () => {
@@ -158,13 +154,13 @@ class Executor {
     const before = branch.head;
     const failures = await this.#setUpAgain();
     await this.#saveProgress();
-    const beside = await this.#roundChecks.besideTurn();
+    const beside = this.#evidence.besideTurn();
     const asking = this.#conversation.ask([...failures, prompt].join('\n\n'), points);
     const said = await asking.finally(() => beside[Symbol.dispose]());
     const returned = this.#questions.hear(said, this.#task);
     if (returned !== undefined) return await this.#take(returned, points);
     const message = this.#commitMessage(said);
-    this.#prover.hear(this.#answer);
+    this.#evidence.hear(this.#answer);
     if (guards.all.length > 0) guards.follow(await this.#round.readTask());
     const refusal = await branch.commit(message, this.#hooks);
     if (refusal !== undefined && this.#turns.take('hooks', `${(await checkout.snapshot()).tree} ${message}`))
@@ -179,9 +175,10 @@ class Executor {
 
   /** Returns the steps that have failed, for the prompt. */
   async #setUpAgain(): Promise<readonly string[]> {
-    if (!this.#needsSetup) return [];
-    this.#needsSetup = false;
     const { branch, checkout, workspace } = this.#prepared;
+    await this.#evidence.makeWay();
+    if (!this.#needsSetup && !workspace.hasLostBackground) return [];
+    this.#needsSetup = false;
     const before = await checkout.snapshot();
     await workspace.refresh();
     await branch.ignoreChangesSince(before.tree);
@@ -203,7 +200,7 @@ class Executor {
         continue;
       }
       await publisher.cleanHistory();
-      await this.#roundChecks.readOrder();
+      await this.#evidence.readOrder();
       if (await this.#mergeOthers()) continue;
       // A question reaches people at once. The round after their answer checks the work.
       if (this.#answer.outcome !== 'question' && ((await this.#check()) || (await this.#prove()))) continue;
@@ -222,7 +219,7 @@ class Executor {
 
   /** Runs the test of an agent that cannot reproduce the bug. Returns whether the agent had a further turn. */
   async #tryTest(): Promise<boolean> {
-    const found = await runTestOfAgent(this.#round, this.#prepared, this.#roundChecks);
+    const found = await runTestOfAgent(this.#round, this.#prepared);
     this.#needsSetup = true;
     const isWrong = found.verdict === 'reproduced' && this.#turns.take('reproduced');
     if (isWrong) await this.#take(followUp(reproducedPrompt(found)));
@@ -234,8 +231,9 @@ class Executor {
   async #check(): Promise<boolean> {
     const { branch, publisher } = this.#prepared;
     const work = { answer: this.#answer, feedback: this.#points.newestRead, hooks: this.#hooks };
-    const request = await this.#roundChecks.run((suiteEnded) => this.#candidate.offer(work, suiteEnded));
-    this.#needsSetup ||= this.#roundChecks.present?.hasStoppedBackground === true;
+    const request = await this.#evidence.check(this.#task, (suiteEnded) =>
+      this.#candidate.offer(work, suiteEnded),
+    );
     if (request !== undefined && this.#turns.take('checks', branch.head)) {
       await this.#take(followUp(request));
       return true;
@@ -253,8 +251,7 @@ class Executor {
 
   /** Returns whether the agent had a further turn. */
   async #prove(): Promise<boolean> {
-    const request = await this.#prover.run(this.#task);
-    this.#needsSetup ||= this.#prover.hasStoppedBackground;
+    const request = await this.#evidence.prove(this.#task);
     if (request === undefined || !this.#isDone || !this.#turns.take('proof')) return false;
     // The fix is finished, so a limit that ends this turn must not make the round fail.
     await this.#take(followUp(request)).catch((cause: unknown) => {
@@ -263,7 +260,9 @@ class Executor {
         endOfWork(this.#round).aborted
       )
         throw cause;
-      this.#prover.notices.push(`The agent was asked for a test, and its turn has failed: ${cause.message}`);
+      this.#evidence.notices.push(
+        `The agent was asked for a test, and its turn has failed: ${cause.message}`,
+      );
     });
     return true;
   }
@@ -363,12 +362,8 @@ class Executor {
 
   /** A person's branch gets only finished work that fails no check. */
   get #isSound(): boolean {
-    const checks = [
-      ...(this.#roundChecks.present?.results ?? []),
-      ...this.#roundChecks.guarded,
-      ...Object.values(this.#refusals),
-    ];
-    return this.#isDone && checks.every((check) => check?.status !== 'failed');
+    const isRefused = Object.values(this.#refusals).some((check) => check?.status === 'failed');
+    return this.#isDone && !this.#evidence.hasFailedCheck && !isRefused;
   }
 
   /** @param saved after a failure: the unfinished work that was pushed */
@@ -379,8 +374,7 @@ class Executor {
       isDone: this.#isDone,
       hasOwnChange: this.#hasOwnChange,
       saved,
-      roundChecks: this.#roundChecks,
-      prover: this.#prover,
+      evidence: this.#evidence,
       points: this.#points,
       merges: this.#merges,
       unanswered: this.#conversation?.unanswered ?? [],

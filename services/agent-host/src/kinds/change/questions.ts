@@ -3,7 +3,7 @@ import { type work } from '@whoosh/contracts';
 import { withoutAllowed } from '@whoosh/contracts/consent';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { pathList } from '@whoosh/stdx';
-import { type Prover } from '../../evidence/prover.ts';
+import { type RoundEvidence } from '../../evidence/round-evidence.ts';
 import { PLAN_RULE } from '../../prompts/acceptance.ts';
 import { followUp } from '../../prompts/follow-ups.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
@@ -28,13 +28,13 @@ interface Rules {
 
 export class Questions {
   readonly #rules: RepositoryRules;
-  readonly #prover: Prover;
+  readonly #evidence: RoundEvidence;
   #unallowed: Unallowed | undefined;
   #wasReturned = false;
 
-  constructor(rules: RepositoryRules, prover: Prover) {
+  constructor(rules: RepositoryRules, evidence: RoundEvidence) {
     this.#rules = rules;
-    this.#prover = prover;
+    this.#evidence = evidence;
   }
 
   /** Call it after each turn. Returns the request for a further one when the agent asks only for what no consent can give. */
@@ -59,7 +59,7 @@ export class Questions {
 
   /** Call it before the push. Only the repair of an update waits for consent: other finished work offers the line in its pull request. */
   async examine({ outcome }: ExecutorAnswer, task: work.TaskWork): Promise<void> {
-    const found = await this.#prover.findUnallowed(task);
+    const found = await this.#evidence.findUnallowed(task);
     if (outcome === 'question' || workRules(task).evidence.keepsUpdate) this.#unallowed ??= found;
   }
 

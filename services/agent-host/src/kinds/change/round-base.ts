@@ -1,11 +1,11 @@
 import { type work } from '@whoosh/contracts';
-import { type CheckRun } from '@whoosh/verifier';
+import { type Verification } from '@whoosh/verifier';
 import { failedStepNotices } from '../../prompts/steps.ts';
 import { type Prepared } from '../../round/prepare.ts';
 
 export function roundBase(
   { baseBranch, base, read, steps }: Prepared,
-  run: CheckRun | undefined,
+  run: Verification['checked'],
 ): work.RoundBase {
   return {
     branch: baseBranch.name,

@@ -1,37 +1,30 @@
 /** The host runs the commands that show the product. A fresh checkout has nothing that the agent has written. */
-import { mkdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { acceptance } from '@whoosh/contracts';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { beginningOf } from '@whoosh/stdx';
+import { openCheckout } from '@whoosh/workspace';
 import { DEMO_SECONDS_MAX } from '../../prompts/trial.ts';
 import { truncateText } from '../../results/fit-submission.ts';
 import { type Prepared } from '../../round/prepare.ts';
-import { endOfWork, type Round } from '../../round/round.ts';
+import { type Round } from '../../round/round.ts';
 
 /** A failure becomes a notice, because the findings of the trial still count. */
 export async function recordTranscript(
   round: Round,
-  { environment, workspace: ofAgent, start }: Prepared,
+  { pipeline, workspace: ofAgent, start }: Prepared,
   commands: readonly string[],
 ): Promise<{ readonly transcript: acceptance.RecordedCommand[]; readonly notices: string[] }> {
-  const { isolation, git, signal, log } = round;
+  const { isolation, signal, log } = round;
   const transcript: acceptance.RecordedCommand[] = [];
   if (commands.length === 0) return { transcript, notices: [] };
   try {
     // A server of the agent must not answer in place of the product.
     if (!isolation.ownNetwork) await Promise.all([round.endPrograms(), ofAgent.stopBackground()]);
-    await using resources = new AsyncDisposableStack();
-    const folder = join(round.folder.path, 'demo');
-    await deleteFolder(folder);
-    await mkdir(folder, { recursive: true });
-    resources.defer(() => deleteFolder(folder));
-    const root = await realpath(folder);
-    const [checkout, home] = [join(root, 'checkout'), join(root, 'home')];
-    resources.use(await isolation.openSandbox({ writable: [root], usesFixedPath: true }));
-    await git.source.checkOut(checkout, start);
-    const request = { checkout, home, signal: endOfWork(round), builds: { checkedCommit: undefined } };
-    const workspace = resources.use(await environment.open({ ...request, label: 'for the transcript' }));
+    await using opened = await openCheckout(
+      { ...pipeline.verifier.options, folder: join(round.folder.path, 'demo') },
+      { commit: start, label: 'for the transcript' },
+    );
+    const { workspace } = opened;
     for (const command of commands) {
       const { exitCode, wholeOutput } = await workspace.run(command, command, {
         timeoutMs: DEMO_SECONDS_MAX * 1_000,
@@ -39,7 +32,7 @@ export async function recordTranscript(
       transcript.push({
         command: beginningOf(command, acceptance.COMMAND_CHARACTERS_MAX),
         output: truncateText(
-          wholeOutput.replaceAll(checkout, '.').trimEnd(),
+          wholeOutput.replaceAll(workspace.checkout, '.').trimEnd(),
           acceptance.COMMAND_OUTPUT_CHARACTERS_MAX,
         ),
         exit_code: exitCode,

@@ -22,7 +22,7 @@ export function chooseApproach(
 ): Approach | undefined {
   const { checkout, environment, mustRunCode } = workRules(request);
   const pull = request?.pull;
-  if (pull?.is_trusted === false && !isIsolated)
+  if (!hasTrustedCode(request) && !isIsolated)
     return mustRunCode ? undefined : { checkout: 'base', isPrepared: false, onlyReads: true };
   const commit = pull === undefined ? 'base' : 'pull';
   return {
@@ -30,4 +30,11 @@ export function chooseApproach(
     isPrepared: environment !== 'none',
     onlyReads: false,
   };
+}
+
+/** The monitor decides whose code is trusted. Without a pull request, the code is the repository's own. */
+export function hasTrustedCode(
+  work: { readonly pull?: { readonly is_trusted: boolean } | undefined } | undefined,
+): boolean {
+  return work?.pull?.is_trusted !== false;
 }

@@ -14,7 +14,7 @@ const java = (name: string) => `class SumTest {\n  @Test\n  void ${name}() {\n  
 const NEW_TEST = file('a.test.js', js('old'), js('old') + js('new'));
 
 test.each<[string, ChangedFile[], string[] | undefined, string[] | undefined]>([
-  ['a new test', [NEW_TEST], ['new'], undefined],
+  ['a new test', [NEW_TEST], ['new'], []],
   ['a changed test', [file('a.test.js', js('a') + js('b'), js('a') + js('b', 2))], ['b'], ['b']],
   ['a removed test', [file('a.test.js', js('a') + js('b'), js('a'))], undefined, ['b']],
   [
@@ -23,7 +23,7 @@ test.each<[string, ChangedFile[], string[] | undefined, string[] | undefined]>([
     ['a'],
     ['a'],
   ],
-  ['new data', [NEW_TEST, file('test/rows.json', undefined, '[]')], ['new'], undefined],
+  ['new data', [NEW_TEST, file('test/rows.json', undefined, '[]')], undefined, []],
   ['changed data', [NEW_TEST, file('test/rows.json', '[1]', '[2]')], undefined, undefined],
   ['a changed runner', [NEW_TEST, file('jest.config.js', 'a', 'b')], undefined, undefined],
   [
@@ -42,13 +42,13 @@ test.each<[string, ChangedFile[], string[] | undefined, string[] | undefined]>([
     'a runner that chooses classes',
     [file('src/test/java/SumTest.java', undefined, java('adds'))],
     ['SumTest › adds'],
-    undefined,
+    [],
   ],
   [
     'a runner that cannot choose',
     [file('test/a_test.exs', undefined, `test "adds" do\n  expect(1)\nend\n`)],
     undefined,
-    undefined,
+    [],
   ],
 ])('the tests to run for %s', (_, files, added, old) => {
   const change = divideChange(files, { commands: 'make test', areNew: false });

@@ -1,10 +1,17 @@
 /** One test that does not compile, or one failed import, stops all tests of a file or package. Without it, the others can be judged. */
-import { findRejectedLines, findSyntax, withoutFailedImports } from '@whoosh/ecosystems/languages';
+import {
+  findLanguage,
+  findRejectedLines,
+  findSyntax,
+  withoutFailedImports,
+} from '@whoosh/ecosystems/languages';
 import { type Change, WHOLE } from './change.ts';
 import { endOfBlock, indentOf, readLines } from './code-lines.ts';
 
 /** A blank line, `{`, `) {`, a comment and `#ifdef DEBUG` are never the first line of a block. */
 const NO_HEADER = /^\s*(?:$|[{)]|\/[/*]|#\s*\w)/;
+/** No language accepts this line. */
+const BROKEN_LINE = '\n)( "this file is broken on purpose\n';
 
 export interface LoadableTests {
   readonly edits: Change['edits'];
@@ -66,4 +73,19 @@ function withoutBlocks(path: string, text: string, indexes: readonly number[]): 
     kept.fill('', start, end);
   }
   return kept.join('\n');
+}
+
+/** The edits of a control run: each test file with new content gets a syntax error. */
+export function withBrokenTests({ edits, testFiles }: Change): Change['edits'] {
+  const broken = new Map(edits);
+  for (const { path, after = '', hasNewContent } of testFiles) {
+    const edit = edits.get(path);
+    if (!hasNewContent || edit === undefined) continue;
+    // A script can end before its last line, so the text is replaced, unless its first lines decide whether it is compiled.
+    broken.set(
+      path,
+      findLanguage(path)?.hasBuildConstraints && edit === WHOLE ? after + BROKEN_LINE : BROKEN_LINE,
+    );
+  }
+  return broken;
 }

@@ -15,10 +15,10 @@ export function altersTests({ undo, testFiles, pairs }: Change): boolean {
   const isAddition = (path: string): boolean => {
     const file = testFiles.find((each) => each.path === path);
     if (file === undefined) return false;
-    const { role, before, after, rest } = file;
+    const { role, before, after, shared } = file;
     // A runner can load a new helper by itself.
     if (before === undefined) return role !== 'helper';
-    const hasSameRest = after !== undefined && rest.before.tokens.join() === rest.after.tokens.join();
+    const hasSameRest = after !== undefined && shared === 'same';
     return (role === 'test' || role === 'source') && hasSameRest;
   };
   return (

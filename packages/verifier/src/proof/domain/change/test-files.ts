@@ -3,6 +3,7 @@ import { type ChangedFile, linesOnlyIn, subtract } from './changed-file.ts';
 import { codeLines } from './code-lines.ts';
 import { type FileWithRole } from './file-roles.ts';
 import { isNewOrChanged, isSimilar, matchTests, type TestPair } from './match-tests.ts';
+import { compareSharedCode, type SharedCode } from './shared-code.ts';
 import { type FileTests, readTests, type TestCode } from './test-cases.ts';
 
 /** A test, helper or data file. A source file is a test file too when its embedded tests change, and its texts are then only these tests. */
@@ -11,6 +12,8 @@ export interface TestFile extends FileWithRole {
   readonly movedTo: string | undefined;
   /** The code outside of single tests. For a moved file, `before` comes from its old path. */
   readonly rest: { readonly before: TestCode; readonly after: TestCode };
+  /** What has become of the code that the old tests of this file can depend on. */
+  readonly shared: SharedCode;
   /** Whether the file has something to run that the base lacks. */
   readonly hasNewContent: boolean;
 }
@@ -41,13 +44,16 @@ export function compareTestFiles(files: readonly FileWithRole[]): {
   const testFiles = all.map((entry): TestFile => {
     const { file, before, after } = entry;
     const origin = origins.get(entry) ?? entry;
+    const isSame = origin.before.rest.tokens.join() === after.rest.tokens.join();
+    const shared = isSame ? 'same' : compareSharedCode(file.path, origin.file.before, file.after);
     return {
       ...file,
+      shared,
       // A file with a name such as `test_utils` can also have the tests of `utils`.
       role: file.role === 'helper' && before.cases.length + after.cases.length > 0 ? 'test' : file.role,
       movedTo: [...origins].find(([, deleted]) => deleted === entry)?.[0].file.path,
       rest: { before: origin.before.rest, after: after.rest },
-      hasNewContent: hasNewContent(entry, origin, pairs),
+      hasNewContent: hasNewContent(entry, origin, pairs, shared),
     };
   });
   return { testFiles, pairs };
@@ -70,12 +76,17 @@ function findMoves(all: readonly ReadFile[], pairs: readonly TestPair[]): Map<Re
   return origins;
 }
 
-function hasNewContent({ file, after }: ReadFile, origin: ReadFile, pairs: readonly TestPair[]): boolean {
+function hasNewContent(
+  { file, after }: ReadFile,
+  origin: ReadFile,
+  pairs: readonly TestPair[],
+  shared: SharedCode,
+): boolean {
   if (isData(file)) return linesOnlyIn(file.after, origin.file.before).length > 0;
   if (pairs.some((pair) => pair.after?.path === file.path && isNewOrChanged(pair))) return true;
   // The imports and titles around moved tests are nothing new to run.
   const hasOnlyMovedTests = after.cases.length > 0 && file.before === undefined;
-  return hasOnlyMovedTests
+  return hasOnlyMovedTests || (shared === 'same' && after.cases.length > 0)
     ? hasNewExpectations({ before: origin.before.rest, after: after.rest })
     : subtract(after.rest.tokens, origin.before.rest.tokens).length > 0;
 }

@@ -7,6 +7,7 @@ import {
   hasFailure,
   listsAllPassed,
   namedFailures,
+  reportOf,
   sourceOf,
 } from '../../../checks/domain/report-queries.ts';
 import { type Change } from '../change/change.ts';
@@ -33,7 +34,7 @@ export interface OldTests {
 
 /** Whether each check names all tests that pass on the base, so that a lost one is seen. */
 export function hasNames(checks: readonly Compared[]): boolean {
-  return checks.length > 0 && checks.every(({ base }) => listsAllPassed(base[sourceOf(base) ?? 'inFiles']));
+  return checks.length > 0 && checks.every(({ base }) => listsAllPassed(reportOf(base)));
 }
 
 /**
@@ -133,7 +134,7 @@ export function findRepaired(
  * Finds tests that no longer run, and that no finding in the files explains. Where both reports name all tests, it compares the names without
  * files and suites. Otherwise it compares the counts.
  */
-function findMissing(
+export function findMissing(
   { name, base, head }: Compared,
   found: readonly Weakening[],
   { pairs }: Change,

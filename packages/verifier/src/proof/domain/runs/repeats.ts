@@ -5,6 +5,9 @@ import { type Source } from '../../../checks/domain/report-queries.ts';
 import { type Judgement } from './judge-check.ts';
 import { someOf } from './verdict.ts';
 
+/** A proving test runs this often on the base and on the head, including its first run. */
+export const RUNS_OF_A_PROOF = 3;
+
 export type Result = 'passed' | 'failed' | 'missing';
 export type Candidate = Extract<Judgement, { is: 'proven' | 'new_code' }>;
 

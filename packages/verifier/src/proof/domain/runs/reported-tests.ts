@@ -15,6 +15,10 @@ export function isNameOf(reported: string, { name }: Pick<TestCode, 'name'>): bo
   return isReportedAs(reported, name);
 }
 
+export function isAmong(tests: readonly TestCode[]): (reported: string) => boolean {
+  return (reported) => tests.some((test) => isNameOf(reported, test));
+}
+
 export function isInFile(reported: string, path: string): boolean {
   return reported.includes(baseName(path)) || mentions(reported, stemOf(path));
 }

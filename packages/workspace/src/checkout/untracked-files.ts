@@ -1,9 +1,11 @@
-/** Gives each acceptance test the files that the preparation has left, in the checkout and in the home folder. */
+/** Gives a run the files that the preparation has left, in the checkout and in the home folder. */
 import { join } from 'node:path';
 import { CACHE_FOLDERS } from '@whoosh/ecosystems';
-import { type Files, type FileStatus } from '@whoosh/workspace/isolation';
+import { type Workspace } from '../environment/types.ts';
+import { type Files, type FileStatus } from '../isolation/files.ts';
+import { listTrackedFiles } from './tracked-files.ts';
 
-/** Dependencies, caches and builds are too large to search after each test, and too slow to make again. So all tests share them. */
+/** Dependencies, caches and builds are too large to search after each run, and too slow to make again. So runs share them. */
 const SHARED = new Set(['.git', '.whoosh', ...CACHE_FOLDERS]);
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -17,38 +19,38 @@ export interface UntrackedFiles {
   /**
    * Deletes new files, and restores changed ones. Returns the paths that it could not restore.
    *
-   * @param keepsBuilds false also deletes new folders that tests share
+   * @param isKept decides for each new folder of a kind that runs share
    */
-  restore(options: { readonly keepsBuilds: boolean }): Promise<readonly string[]>;
+  restore(isKept: (path: string) => boolean): Promise<readonly string[]>;
 }
 
-/**
- * Records the untracked files as the preparation has left them.
- *
- * @param tracked absolute paths that git restores
- * @param onlyReports for a workspace in which a server of the setup runs. It may need any of these files
- */
-export async function rememberUntrackedFiles(
-  files: Files,
-  roots: readonly string[],
-  tracked: ReadonlySet<string>,
-  onlyReports: boolean,
-): Promise<UntrackedFiles> {
+/** Records the untracked files. While a server of the setup runs, `restore` only reports, because that server may need any of them. */
+export async function rememberUntrackedFiles(workspace: Workspace, home: string): Promise<UntrackedFiles> {
+  const { checkout, isolation } = workspace;
+  const { files } = isolation;
+  const roots = [checkout, home, isolation.temporary.find(home)];
+  const tracked = new Set((await listTrackedFiles(workspace)).map((path) => join(checkout, path)));
+  const onlyReports = (await workspace.countBackground()) > 0;
+  // Only a sandbox with a network of its own has a `/tmp` of its own.
+  const sandbox = isolation.sandboxOf(checkout);
+  const listOwnTmp = async () =>
+    new Set((isolation.ownNetwork ? await sandbox.files.list('/tmp') : []).map(({ name }) => name));
+  const inTmp = await listOwnTmp();
   const known = new Map<string, Known>();
   let bytes = 0;
   await walk(files, roots, async (path) => {
     const stats = tracked.has(path) ? undefined : await files.status(path);
     if (stats === undefined) return false;
-    const isKept = !onlyReports && stats.kind === 'file' && bytes + stats.size <= KEPT_BYTES_MAX;
-    if (isKept) bytes += stats.size;
-    known.set(path, { stats, content: isKept ? await files.read(path).catch(() => undefined) : undefined });
+    const fits = !onlyReports && stats.kind === 'file' && bytes + stats.size <= KEPT_BYTES_MAX;
+    if (fits) bytes += stats.size;
+    known.set(path, { stats, content: fits ? await files.read(path).catch(() => undefined) : undefined });
     return true;
   });
-  const restore: UntrackedFiles['restore'] = async ({ keepsBuilds }) => {
+  const restore: UntrackedFiles['restore'] = async (isKept) => {
     const left: string[] = [];
     await walk(files, roots, async (path, isShared) => {
       if (known.has(path)) return true;
-      if (tracked.has(path) || (isShared && keepsBuilds)) return false;
+      if (tracked.has(path) || (isShared && isKept(path))) return false;
       if (onlyReports) left.push(path);
       else await files.remove(path);
       return false;
@@ -58,6 +60,8 @@ export async function rememberUntrackedFiles(
       if (onlyReports || content === undefined) left.push(path);
       else known.set(path, { content, stats: await rewrite(files, path, content, stats) });
     }
+    for (const name of onlyReports ? [] : (await listOwnTmp()).difference(inTmp))
+      await sandbox.files.remove(`/tmp/${name}`);
     return left;
   };
   return { restore };

@@ -1,27 +1,28 @@
 import { join } from 'node:path';
-import { isCollectedAsTest, REWRITTEN_FILES } from '@whoosh/ecosystems';
+import { REWRITTEN_FILES } from '@whoosh/ecosystems';
 import { sha256Hex } from '@whoosh/stdx';
-import { type CheckoutSource, runProgram, type Workspace } from '@whoosh/workspace';
-import { staysInside } from '@whoosh/workspace/isolation';
+import { runProgram } from '../environment/programs.ts';
+import { type CheckoutSource, type Workspace } from '../environment/types.ts';
+import { staysInside } from '../isolation/files.ts';
 
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
-/** More names could exceed the limit of a variable, and would save little. */
-const TEST_FILES_MAX = 200;
 const LOCK_FILES = REWRITTEN_FILES.map((name) => `:(glob)**/${name}`);
 
 export interface TrackedFiles {
   /** The files that the preparation has changed. Every check sees them, as it would for a developer. */
   readonly prepared: readonly string[];
-  /** Returns the prepared files, and the lock files that a check has changed. See `Outcome`. */
+  /** Returns the prepared files, and the lock files that a check has changed. A lock file has the digest of its changed lines. */
   readonly readRewritten: () => Promise<Record<string, string>>;
-  /** Undoes what a check has changed, and returns the paths. */
-  readonly restore: () => Promise<readonly string[]>;
+  readonly commit: string;
+  /** Undoes what a check has changed, and returns the paths. With a commit, the checkout moves there. */
+  readonly restore: (commit?: string) => Promise<readonly string[]>;
 }
 
 /** Records the tracked files as the preparation has left them. */
 export async function rememberTrackedFiles(
   source: CheckoutSource,
   workspace: Workspace,
+  commit: string,
 ): Promise<TrackedFiles> {
   const { checkout } = workspace;
   const { files } = workspace.isolation;
@@ -35,13 +36,13 @@ export async function rememberTrackedFiles(
     bytes += stats?.size ?? 0;
     if ((stats?.kind ?? 'file') === 'file' && bytes <= KEPT_BYTES_MAX) kept.set(path, await read(path));
   }
-  const restore = async (): Promise<readonly string[]> => {
+  const restore = async (wanted = commit): Promise<readonly string[]> => {
     const changed: string[] = [];
     for (const [path, content] of kept) {
       const now = await read(path);
       if (now === undefined ? content !== undefined : content?.equals(now) !== true) changed.push(path);
     }
-    const restored = await source.restore(checkout);
+    const restored = await source.restore(checkout, (commit = wanted));
     for (const [path, content] of kept) {
       if (content === undefined) await files.remove(join(checkout, path));
       else await files.write(join(checkout, path), content);
@@ -66,36 +67,27 @@ export async function rememberTrackedFiles(
     });
     return Object.fromEntries([...kept.keys().map((path) => [path, '']), ...locks]) as Record<string, string>;
   };
-  return { prepared: [...kept.keys()], readRewritten, restore };
+  return {
+    prepared: [...kept.keys()],
+    readRewritten,
+    restore,
+    get commit() {
+      return commit;
+    },
+  };
 }
 
 export function listTrackedFiles(workspace: Workspace): Promise<string[]> {
   return listPaths(workspace, ['ls-files', '-z']);
 }
 
-/** Returns the test files that have one of these titles. Returns none when a title is in no such file, because a helper can define a test. */
-export async function findTestFiles(workspace: Workspace, titles: readonly string[]): Promise<string[]> {
-  if (titles.length === 0) return [];
-  const args = [
-    'grep',
-    '-zoFI',
-    '--no-line-number',
-    '--no-column',
-    '--no-color',
-    ...titles.flatMap((title) => ['-e', title]),
-  ];
-  // git fails when it finds nothing.
-  const lines = (await readGit(workspace, args).catch(() => '')).split('\n').map((line) => line.split('\0'));
-  const inTests = lines.filter(([path = '']) => isCollectedAsTest(path));
-  const found = new Set(inTests.map(([, title]) => title));
-  const paths = [...new Set(inTests.map(([path = '']) => path))];
-  return titles.every((title) => found.has(title)) && paths.length <= TEST_FILES_MAX ? paths : [];
-}
-
 async function listPaths(workspace: Workspace, args: readonly string[]): Promise<string[]> {
   return (await readGit(workspace, args)).split('\0').filter((each) => each !== '' && staysInside(each));
 }
 
-function readGit({ checkout, variables, isolation }: Workspace, args: readonly string[]): Promise<string> {
+export function readGit(
+  { checkout, variables, isolation }: Workspace,
+  args: readonly string[],
+): Promise<string> {
   return runProgram('git', args, { sandbox: isolation.sandboxOf(checkout), cwd: checkout, env: variables });
 }

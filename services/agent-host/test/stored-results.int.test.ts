@@ -1,4 +1,4 @@
-/** What a round gives to the verifier: the results of earlier tasks, and room for runs side by side. */
+/** What a round gives to the verifier, and gets from it beside the verdict. */
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,6 @@ import { playRound } from './play-round.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const BUG = { title: 'A fee is wrong', body: 'It is 5.', labels: ['bug'], takes_times: true };
-const SIDE_BY_SIDE = { env: { WHOOSH_AGENT_EXTRA_RUNS_MAX: '2' } };
 const says = { outcome: 'done', summary: 'Fixed.' };
 
 const shellTests = (check: string) => ({
@@ -37,13 +36,10 @@ test('a passed check is not repeated for the same files, except in a retry', asy
   expect(await play('whoosh/c', 2)).toEqual([2, 'passed', false]);
 });
 
-test('the base is checked while the head is, and the result has the time of the checks', async () => {
-  await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
-  const log = `${folder.path}/runs`;
-  const waitsForOther = `echo >> ${log}; until [ $(wc -l < ${log}) -gt 1 ]; do sleep 0.05; done`;
-  await using gateway = await TestGateway.start(BUG, { ...shellTests(waitsForOther), 'fee.sh': 'echo 0\n' });
+test('the result has the time of the checks', async () => {
+  await using gateway = await TestGateway.start(BUG, { ...shellTests(''), 'fee.sh': 'echo 0\n' });
   const files = { 'fee.sh': 'echo 5\n', 'tests/fee.sh': '[ "$(sh fee.sh)" = 5 ]\n' };
-  const { proof, times } = await playRound(gateway, [{ files, says }], SIDE_BY_SIDE);
+  const { proof, times } = await playRound(gateway, [{ files, says }]);
   expect(proof?.verdict).toBe('proven');
   expect(times?.checks_ms).toBeGreaterThan(0);
 });

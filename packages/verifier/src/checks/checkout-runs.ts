@@ -1,0 +1,123 @@
+import { mayBuild } from '@whoosh/ecosystems/runners';
+import { type Check } from '@whoosh/repository-rules';
+import { type ReusableCheckout } from '@whoosh/workspace';
+import { prepareTests } from './acceptance/run-tests.ts';
+import { type Outcome, type Run } from './domain/outcome.ts';
+import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
+import { isStaticCheck, neededFor } from './domain/static-checks.ts';
+import { prepareCheck, runCheck } from './run-check.ts';
+import { type CommitRun, type RunRequest, type VerifierOptions } from './types.ts';
+
+/** The runs in one prepared checkout, and what they have left there. */
+export class CheckoutRuns {
+  readonly checkout: ReusableCheckout;
+  /** Ends its commands. */
+  readonly stop: AbortController;
+  readonly #options: VerifierOptions;
+  readonly #isInstalledAnew: boolean;
+  readonly #commits: Set<string>;
+  /** The checks whose builds are there, with the commits that they have built. */
+  #built = new Map<Check, string>();
+  #preparations = new Map<string | undefined, Promise<Run | undefined>>();
+  /** Goes back to the moment before the first test. */
+  #reset: (() => Promise<boolean>) | undefined;
+
+  constructor(
+    options: VerifierOptions,
+    checkout: ReusableCheckout,
+    stop: AbortController,
+    first: RunRequest,
+  ) {
+    this.#isInstalledAnew = first.skipsInstallCache === true;
+    this.checkout = checkout;
+    this.stop = stop;
+    this.#options = options;
+    this.#commits = new Set([first.commit]);
+  }
+
+  /** Gives the checkout the files and the start of this run. Returns false when that needs a new one. */
+  async reuseFor({
+    commit,
+    start = 'reset',
+    isBase,
+    order,
+    skipsInstallCache,
+  }: RunRequest): Promise<boolean> {
+    const { plan, slots } = this.#options;
+    if (
+      start === 'new' ||
+      (skipsInstallCache && !this.#isInstalledAnew) ||
+      !(await this.checkout.fits(commit))
+    )
+      return false;
+    if (isBase && this.#commits.values().some((each) => each !== commit)) return false;
+    // Acceptance tests must not depend on what a check has built.
+    if (order && this.#built.keys().some(({ run }) => mayBuild(run))) return false;
+    if (this.#reset && start === 'clean' && plan.setup && !slots?.isSeparate) return false;
+    if (this.#reset && start !== 'used' && !(await this.#reset())) return false;
+    await this.checkout.switchTo(commit);
+    this.#commits.add(commit);
+    this.checkout.workspace.resume();
+    return true;
+  }
+
+  /** Runs the checks in their order. After each one, the tracked files are restored. */
+  async run(request: RunRequest): Promise<CommitRun> {
+    const { plan, report } = this.#options;
+    const { commit, checks, among = plan.checks, order, side } = request;
+    const { workspace, home, tracked, absent } = this.checkout;
+    const { steps } = workspace;
+    const startMs = performance.now();
+    const failedSteps = steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
+    const [outcomes, texts, changed] = [
+      new Map<Check, Outcome>(),
+      new Map<Check, string>(),
+      new Map<Check, readonly string[]>(),
+    ];
+    const runTests = order && (await prepareTests(order, { workspace, home, tracked, report }));
+    for (const check of findBlockingStep(failedSteps) ? [] : neededFor(among, checks)) {
+      if (!checks.includes(check) && this.#built.get(check) === commit) continue;
+      report({ state: 'executing', notes: `check: ${check.name}` });
+      const unprepared = await this.#preparations.getOrInsertComputed(check.prepare, () =>
+        prepareCheck(workspace, home, check),
+      );
+      if (side && !isStaticCheck(check)) this.#reset ??= await this.#save();
+      const { text, ...ended } = unprepared ?? (await runCheck(workspace, home, check, request));
+      const outcome = { ...ended, rewritten: await tracked.readRewritten() };
+      outcomes.set(check, outcome);
+      texts.set(check, text);
+      this.#built.set(check, commit);
+      const paths = await tracked.restore();
+      if (paths.length > 0) changed.set(check, paths);
+      request.onOutcome?.(check, outcome);
+    }
+    if (side && order) this.#reset ??= await this.#save();
+    // A check that looks like a linter has run tests.
+    if (outcomes.values().some(({ inOutput }) => inOutput)) this.#reset ??= () => Promise.resolve(false);
+    const acceptance = await runTests?.();
+    const missing = [...absent, ...failedSteps.map(describeStepWithOutput)];
+    const durationMs = performance.now() - startMs;
+    return {
+      durationMs,
+      steps,
+      failedSteps,
+      missing,
+      outcomes,
+      texts,
+      prepared: tracked.prepared,
+      changed,
+      acceptance,
+    };
+  }
+
+  async #save(): Promise<() => Promise<boolean>> {
+    const [built, preparations] = [[...this.#built], [...this.#preparations]];
+    const restore = await this.checkout.save();
+    return () => {
+      // A build of other tests can have replaced files in a folder that the reset keeps.
+      this.#built = new Map(this.#commits.size === 1 ? built : []);
+      this.#preparations = new Map(preparations);
+      return restore();
+    };
+  }
+}

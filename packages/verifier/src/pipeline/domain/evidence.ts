@@ -1,0 +1,65 @@
+/** Gives the answers the form that pull requests, the page and `whoosh prove` get. */
+import { type proof as proofs, type work } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { countTests, type Outcome } from '../../checks/domain/outcome.ts';
+import { checkResult, needsBase } from '../../checks/domain/verdict.ts';
+import { type CommitRun } from '../../checks/types.ts';
+import { findProofCause, type ProofFacts } from '../../proof/domain/cause.ts';
+import { type Kind } from '../../proof/domain/kind.ts';
+import { type Answers } from './next-runs.ts';
+
+const NOT_RUN = { status: 'could_not_run', exit_code: null, output: '' } as const;
+
+export function describeProof(
+  { proof: { verdict, finding, tests, failure, notes }, weakened }: Required<Omit<Answers, 'checks'>>,
+  { kind, is_kind_claimed: isClaimed }: Kind,
+  facts: ProofFacts & { readonly isRepair: boolean },
+): proofs.Proof {
+  // A repair of the base is proven by the check that fails there, whatever files it changes.
+  const cause = facts.isRepair ? undefined : findProofCause({ verdict, finding }, facts);
+  return {
+    verdict,
+    ...(finding && { finding }),
+    ...(cause && { cause }),
+    kind,
+    is_kind_claimed: isClaimed,
+    tests: [...tests],
+    ...(failure !== undefined && { failure }),
+    weakened: [...weakened],
+    ...(notes.length > 0 && { note: notes.join(' ') }),
+  };
+}
+
+/** The checks have not passed for a change whose tests they do not run, whatever they do on the base. */
+export function unrunTests(proof: proofs.Proof | undefined): work.CheckResult[] {
+  if (proof?.finding !== 'not_run' || proof.cause !== undefined) return [];
+  return [
+    {
+      ...NOT_RUN,
+      name: 'the tests of the change',
+      cause: 'tests_not_run',
+      note: `Not checked. ${proof.note ?? ''}`,
+    },
+  ];
+}
+
+export function unfinished(name: string): work.CheckResult {
+  return { ...NOT_RUN, name, cause: 'run_failed', note: 'It has not ended.' };
+}
+
+/** A pass is final at once. A failure is nobody's fault yet. */
+export function resultSoFar(check: Check, outcome: Outcome | undefined): work.CheckResult {
+  if (outcome === undefined) return unfinished(check.name);
+  if (!needsBase(check, outcome)) return checkResult(check, outcome, [], { outcome, missing: [] });
+  const { exitCode, output } = outcome;
+  const note = 'It has not passed, and the comparison with the base has not ended.';
+  return { ...unfinished(check.name), exit_code: exitCode, output, tests: countTests(outcome), note };
+}
+
+export function changeNotices({ changed }: CommitRun): string[] {
+  return [...changed].map(
+    ([{ name }, paths]) =>
+      `The check \`${name}\` has changed ${pathList(paths)}. These changes were undone, and are not in the commit.`,
+  );
+}

@@ -1,0 +1,173 @@
+/** Runs the checks with the change, and finds out whose fault each failure is. */
+import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '@whoosh/stdx';
+import { hasNoTests, isCutShort } from '../../checks/domain/judge-run.ts';
+import { type Judged, judgeRuns, type Side } from '../../checks/domain/judge-runs.ts';
+import { findObstacle, sharedObstacle } from '../../checks/domain/obstacle.ts';
+import { type Outcome, type Run, runOf } from '../../checks/domain/outcome.ts';
+import { brokenSteps } from '../../checks/domain/preparation.ts';
+import { failedTests, isListed, reportOf, SOURCES } from '../../checks/domain/report-queries.ts';
+import { checkResult, needsBase, splitFailures } from '../../checks/domain/verdict.ts';
+import { type CommitRun } from '../../checks/types.ts';
+import { fitsCommand } from '../../proof/domain/change/choose-tests.ts';
+import { errorsByTest } from '../../proof/domain/runs/missing-names.ts';
+import { alone, baseOutcomes, baseSuite, type Known, need, type Rule } from './needs.ts';
+
+const AGAIN = 'again, to rule out chance';
+/** A missing file or variable is not among them, because an earlier test can provide it. */
+const OUTSIDE_OF_TESTS = new Set(['service', 'program', 'docker', 'machine']);
+
+/** Before the change gets the blame, it has failed twice, and the base has run now: a date or a server can break an unchanged base. */
+export function* judgeChecks(known: Known): Rule<Judged & { readonly head: CommitRun }> {
+  const first = yield* need(known, {
+    side: 'change',
+    reason: 'checks',
+    checks: known.checks,
+    order: known.order,
+  });
+  const failing = [...first.outcomes].flatMap((entry) => (needsBase(...entry) ? entry[0] : []));
+  if (known.isUnchanged || failing.length + first.failedSteps.length === 0)
+    return { ...judgeRuns(known.checks, first, first), head: first };
+
+  const explained = new Map<Check, Outcome>();
+  for (const check of first.missing.length === 0 ? failing : []) {
+    const outcome = yield* explainFailure(known, first, check);
+    if (outcome) explained.set(check, outcome);
+  }
+  const open = failing.filter((check) => !explained.has(check));
+  const whole =
+    open.length + first.failedSteps.length > 0
+      ? yield* baseSuite(known, open, 'unexplained_failure')
+      : undefined;
+  const base = { missing: [], ...whole, outcomes: new Map([...explained, ...(whole?.outcomes ?? [])]) };
+
+  const head = {
+    ...first,
+    outcomes: new Map(first.outcomes),
+    texts: new Map(first.texts),
+    flaky: new Map<Check, string[]>(),
+  };
+  for (const check of brokenSteps(first.failedSteps, base.steps).length > 0 ? [] : failing) {
+    const before = first.outcomes.get(check);
+    if (before === undefined || !isBlamed(check, before, first, base)) continue;
+    const second = yield* repeatFailure(known, first, check, base);
+    if (second === undefined) continue;
+    // These tests behave differently alone, so their run on the base has shown nothing.
+    if (needsBase(check, second) && base.outcomes.get(check)?.isPartial) {
+      const outcome = (yield* baseSuite(known, [check], 'unexplained_failure')).outcomes.get(check);
+      if (outcome) base.outcomes.set(check, outcome);
+    }
+    if (
+      second.exitCode === null ||
+      isBlamed(check, second, first, base) ||
+      !isBlamed(check, before, first, base)
+    )
+      continue;
+    head.outcomes.set(check, second);
+    head.texts.set(check, second.text);
+    head.flaky.set(check, splitFailures(reportOf(before), reportOf(second)).others);
+  }
+  const judged = judgeRuns(known.checks, head, base);
+  const results = judged.results.map((result) => {
+    const [, tests] = head.flaky.entries().find(([{ name }]) => name === result.name) ?? [];
+    const note = `\`${result.name}\` is flaky: it has failed once, and not when it was repeated${tests?.length ? ` (${pathList(tests)})` : ''}.`;
+    return tests ? { ...result, note: `${note} ${result.note ?? ''}`.trim() } : result;
+  });
+  return { ...judged, results, head };
+}
+
+function isBlamed(check: Check, outcome: Outcome, head: Side, base: Side): boolean {
+  const result = checkResult(check, outcome, head.missing, { ...base, outcome: base.outcomes.get(check) });
+  return outcome.exitCode !== null && result.status === 'failed' && !result.has_rewritten;
+}
+
+/** Returns undefined when the tests fail alone too. Passing alone clears nothing, so otherwise the whole check runs again. */
+function* repeatFailure(known: Known, first: CommitRun, check: Check, base: Side): Rule<Run | undefined> {
+  const request = {
+    side: 'change',
+    reason: 'repeat_failure',
+    checks: [check],
+    label: AGAIN,
+    repeat: 1,
+  } as const;
+  const onBase = new Set(failedTests(base.outcomes.get(check)));
+  const names = failedTests(first.outcomes.get(check)).filter((name) => !onBase.has(name));
+  if (!fitsCommand(names)) return runOf(yield* need(known, { ...request, start: 'new' }), check);
+  const again = (yield* need(known, { ...request, ...alone(names, first) })).outcomes.get(check);
+  if (failedTests(again).some((name) => names.includes(name))) return undefined;
+  return runOf(yield* need(known, { ...request, reason: 'passed_alone', start: 'new' }), check);
+}
+
+/** Returns what stands for the base's outcome, or undefined when only the whole check on the base can tell. */
+function* explainFailure(known: Known, first: CommitRun, check: Check): Rule<Outcome | undefined> {
+  const head = runOf(first, check);
+  if (head === undefined || baseOutcomes(known).has(check)) return undefined;
+  const statusWith = (outcome: Outcome | undefined) =>
+    checkResult(check, head, [], { outcome, missing: [] }).status;
+  if (known.stored.has(check) && statusWith(known.stored.get(check)) !== 'failed')
+    return known.stored.get(check);
+  const names = failedTests(head);
+  if (!fitsCommand(names) || isCutShort(head) || !reportOf(head)?.passed) return undefined;
+  const label = 'on the base with only the failed tests';
+  const run = yield* need(known, {
+    side: 'base',
+    reason: 'failure_on_base',
+    checks: [check],
+    ...alone(names, first),
+    label,
+  });
+  const base = runOf(run, check);
+  if (base === undefined || run.missing.length > 0 || isCutShort(base)) return undefined;
+  if (hasRunAll(head, base)) return base;
+
+  const report = reportOf(base);
+  const { others } = splitFailures(reportOf(head), report);
+  const partial = standIn(head, base);
+  if (others.length === 0)
+    return lacksSomething(head, base) && statusWith(partial) !== 'failed' ? partial : undefined;
+  // A test that the base lacks can fail for what the base's other tests lack too.
+  const mayBeNew =
+    !head.obstacle &&
+    (hasNoTests(base) || (report?.isComplete && report.failures.every(({ cause }) => !cause)));
+  return others.every((name) => names.includes(name) && (mayBeNew || (report && isListed(report, name))))
+    ? partial
+    : undefined;
+}
+
+/** A runner that cannot choose tests runs all. It shows that by the other tests that pass, which are fewer only by those of the change. */
+function hasRunAll(head: Outcome, base: Outcome): boolean {
+  const [now, before] = [reportOf(head), reportOf(base)];
+  const shared = now?.names ? new Set(now.names).intersection(new Set(before?.names)).size : before?.passed;
+  return !now?.isCoarse && 2 * (shared ?? 0) > (now?.passed ?? 0);
+}
+
+/** A test that needs the one before it fails alone on any commit. So such a failure excuses the change only when it names a cause outside. */
+function lacksSomething(head: Run, base: Run): boolean {
+  const names = failedTests(head);
+  const errors = [head, base].map(({ text }) => errorsByTest(text, names));
+  return names.every((name) => {
+    const [now, before] = errors.map((errorOf) => findObstacle(1, errorOf(name).split('\n'), 1));
+    return OUTSIDE_OF_TESTS.has(sharedObstacle(now, before)?.cause ?? '');
+  });
+}
+
+/** The tests that have not run on the base count as they do with the change. */
+function standIn(head: Outcome, base: Outcome): Outcome {
+  const [inFiles, inOutput] = SOURCES.map(
+    (source) =>
+      head[source] && {
+        ...head[source],
+        names: base[source]?.names,
+        failures: base[source]?.failures ?? [],
+        isComplete: true,
+      },
+  );
+  return {
+    ...base,
+    inFiles,
+    inOutput,
+    gap: undefined,
+    isPartial: true,
+    ...(!reportOf(base)?.failures.length && { exitCode: 0 }),
+  };
+}

@@ -1,0 +1,103 @@
+/**
+ * The rules of this folder are written as if they could start runs. A rule yields the runs that it lacks, and is never resumed: after those
+ * runs, it is called again with what is known then. So each rule is a pure function of the finished runs.
+ */
+import { type acceptance } from '@whoosh/contracts';
+import { type RunReason } from '@whoosh/contracts/verification';
+import { type Check } from '@whoosh/repository-rules';
+import { assert } from '@whoosh/stdx';
+import { type Side } from '../../checks/domain/judge-runs.ts';
+import { type Outcome } from '../../checks/domain/outcome.ts';
+import { type CommitRun, type RunRequest } from '../../checks/types.ts';
+import { type Change } from '../../proof/domain/change/change.ts';
+
+/** Chosen tests can wait for ever for what other tests do. They get twice the time of all checks, and this much more. */
+const ALONE_EXTRA_MS = 10_000;
+
+export interface NeededRun extends Pick<
+  RunRequest,
+  'checks' | 'only' | 'order' | 'start' | 'timeoutMs' | 'label'
+> {
+  readonly side: 'change' | 'base';
+  readonly reason: RunReason;
+  /** The tests that this side gets from the other one. */
+  readonly edits?: Change['edits'] | undefined;
+  /** The number of a repeat. */
+  readonly repeat?: number;
+}
+
+export interface FinishedRun {
+  readonly request: NeededRun;
+  readonly run: CommitRun;
+}
+
+export interface Known {
+  /** The checks that count for this change. */
+  readonly checks: readonly Check[];
+  readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** Whether the commit is its own base. */
+  readonly isUnchanged?: boolean;
+  readonly runs: readonly FinishedRun[];
+  /** The outcomes of the base in earlier verifications. They can excuse a change, and never blame it. */
+  readonly stored: ReadonlyMap<Check, Outcome>;
+}
+
+export type Rule<Answer> = Generator<readonly NeededRun[], Answer, void>;
+
+export function* need({ runs }: Known, request: NeededRun): Rule<CommitRun> {
+  const key = keyOf(request);
+  const found = runs.find((each) => each.request.reason === request.reason && keyOf(each.request) === key);
+  if (found === undefined) yield [request];
+  assert(found, 'a rule is never resumed');
+  return found.run;
+}
+
+/** Asks for the runs of two rules at once, so that they can overlap. */
+export function* together<One, Other>(one: Rule<One>, other: Rule<Other>): Rule<[One, Other]> {
+  const [first, second] = [one.next(), other.next()];
+  if (!first.done || !second.done) yield [first, second].flatMap((each) => (each.done ? [] : each.value));
+  assert(first.done && second.done, 'a rule is never resumed');
+  return [first.value, second.value];
+}
+
+/** Limits a run to tests of which nobody knows yet whether they work alone. */
+export function alone(
+  only: readonly string[],
+  { durationMs }: CommitRun,
+): Pick<NeededRun, 'only' | 'timeoutMs'> {
+  return { only, timeoutMs: 2 * Math.ceil(durationMs ?? Infinity) + ALONE_EXTRA_MS };
+}
+
+export function isBaseSuite({ side, edits, only }: NeededRun): boolean {
+  return side === 'base' && edits === undefined && only === undefined;
+}
+
+/** The outcomes of the whole checks that have run on the base. */
+export function baseOutcomes({ runs }: Known): Map<Check, Outcome> {
+  return new Map(runs.flatMap(({ request, run }) => (isBaseSuite(request) ? [...run.outcomes] : [])));
+}
+
+/** Each check runs whole on the base at most once. Without a check, only the preparation is of interest. */
+export function* baseSuite(known: Known, wanted: readonly Check[], reason: RunReason): Rule<Side> {
+  const outcomes = baseOutcomes(known);
+  const plain = known.runs.filter(({ request }) => request.side === 'base' && request.edits === undefined);
+  const checks = wanted.filter(
+    (check) =>
+      !outcomes.has(check) &&
+      !plain.some(({ request }) => isBaseSuite(request) && request.checks.includes(check)),
+  );
+  const { steps, missing } =
+    (checks.length === 0 ? plain.at(-1)?.run : undefined) ??
+    (yield* need(known, { side: 'base', reason, checks, label: 'without the change and its tests' }));
+  return { outcomes, steps, missing };
+}
+
+/** Returns undefined unless each of these checks has run on the base, now or in an earlier verification. */
+export function recallBase(known: Known, checks: readonly Check[]): Side | undefined {
+  const outcomes = new Map([...known.stored, ...baseOutcomes(known)]);
+  return checks.every((check) => outcomes.has(check)) ? { outcomes, missing: [] } : undefined;
+}
+
+function keyOf({ side, checks, only, edits, start, repeat }: NeededRun): string {
+  return JSON.stringify([side, checks.map(({ name }) => name), only, edits && [...edits], start, repeat]);
+}

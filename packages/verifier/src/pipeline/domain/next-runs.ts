@@ -1,0 +1,104 @@
+import { type work } from '@whoosh/contracts';
+import { isPass } from '../../checks/domain/judge-run.ts';
+import { type Judged } from '../../checks/domain/judge-runs.ts';
+import { reportOf } from '../../checks/domain/report-queries.ts';
+import { type CommitRun } from '../../checks/types.ts';
+import { findTestChecks } from '../../proof/domain/cause.ts';
+import { type Change } from '../../proof/domain/change/change.ts';
+import { touchesTests } from '../../proof/domain/change/test-facts.ts';
+import { findWeakened } from '../../proof/domain/change/weakened.ts';
+import { describeWeakened, findRepaired, hasNames } from '../../proof/domain/runs/compare-reports.ts';
+import { NO_TEST, repairedNote, unknown, type Verdict } from '../../proof/domain/runs/verdict.ts';
+import { judgeChecks } from './failures.ts';
+import { isBaseSuite, type Known, type NeededRun } from './needs.ts';
+import { judgeNewTests } from './new-tests.ts';
+import { compareOldTests } from './old-tests.ts';
+
+const UNKNOWN_RUNNER =
+  'This evidence is weaker: no known test runner names single tests here, so WHOOSH compares exit codes.';
+
+/** A change whose checks are judged. */
+export interface Checked {
+  readonly change: Change;
+  readonly areNew: boolean;
+  /** A proof that is known already needs no run. */
+  readonly proof?: Verdict | undefined;
+  readonly head?: CommitRun | undefined;
+  readonly results: readonly work.CheckResult[];
+}
+
+/** An answer is missing while a run can still change it. */
+export interface Answers {
+  readonly checks?: Judged & { readonly head: CommitRun };
+  readonly proof?: Verdict;
+  readonly weakened?: readonly string[];
+}
+
+/**
+ * Says which runs are needed next, and why. They can overlap. Without `checked`, the question is whether the checks pass. With it, the questions
+ * are those of the proof. An author can have a turn between the two.
+ */
+export function nextRuns(known: Known, checked?: Checked): Answers & { readonly runs: readonly NeededRun[] } {
+  if (checked === undefined) {
+    const checks = judgeChecks(known).next();
+    return checks.done ? { runs: [], checks: checks.value } : { runs: checks.value };
+  }
+  const { change, head, results, areNew } = checked;
+  const without = (reason: string) => ({
+    runs: [],
+    ...withoutRuns(change, reason),
+    ...(checked.proof && { proof: checked.proof }),
+  });
+  const all = findTestChecks(known.checks, head?.outcomes);
+  if (head === undefined || all.length === 0 || !touchesTests(change))
+    return without(
+      results.some((result) => result.is_not_needed)
+        ? 'No check that runs tests has these files in its "paths".'
+        : 'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
+    );
+  // No test can prove anything in a check in which none passes.
+  const checks = all.filter((check) => {
+    const [outcome, result] = [head.outcomes.get(check), results.find(({ name }) => name === check.name)];
+    if (outcome?.exitCode == null) return false;
+    return (
+      isPass(outcome) ||
+      result?.tests?.passed ||
+      (result?.status === 'could_not_run' ? result.cause === 'tests_not_run' : reportOf(outcome))
+    );
+  });
+  const idle = all.filter((check) => !checks.includes(check));
+  const isBroken = results.some(
+    ({ name, status }) => status === 'failed' && idle.some((check) => check.name === name),
+  );
+  const idleNote = isBroken
+    ? 'The checks also fail with the change.'
+    : 'The checks could not run with the change.';
+  if (checks.length === 0) return without(idleNote);
+
+  const proving = { ...known, checks, change, head, areNew };
+  const tested = checked.proof
+    ? { done: true as const, value: checked.proof }
+    : judgeNewTests(proving).next();
+  const old = compareOldTests(proving).next();
+  // The base's suite comes first, because it needs a checkout in which no test of the change has run.
+  const runs = [tested, old]
+    .flatMap((each) => (each.done ? [] : each.value))
+    .toSorted((one, other) => Number(isBaseSuite(other)) - Number(isBaseSuite(one)));
+  if (!tested.done) return { runs };
+  const verdict = tested.value.finding === 'not_run' && idle.length > 0 ? unknown(idleNote) : tested.value;
+  const isWeak = verdict !== NO_TEST && !head.outcomes.values().some(reportOf);
+  const compared = old.done ? old.value : [];
+  const found = findWeakened(change, areNew || (idle.length === 0 && hasNames(compared)));
+  const repaired = repairedNote(compared.flatMap((check) => findRepaired(check, found, change)));
+  const proof = checked.proof ?? {
+    ...verdict,
+    notes: [...verdict.notes, ...repaired, ...(isWeak ? [UNKNOWN_RUNNER] : [])],
+  };
+  return { runs, proof, ...(old.done && { weakened: describeWeakened(found, compared, change) }) };
+}
+
+/** What the files alone say. `reason` is why the tests do not run. */
+export function withoutRuns(change: Change, reason: string): Required<Omit<Answers, 'checks'>> {
+  const proof = change.testFiles.some(({ hasNewContent }) => hasNewContent) ? unknown(reason) : NO_TEST;
+  return { proof, weakened: findWeakened(change).map(({ text }) => text) };
+}

@@ -1,0 +1,188 @@
+/** Has the change removed, skipped or loosened a test of the base? */
+import { type Check } from '@whoosh/repository-rules';
+import { type Side } from '../../checks/domain/judge-runs.ts';
+import { type Outcome, runOf } from '../../checks/domain/outcome.ts';
+import {
+  failedTests,
+  listsAllPassed,
+  passedTests,
+  reportOf,
+  SOURCES,
+} from '../../checks/domain/report-queries.ts';
+import { type CommitRun } from '../../checks/types.ts';
+import { type Change } from '../../proof/domain/change/change.ts';
+import {
+  type Choice,
+  chooseOldTests,
+  chooseTests,
+  fitsCommand,
+} from '../../proof/domain/change/choose-tests.ts';
+import { type TestCode } from '../../proof/domain/change/test-cases.ts';
+import { altersTests } from '../../proof/domain/change/test-facts.ts';
+import { findWeakened } from '../../proof/domain/change/weakened.ts';
+import { type Compared, findBroken, findMissing } from '../../proof/domain/runs/compare-reports.ts';
+import { isAmong, isNameOf } from '../../proof/domain/runs/reported-tests.ts';
+import { alone, baseSuite, need, recallBase, type Rule, together } from './needs.ts';
+import { oldTestsOnBase, type Proving, runLoadable, type Tested } from './proof-runs.ts';
+
+const OLD_FORMS = { side: 'change', reason: 'old_tests', label: 'with the tests of the base' } as const;
+
+/** Returns for each check what the tests of the base do on the base, with the change, and in their old form with the change. */
+export function* compareOldTests(proving: Proving): Rule<Compared[]> {
+  const { change, checks, areNew } = proving;
+  const { undo } = change;
+  if (areNew || undo === undefined) return [];
+  const choice = chooseOldTests(change);
+  const compared = choice && (yield* compareAlone(proving, choice, undo));
+  if (compared) return compared;
+  const reason = choice ? 'no_single_tests' : 'changed_test_support';
+  function* runOld(of: Change): Rule<Tested | undefined> {
+    return altersTests(change)
+      ? (yield* runLoadable(proving, { ...OLD_FORMS, checks }, of)).at(-1)
+      : undefined;
+  }
+  const recalled = recallBase(proving, checks);
+  const cleared = recalled && (yield* compare(proving, recalled, yield* runOld(undo)));
+  if (cleared && !blames(cleared, change)) return cleared;
+  return yield* compare(proving, ...(yield* together(baseSuite(proving, checks, reason), runOld(undo))));
+}
+
+function blames(compared: readonly Compared[], change: Change): boolean {
+  return compared.some(
+    (each) => each.old?.broken.length || findMissing(each, findWeakened(change), change).length,
+  );
+}
+
+/** Runs only the tests that the change has altered, and the base only where it can add something. Returns undefined when they need the others. */
+function* compareAlone(whole: Proving, choice: Choice, undo: Change): Rule<Compared[] | undefined> {
+  const { change, head } = whole;
+  const named = whole.checks.filter((check) => listsAllPassed(reportOf(head.outcomes.get(check))));
+  const reported = testsIn(head, named);
+  const kept = change.pairs.flatMap(({ before, after }) =>
+    before && after?.skips === 0 ? { before, after } : [],
+  );
+  const lost = kept
+    .filter(({ after }) => !reported.some((name) => isNameOf(name, after)))
+    .map(({ before }) => before);
+  const tests = [...new Set([...choice.tests, ...(named.length > 0 ? lost : [])])];
+  const asked = chooseTests(tests);
+  if (asked === undefined || (tests.length > 0 && named.length === 0)) return undefined;
+  const proving = { ...whole, checks: tests.length > 0 ? named : whole.checks };
+  const { checks } = proving;
+  const old =
+    choice.tests.length > 0
+      ? (yield* runLoadable(proving, { ...OLD_FORMS, checks, ...alone(choice.names, head) }, undo)).at(-1)
+      : undefined;
+  if (old && !hasEnded(old.run)) return undefined;
+
+  const passing = checks.flatMap((check) => passedTests(old?.run.outcomes.get(check)));
+  const isClear =
+    tests.every((test) => !lost.includes(test) && passing.some((name) => isNameOf(name, test))) &&
+    checks.every((check) => failedTests(old?.run.outcomes.get(check)).length === 0);
+  const base = isClear ? undefined : yield* oldTestsOnBase(proving, asked.names);
+  if (base !== undefined) {
+    // The runner has missed a name, or a check without a report runs that test.
+    const seen = testsIn(base, checks);
+    const mustRun = (test: TestCode) =>
+      named.length < whole.checks.length ||
+      kept.some(({ before }) => before === test && !lost.includes(test));
+    if (
+      !hasEnded(base) ||
+      tests.some((test) => test.skips === 0 && mustRun(test) && !seen.some((name) => isNameOf(name, test)))
+    )
+      return undefined;
+    for (const check of checks) {
+      const failed = failedTests(base.outcomes.get(check)).filter(isAmong(tests));
+      if (failed.length === 0) continue;
+      const suite = yield* baseSuite(proving, [check], 'unexplained_failure');
+      if (!new Set(failedTests(suite.outcomes.get(check))).isSupersetOf(new Set(failed))) return undefined;
+    }
+  }
+  const forms = change.pairs.flatMap(({ before, after }) =>
+    before && after && tests.includes(before) ? after : [],
+  );
+  const compared = base
+    ? yield* compare({ ...proving, head: withOnly(head, forms) }, withOnly(base, tests), old)
+    : yield* compare(proving, head, old);
+  if (compared.some(({ name, old: runs }) => runs?.broken.includes(name))) return undefined;
+
+  // A whole run of the base that is known anyway also shows the tests that the product's own code has stopped or repaired.
+  const recalled = recallBase({ ...proving, ...(base && { stored: new Map() }) }, checks);
+  if (recalled === undefined) return compared;
+  const wider = yield* compare(proving, recalled, old);
+  return blames(wider, change)
+    ? yield* compare(proving, yield* baseSuite(proving, checks, 'confirmation'), old)
+    : wider;
+}
+
+/** A failure of an old form counts when it happens twice. */
+function* compare(proving: Proving, base: Side, old: Tested | undefined): Rule<Compared[]> {
+  const all: Compared[] = [];
+  for (const check of proving.checks) {
+    const [before, head] = [base.outcomes.get(check), proving.head.outcomes.get(check)];
+    if (before === undefined || head === undefined) continue;
+    const runs = { name: check.name, base: before, head };
+    const outcome = old?.run.outcomes.get(check);
+    // A run of single tests can miss a coverage threshold.
+    const isPassed = old?.request.only && reportOf(outcome)?.failures.length === 0;
+    if (!old || !outcome) all.push(runs);
+    else if (isPassed) all.push({ ...runs, old: { outcome: { ...outcome, exitCode: 0 }, broken: [] } });
+    else all.push({ ...runs, old: { outcome, broken: yield* confirmBroken(proving, check, runs, old) } });
+  }
+  return all;
+}
+
+function* confirmBroken(
+  proving: Proving,
+  check: Check,
+  runs: Compared,
+  { request, run, removed }: Tested,
+): Rule<string[]> {
+  const brokenIn = (each: CommitRun) => {
+    const [outcome, { undo }] = [runOf(each, check), proving.change];
+    return outcome && undo && findBroken(runs, outcome, undo, removed);
+  };
+  const broken = brokenIn(run) ?? [];
+  if (broken.length === 0) return [];
+  const again = {
+    ...request,
+    checks: [check],
+    reason: 'confirmation',
+    start: 'clean',
+    repeat: 1,
+    label: `again ${OLD_FORMS.label}`,
+  } as const;
+  const canChoose =
+    !request.only &&
+    fitsCommand(broken) &&
+    new Set(failedTests(run.outcomes.get(check))).isSupersetOf(new Set(broken));
+  const failedAlone = canChoose
+    ? brokenIn(yield* need(proving, { ...again, ...alone(broken, proving.head) }))
+    : [];
+  if (broken.every((name) => failedAlone?.includes(name))) return broken;
+  const repeated = brokenIn(yield* need(proving, again)) ?? broken;
+  return broken.filter((name) => repeated.includes(name));
+}
+
+function testsIn({ outcomes }: CommitRun, checks: readonly Check[]): string[] {
+  return checks.flatMap((check) => [
+    ...passedTests(outcomes.get(check)),
+    ...failedTests(outcomes.get(check)),
+  ]);
+}
+
+function hasEnded({ outcomes }: CommitRun): boolean {
+  return outcomes.values().every(({ exitCode }) => exitCode !== null);
+}
+
+/** Leaves out the other passed tests, so that a whole run can be compared with one of chosen tests. */
+function withOnly(run: CommitRun, tests: readonly TestCode[]): CommitRun {
+  const narrow = (outcome: Outcome): Outcome => {
+    const [inFiles, inOutput] = SOURCES.map((source) => {
+      const names = outcome[source]?.names?.filter(isAmong(tests)) ?? [];
+      return outcome[source] && { ...outcome[source], names, passed: names.length };
+    });
+    return { ...outcome, inFiles, inOutput };
+  };
+  return { ...run, outcomes: new Map([...run.outcomes].map(([check, outcome]) => [check, narrow(outcome)])) };
+}

@@ -1,0 +1,107 @@
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { assert, canonicalJson } from '@whoosh/stdx';
+import { type CommitRules, planOfChange, readCommitRules } from '@whoosh/workspace';
+import { type CommitRun, type VerifierOptions } from '../checks/types.ts';
+import { Verifier } from '../checks/verifier.ts';
+import { choosePlan, type PlanChoices, recallPlan } from '../choice/choose-plan.ts';
+import { Verification, type VerifyRequest } from './verification.ts';
+
+export interface PipelineOptions extends Omit<VerifierOptions, 'plan' | 'defaultBranch' | 'environment'> {
+  /** The rules of the base. */
+  readonly rules: CommitRules;
+  /** Untrusted code gets no stored result, and stores no choice. Nor does it get the default branch's install, which secrets may have made. */
+  readonly isTrusted: boolean;
+  readonly choices: PlanChoices;
+  /** Returns the newest commit of the default branch. Only its files may write the caches. */
+  readonly findDefaultCommit: () => Promise<string | undefined> | string | undefined;
+}
+
+/** Verifies changes of one base. Rounds, pull requests, the queue, upkeep and `whoosh prove` differ only in these options. */
+export class Pipeline implements AsyncDisposable {
+  readonly options: PipelineOptions;
+  /** After `choose`, they have the chosen plan. */
+  rules: CommitRules;
+  readonly #verifiers = new Map<EnvironmentPlan | string, Verifier>();
+  readonly #resources = new AsyncDisposableStack();
+
+  constructor(options: PipelineOptions) {
+    const choices = { ...options.choices, write: () => Promise.resolve() };
+    this.options = options.isTrusted
+      ? options
+      : { ...options, choices, store: undefined, findDefaultCommit: () => undefined };
+    this.rules = options.rules;
+  }
+
+  /** The verifier of the chosen plan. */
+  get verifier(): Verifier {
+    const verifier = this.#verifiers.get(this.rules.plan);
+    assert(verifier, 'the plan is chosen first');
+    return verifier;
+  }
+
+  /** Chooses the plan from the base alone. With `anew`, a stored choice does not count. */
+  async choose({ anew = false } = {}): Promise<CommitRules> {
+    const { rules, choices } = this.options;
+    this.rules = await choosePlan(rules, {
+      choices,
+      decidesAnew: anew,
+      verifierOf: (plan) => this.verifierOf(plan),
+    });
+    await this.verifierOf(this.rules.plan);
+    return this.rules;
+  }
+
+  /** Runs all checks on the base, unless the choice of the plan has done that. */
+  async checkBase(): Promise<CommitRun> {
+    const { verifier } = this;
+    return (
+      verifier.baseRuns[0]?.run ??
+      (await verifier.run({
+        commit: this.rules.commit,
+        checks: verifier.all,
+        reason: 'checks',
+        isBase: true,
+      }))
+    );
+  }
+
+  /** Runs nothing yet. A request with acceptance tests is a step of a project. */
+  async open(request: VerifyRequest, isStep: boolean = request.order !== undefined): Promise<Verification> {
+    const verifier = await this.verifierForChange(request.head, isStep);
+    return await Verification.open(verifier, { ...request, areNew: verifier !== this.verifier });
+  }
+
+  /** A change can bring the first tests or the first manifest. Its plan then gets nothing of the default branch. */
+  async verifierForChange(head: string, isStep: boolean): Promise<Verifier> {
+    const plan = await planOfChange(this.options.repository, head, this.rules, isStep);
+    return plan === this.rules.plan ? this.verifier : this.#add(canonicalJson(plan), plan, undefined);
+  }
+
+  /** @param plan a plan of the base */
+  async verifierOf(plan: EnvironmentPlan): Promise<Verifier> {
+    return this.#verifiers.get(plan) ?? this.#add(plan, plan, await this.#readDefaultBranch(plan));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#resources.disposeAsync();
+  }
+
+  #add(
+    key: EnvironmentPlan | string,
+    plan: EnvironmentPlan,
+    defaultBranch: VerifierOptions['defaultBranch'],
+  ): Verifier {
+    return this.#verifiers.getOrInsertComputed(key, () =>
+      this.#resources.use(new Verifier({ ...this.options, plan, defaultBranch })),
+    );
+  }
+
+  async #readDefaultBranch(plan: EnvironmentPlan): Promise<VerifierOptions['defaultBranch']> {
+    const { repository, choices, findDefaultCommit } = this.options;
+    const commit = await findDefaultCommit();
+    if (commit === undefined) return undefined;
+    if (commit === this.rules.commit) return { commit, plan };
+    const read = await readCommitRules(repository, commit);
+    return typeof read === 'string' ? undefined : { commit, plan: (await recallPlan(read, choices)).plan };
+  }
+}

@@ -1,0 +1,128 @@
+import { settleAll } from '@whoosh/lifecycle';
+import { type Check } from '@whoosh/repository-rules';
+import { hasPassed } from '../checks/domain/judge-run.ts';
+import { type Outcome } from '../checks/domain/outcome.ts';
+import { needsBase } from '../checks/domain/verdict.ts';
+import { type CommitRun, type RunRequest } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
+import { touchesTests } from '../proof/domain/change/test-facts.ts';
+import { commitEdits, type Commits } from '../proof/read-change.ts';
+import { type FinishedRun, isBaseSuite, type NeededRun } from './domain/needs.ts';
+import { type Answers, type Checked, nextRuns } from './domain/next-runs.ts';
+
+const NO_RUN: CommitRun = {
+  outcomes: new Map(),
+  texts: new Map(),
+  changed: new Map(),
+  steps: [],
+  failedSteps: [],
+  missing: [],
+  prepared: [],
+};
+
+/** Starts the runs that `nextRuns` asks for, and no others. */
+export class RunLoop {
+  readonly #verifier: Verifier;
+  readonly #subject: Commits & Pick<RunRequest, 'order' | 'replaceable' | 'onOutcome'>;
+  readonly #finished: FinishedRun[] = [];
+  #stored: ReadonlyMap<Check, Outcome> | undefined;
+
+  constructor(
+    verifier: Verifier,
+    subject: Commits & Pick<RunRequest, 'order' | 'replaceable' | 'onOutcome'>,
+  ) {
+    this.#verifier = verifier;
+    this.#subject = subject;
+  }
+
+  async answer(
+    checks: readonly Check[],
+    checked?: Checked,
+    onAnswers?: (known: Answers) => void,
+  ): Promise<Answers> {
+    const { base, head, order } = this.#subject;
+    const { baseRuns, stored } = this.#verifier;
+    for (;;) {
+      const hasFailure = this.#finished.some(({ run }) => !isPlain(run));
+      if (hasFailure || (checked && touchesTests(checked.change)))
+        this.#stored ??= await stored.find(base, checks);
+      const onBase = baseRuns.filter(({ request }) => request.commit === base);
+      const runs = [
+        ...onBase.map(({ request, run }) => ({ request: { ...request, side: 'base' as const }, run })),
+        ...this.#finished,
+      ];
+      const next = nextRuns(
+        { checks, order, runs, isUnchanged: base === head, stored: this.#stored ?? new Map() },
+        checked,
+      );
+      if (next.runs.length === 0) return next;
+      onAnswers?.(next);
+      // A run that is filling the build cache can be the one that is needed.
+      const { length } = baseRuns;
+      if (next.runs.some(isBaseSuite)) await this.#verifier.filling;
+      if (baseRuns.length === length) await this.#runSome(next.runs, checks);
+    }
+  }
+
+  /** Each side has one run at a time. The side of the last run goes first, because a fixed port can allow only one open checkout. */
+  async #runSome(needed: readonly NeededRun[], among: readonly Check[]): Promise<void> {
+    const { slots } = this.#verifier.options;
+    const first = needed.find(({ side }) => side === this.#finished.at(-1)?.request.side) ?? needed[0];
+    const other = needed.find(({ side }) => side !== first?.side);
+    const runBeside = async (request: NeededRun): Promise<void> => {
+      await using slot = slots?.isSeparate ? await slots.take() : undefined;
+      try {
+        if (slot) await this.#run(request, among, slot.signal);
+      } catch (error) {
+        if (!slot?.signal.aborted) throw error;
+      }
+    };
+    await settleAll([first && this.#run(first, among), other && runBeside(other)]);
+  }
+
+  async #run(request: NeededRun, among: readonly Check[], signal?: AbortSignal): Promise<void> {
+    const { base, head, replaceable = [] } = this.#subject;
+    const { side, edits, repeat, reason } = request;
+    const from = side === 'base' ? { base, head } : { base: head, head: base };
+    const commit = edits ? await commitEdits(this.#verifier.repository, from, edits) : from.base;
+    const whole = {
+      ...request,
+      commit,
+      among,
+      replaceable,
+      signal,
+      isRepeat: repeat !== undefined,
+      isBase: isBaseSuite(request),
+    };
+    const run = await (reason === 'checks' ? this.#runChecks(whole) : this.#verifier.run(whole)).catch(
+      (err: unknown) => {
+        const { options } = this.#verifier;
+        if (side === 'change' || edits || options.signal.aborted || signal?.aborted) throw err;
+        options.log.warn({ err, commit }, 'base commit not checked');
+        return { ...NO_RUN, missing: ['It could not be checked out.'] };
+      },
+    );
+    this.#finished.push({ request, run });
+  }
+
+  async #runChecks(request: RunRequest): Promise<CommitRun> {
+    const { commit, checks, order } = request;
+    const { stored } = this.#verifier;
+    const outcomes = order ? undefined : await stored.findPassed(commit, checks);
+    if (outcomes)
+      return {
+        ...NO_RUN,
+        outcomes,
+        texts: new Map([...outcomes].map(([check, { output }]) => [check, output])),
+      };
+    const run = await this.#verifier.run({ ...this.#subject, ...request });
+    if (isPlain(run)) await stored.store(commit, run.outcomes, true);
+    return run;
+  }
+}
+
+function isPlain(run: CommitRun): boolean {
+  return (
+    hasPassed(run) && run.changed.size === 0 && !run.outcomes.entries().some((entry) => needsBase(...entry))
+  );
+}

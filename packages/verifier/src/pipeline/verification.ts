@@ -1,0 +1,326 @@
+import {
+  type acceptance,
+  type proof as proofs,
+  type reproduction,
+  type upkeep,
+  type work,
+} from '@whoosh/contracts';
+import { type OpenAnswer } from '@whoosh/contracts/verification';
+import { type Check } from '@whoosh/repository-rules';
+import { hasNoCode } from '@whoosh/workspace/domain';
+import { runGuards } from '../checks/acceptance/run-guards.ts';
+import { type Outcome } from '../checks/domain/outcome.ts';
+import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
+import { type CheckRun, type CommitRun } from '../checks/types.ts';
+import { judgeCoverage } from '../checks/uncovered-code.ts';
+import { type Verifier } from '../checks/verifier.ts';
+import { type Change } from '../proof/domain/change/change.ts';
+import { findWeakened } from '../proof/domain/change/weakened.ts';
+import { findWeakeningFiles } from '../proof/domain/change/weakening-files.ts';
+import { type Claim, type Kind, kindOf, type Purpose } from '../proof/domain/kind.ts';
+import { type Commits, readChange } from '../proof/read-change.ts';
+import { newFailures } from '../reproduction/domain/failures.ts';
+import { findWeakenedReproduction } from '../reproduction/kept-test.ts';
+import { proveRepair } from '../reproduction/prove-repair.ts';
+import { planUntested } from '../untested/domain/parts.ts';
+import { changeNotices, describeProof, resultSoFar, unfinished, unrunTests } from './domain/evidence.ts';
+import { type Answers, withoutRuns } from './domain/next-runs.ts';
+import { RunLoop } from './run-loop.ts';
+
+const NOT_ENDED = 'The run has ended before the tests ran on the base.';
+
+/** A purpose lets the verifier decide the kind of the change. */
+export type ProofRequest = ((Purpose & { readonly claims?: readonly Claim[] }) | Kind) & {
+  /** The tests of a red branch or a failed update. When they pass with the change, they are the proof. */
+  readonly failing?: upkeep.FailingTests | undefined;
+  /** The commit on which `failing` fail, when that is not the base. The repository must have it. */
+  readonly update?: { readonly commit: string } | undefined;
+  readonly reproduction?: reproduction.Reproduction | undefined;
+};
+
+export interface VerifyRequest extends Commits {
+  /** The acceptance tests to run on the head. */
+  readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** The acceptance tests of finished projects. They are no part of the proof. */
+  readonly guards?: readonly acceptance.Guard[];
+  /** Whether the checks were recognised in the change, because the base has none. */
+  readonly areNew?: boolean;
+  readonly proof?: ProofRequest | undefined;
+  /** Is called whenever more is known. */
+  readonly onAnswer?: ((evidence: Evidence) => void) | undefined;
+}
+
+export interface Evidence {
+  readonly checks: readonly work.CheckResult[];
+  readonly proof: proofs.Proof | undefined;
+  readonly open: readonly OpenAnswer[];
+  /** What a person should know beyond the results. */
+  readonly notices: readonly string[];
+  /** The run on the head. It is undefined when there are neither checks nor acceptance tests. */
+  readonly run: CommitRun | undefined;
+}
+
+/** The way from one commit to its verdict: `check`, and then `prove`. An author can have a turn between them. */
+export class Verification {
+  readonly verifier: Verifier;
+  readonly request: VerifyRequest;
+  checked: CheckRun | undefined;
+  guarded: readonly work.CheckResult[] | undefined;
+  #change: Change | undefined;
+  #isFirst = false;
+  #needed: readonly Check[] = [];
+  #loop: RunLoop | undefined;
+  #answers: Answers = {};
+  /** The files of a reproduction whose test the change has weakened. */
+  #lostFiles: readonly string[] = [];
+  readonly #outcomes = new Map<Check, Outcome>();
+
+  private constructor(verifier: Verifier, request: VerifyRequest) {
+    this.verifier = verifier;
+    this.request = request;
+  }
+
+  /** Reads the change, and runs nothing. */
+  static async open(verifier: Verifier, request: VerifyRequest): Promise<Verification> {
+    const opened = new Verification(verifier, request);
+    if (request.proof === undefined) return opened;
+    opened.#change = await opened.#read(request);
+    opened.#isFirst = hasNoCode(await verifier.repository.paths(request.base));
+    return opened;
+  }
+
+  get hasNewTests(): boolean {
+    return Boolean(this.#change?.tests.length);
+  }
+
+  /** Does both steps. When the signal stops them, it returns what is known by then. */
+  async finish(): Promise<Evidence> {
+    try {
+      await this.check();
+      if (this.request.proof) await this.prove();
+    } catch (error) {
+      if (!this.verifier.options.signal.aborted) throw error;
+    } finally {
+      await this.verifier.closeCheckouts();
+    }
+    return this.evidence();
+  }
+
+  /** Runs the checks that the change needs, and compares their failures with the base. */
+  async check(): Promise<CheckRun> {
+    const {
+      repository,
+      options: { plan },
+    } = this.verifier;
+    const { base, head, order, guards = [], proof } = this.request;
+    const isPartial = plan.projects !== undefined || plan.checks.some(({ paths }) => paths);
+    const changed = isPartial ? (await repository.changes(base, head)).map(({ path }) => path) : [];
+    const concerned = await findNeeded(repository, plan.checks, head, changed);
+    // A repair needs the check that has failed, whatever files it changes.
+    const needed = plan.checks.filter(
+      (check) => concerned.includes(check) || check.name === proof?.failing?.check,
+    );
+    this.#needed = needed;
+    this.#loop = this.#openLoop(base);
+    const { checks: found } = needed.length > 0 || order ? await this.#loop.answer(needed) : {};
+    const run = {
+      results: [],
+      ...found,
+      needed,
+      notices: found ? [...found.notices, ...changeNotices(found.head)] : [],
+    };
+    const judged = judgeCoverage(plan, run, {
+      changed,
+      paths: plan.projects ? await repository.paths(head) : [],
+    });
+    const others = plan.checks.filter((check) => !needed.includes(check));
+    this.checked = { ...judged, results: [...judged.results, ...others.map(notNeededResult)] };
+    this.guarded = await runGuards(this.verifier, guards, { base, head });
+    this.#publish();
+    return this.checked;
+  }
+
+  /** @param earlier the proof of the same commit, which saves all runs */
+  async prove(earlier?: proofs.Proof): Promise<void> {
+    if (this.#answers.weakened) return;
+    const { verifier, request } = this;
+    const { failing, update, reproduction } = request.proof ?? {};
+    const change = (this.#change = await this.#read(request));
+    if (earlier)
+      return this.#publish({
+        proof: { ...earlier, notes: earlier.note ? [earlier.note] : [] },
+        weakened: earlier.weakened,
+      });
+    const answers = await this.#orUnknown(change, async () => {
+      const repaired =
+        failing && (await proveRepair(verifier, { ...request, change }, failing, update?.commit));
+      const found = await this.#answer(this.#loop, change, repaired, (known) => this.#publish(known));
+      const lost = reproduction ? await findWeakenedReproduction(verifier, reproduction, request.head) : [];
+      const written = (reproduction?.diff ?? '').matchAll(/^\+\+\+ "?b\/(.+?)"?\t?$/gm);
+      if (lost.length > 0) this.#lostFiles = Array.from(written, ([, path = '']) => path);
+      return { ...found, weakened: [...lost, ...(found.weakened ?? [])] };
+    });
+    this.#publish(answers);
+  }
+
+  /**
+   * Returns what is known now.
+   *
+   * @param final the purpose as it is now, for a reader that cannot show open rows. An unfinished proof has only what the files say then
+   */
+  evidence(final?: ProofRequest): Evidence {
+    const { checked, guarded } = this;
+    const results =
+      checked?.results ?? this.#needed.map((check) => resultSoFar(check, this.#outcomes.get(check)));
+    const [change, wanted] = [this.#change, final ?? this.request.proof];
+    const answers = final && !this.#answers.weakened ? {} : this.#answers;
+    const proof =
+      change &&
+      wanted &&
+      describeProof(
+        {
+          ...withoutRuns(change, NOT_ENDED),
+          ...(!final && { weakened: certainlyWeakened(change) }),
+          ...answers,
+        },
+        'kind' in wanted ? wanted : kindOf(change, wanted, wanted.claims ?? []),
+        {
+          change,
+          results,
+          checks: this.verifier.all,
+          outcomes: checked?.head?.outcomes,
+          isFirst: this.#isFirst,
+          isRepair: wanted.failing !== undefined,
+        },
+      );
+    const hasRest = this.#loop && (this.request.guards?.length || (this.request.order && !checked));
+    return {
+      checks: [
+        ...results,
+        ...(guarded ?? (hasRest ? [unfinished('the acceptance tests')] : [])),
+        ...unrunTests(proof),
+      ],
+      proof,
+      open: [
+        ...(guarded ? [] : ['checks' as const]),
+        ...(['proof', 'weakened'] as const).filter((row) => wanted && !answers[row]),
+      ],
+      notices: checked?.notices ?? [],
+      run: checked?.head,
+    };
+  }
+
+  /** Whether a search for untested changes has anything to do. */
+  planUntested(proof: proofs.Proof | undefined): ReturnType<typeof planUntested> {
+    const { proof: wanted } = this.request;
+    const title = wanted && 'title' in wanted ? wanted.title : '';
+    return proof && this.#change && this.#answers.weakened && planUntested(this.#change, proof, title);
+  }
+
+  /** Returns the tests of the first check that the change breaks. */
+  findBrokenTests(): upkeep.FailingTests | undefined {
+    const broken = this.checked?.results.filter(({ status }) => status === 'failed') ?? [];
+    const outcomes = [...(this.checked?.head?.outcomes ?? [])].map(
+      ([{ name }, outcome]) => [name, outcome] as const,
+    );
+    return newFailures(
+      outcomes.filter(([check]) => broken.some(({ name }) => name === check)),
+      broken.flatMap(({ known_failures: known = [] }) => known),
+    )[0];
+  }
+
+  /** Compares the head with a base that has the allowed files already. Returns what is weakened then, and all files that need consent. */
+  async findWeakening(
+    all: readonly string[],
+    allowedPaths: readonly string[],
+  ): Promise<{ weakened: readonly string[]; files: string[] }> {
+    const { repository } = this.verifier;
+    const { head } = this.request;
+    let { base } = this.request;
+    const allowed = (await repository.changes(base, head)).filter(({ path }) => allowedPaths.includes(path));
+    if (allowed.length > 0)
+      base = await repository.line(['commit-tree', await repository.apply(base, allowed), '-p', base], {
+        input: 'With the allowed files',
+      });
+    const change = await this.#read({ base, head });
+    const loop = allowed.length > 0 ? this.#openLoop(base) : this.#loop;
+    const { weakened: rest = all } =
+      allowed.length + this.#lostFiles.length === 0
+        ? {}
+        : await this.#orUnknown(change, () => this.#answer(loop, change, this.#answers.proof));
+    const files = [
+      ...allowed.map(({ path }) => path),
+      ...this.#lostFiles,
+      ...(rest.length === 0 ? [] : findWeakeningFiles(change)),
+    ];
+    return { weakened: this.#lostFiles.length > 0 ? all : rest, files: [...new Set(files)] };
+  }
+
+  #answer(
+    loop: RunLoop | undefined,
+    change: Change,
+    proof: Answers['proof'],
+    onAnswers?: (known: Answers) => void,
+  ): Promise<Answers> {
+    if (loop === undefined) return Promise.resolve(withoutRuns(change, NOT_ENDED));
+    const checked = {
+      results: [],
+      needed: [],
+      ...this.checked,
+      change,
+      proof,
+      areNew: this.request.areNew === true,
+    };
+    return loop.answer(checked.needed, checked, onAnswers);
+  }
+
+  async #orUnknown(change: Change, answer: () => Promise<Answers>): Promise<Answers> {
+    const { signal, log } = this.verifier.options;
+    try {
+      return await answer();
+    } catch (err) {
+      signal.throwIfAborted();
+      log.warn({ err, commit: this.request.head }, 'proof not finished');
+      return withoutRuns(change, 'WHOOSH could not run the tests on the base. Its log has the error.');
+    } finally {
+      await this.verifier.closeCheckouts();
+    }
+  }
+
+  #openLoop(base: string): RunLoop {
+    const { head, order } = this.request;
+    const replaceable = [this.#change, this.#change?.undo].flatMap((change) => [
+      ...(change?.edits.keys() ?? []),
+    ]);
+    const onOutcome = (check: Check, outcome: Outcome): void => {
+      this.#outcomes.set(check, outcome);
+      this.#publish();
+    };
+    return new RunLoop(this.verifier, {
+      base,
+      head,
+      order,
+      replaceable: [...new Set(replaceable)],
+      onOutcome,
+    });
+  }
+
+  #read(commits: Commits): Promise<Change> {
+    const { repository, all } = this.verifier;
+    return readChange(repository, commits, {
+      lines: all.map(({ run }) => run),
+      head: this.checked?.head,
+      areNew: this.request.areNew === true,
+    });
+  }
+
+  #publish(answers: Answers = this.#answers): void {
+    this.#answers = answers;
+    this.request.onAnswer?.(this.evidence());
+  }
+}
+
+/** A run can still clear the other findings. */
+function certainlyWeakened(change: Change): string[] {
+  return findWeakened(change, true).flatMap(({ text, isSuspected }) => (isSuspected ? [] : text));
+}

@@ -1,0 +1,234 @@
+/** Which runs a change costs, and that no saved run or reused checkout changes its verdict. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { type RunRecord } from '@whoosh/contracts/verification';
+import { checksOf, declared, TestRepository } from '@whoosh/workspace/testing';
+import { describe, expect, test } from 'vitest';
+import { RunSlots } from '../src/checks/run-slots.ts';
+import { type Evidence } from '../src/pipeline/verification.ts';
+import { memoryStore, verifierOf, verifyChange } from './open-verifier.ts';
+
+type Files = Record<string, string>;
+const NODE = JSON.stringify(process.execPath);
+const HEADER = `import test from 'node:test';\nimport assert from 'node:assert';\nimport fs from 'node:fs';\nimport { fee, tax } from '../fee.mjs';\n`;
+const testOf = (name: string, body: string) => `test('${name}', async (t) => {\n  ${body};\n});\n`;
+const file = (name: string, body: string) => ({ [`test/${name}.test.mjs`]: HEADER + testOf(name, body) });
+const code = (fee: number, tax = 1) => ({ 'fee.mjs': `export const fee = ${fee}, tax = ${tax};\n` });
+const BASE = { ...code(0), ...file('taxes', 'assert.equal(tax, 1)'), ...file('other', 'assert.ok(fs)') };
+const FIX = { ...code(5), ...file('charges', 'assert.equal(fee, 5)') };
+const NEW_TAX = { ...code(0, 2), ...file('taxes', 'assert.equal(tax, 2)') };
+const CHECK = `${NODE} --test --test-concurrency=1 'test/*.test.mjs'`;
+
+async function verify(change: Files, base: Files = {}, { setup = 'true', checks = [CHECK], slots = 0 } = {}) {
+  await using origin = await TestRepository.create(
+    { checks: checksOf(checks), setup: declared(setup) },
+    { ...BASE, ...base },
+  );
+  const records: RunRecord[] = [];
+  const verifier = verifierOf(origin, {
+    onRun: (run) => records.push(run),
+    slots: new RunSlots(origin.cache(), slots, true),
+  });
+  const found = await verifyChange(verifier, {
+    base: origin.main,
+    head: origin.commit(change),
+    proof: { title: 'Fix it' },
+  });
+  const count = (name: string) =>
+    origin.transcript.filter(({ title, status }) => title.startsWith(name) && status === 'running').length;
+  return {
+    ...found.proof,
+    status: found.checks.at(-1)?.status,
+    whole: records.filter(({ tests }) => tests === null).map(({ side, reason }) => `${side}: ${reason}`),
+    alone: records.flatMap(({ side, reason, tests }) => (tests ? `${side}: ${reason} ${tests.join()}` : [])),
+    setups: count('setup'),
+    count,
+  };
+}
+const ONCE = { whole: ['change: checks'], setups: 2 };
+
+describe('the runs', () => {
+  test('a fix has one suite, one setup and one build on each side, and three runs of its test there', async () => {
+    const found = await verify(
+      FIX,
+      { Makefile: 'build:\n\ttouch out\n' },
+      { checks: ['make build', `test -f out && ${CHECK}`] },
+    );
+    expect(found).toMatchObject({ ...ONCE, verdict: 'proven' });
+    expect(found.alone).toEqual(
+      [
+        'change: proof_repeat',
+        'change: proof_repeat',
+        'base: proof',
+        'base: proof_repeat',
+        'base: proof_repeat',
+      ].map((run) => `${run} charges`),
+    );
+    expect(found.count('make build')).toBe(2);
+  });
+
+  test('the old form of a changed test runs alone, in the same checkouts', async () => {
+    expect(await verify(NEW_TAX)).toMatchObject({
+      ...ONCE,
+      verdict: 'proven',
+      weakened: [expect.stringContaining('"taxes" fails with the change')],
+    });
+  });
+
+  test('a failure is tried on the base and repeated with only its test', async () => {
+    expect(await verify(code(0, 2))).toMatchObject({
+      ...ONCE,
+      status: 'failed',
+      alone: ['base: failure_on_base taxes', 'change: repeat_failure taxes'],
+    });
+  });
+
+  test('a test that lacks its server on both sides needs no suite on the base', async () => {
+    const base = file('rates', `throw new Error('connect ECONNREFUSED')`);
+    expect(await verify(FIX, base)).toMatchObject({ ...ONCE, status: 'failed_before', verdict: 'proven' });
+  });
+
+  test('a suite that cannot start runs once on each side, and gets no proof', async () => {
+    expect(await verify(FIX, {}, { checks: [`no-such-program && ${CHECK}`] })).toMatchObject({
+      whole: ['change: checks', 'base: unexplained_failure'],
+      alone: [],
+      setups: 2,
+      verdict: 'unknown',
+    });
+  });
+
+  test('a runner that cannot choose tests runs once on a red base', async () => {
+    const checks = [String.raw`printf 'TAP version 13\nok 1 - a\nnot ok 2 - b\n1..2\n'; false`];
+    const found = await verify(code(1), {}, { checks });
+    expect([found.status, found.count('printf')]).toEqual(['failed_before', 2]);
+  });
+
+  test('the two sides overlap where they have networks of their own', async () => {
+    await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+    const log = `${folder.path}/runs`;
+    // The third run is the first repeat, and waits for that of the other side.
+    const meets = `echo >> ${log}; while [ $(wc -l < ${log}) = 3 ]; do sleep 0.05; done; grep -q 5 fee.mjs\n`;
+    const checks = ['for t in tests/*.sh; do sh "$t" || exit 1; done'];
+    expect(
+      await verify({ ...code(5), 'tests/fee.sh': meets }, { 'tests/one.sh': 'true\n' }, { checks, slots: 1 }),
+    ).toMatchObject({ verdict: 'proven', setups: 2 });
+  });
+});
+
+describe('tests that behave differently alone', () => {
+  const pair = (first: string, second: string) => ({
+    'test/order.test.mjs': `${HEADER}let seen;\n${testOf('sets', first)}${testOf('uses', second)}`,
+  });
+
+  test('a broken test is not excused by failing alone on the base', async () => {
+    expect(await verify(code(5), pair('seen = fee === 0', 'assert.ok(seen)'))).toMatchObject({
+      status: 'failed',
+      whole: ['change: checks', 'base: unexplained_failure'],
+    });
+  });
+
+  test.each([
+    ['fee', 'failed'],
+    ['1', 'failed_before'],
+  ])(
+    'a test that passes alone is decided by whole runs: after "seen = %s" it is %s',
+    async (value, status) => {
+      expect(await verify(code(5), pair(`seen = ${value}`, 'assert.ok(!seen)'))).toMatchObject({
+        status,
+        whole: ['change: checks', 'change: passed_alone', 'base: unexplained_failure'],
+      });
+    },
+  );
+
+  test('an old form that needs its neighbour is still found broken', async () => {
+    const found = await verify(
+      { ...code(5), ...pair('seen = fee', 'assert.equal(seen, 5)') },
+      pair('seen = fee', 'assert.equal(seen, 0)'),
+    );
+    expect(found).toMatchObject({
+      verdict: 'proven',
+      weakened: [expect.stringContaining('"uses" fails with the change')],
+    });
+  });
+});
+
+describe('leftovers', () => {
+  test.each([
+    ['lock', 2],
+    ['node_modules', 6],
+  ])('a test that leaves the folder %s is proven, with %i setups', async (name, setups) => {
+    expect(
+      await verify({ ...code(5), ...file('charges', `fs.mkdirSync('${name}');\n  assert.equal(fee, 5)`) }),
+    ).toMatchObject({ verdict: 'proven', setups });
+  });
+
+  test.each(['data', 'build'])(
+    'a test that only needs what the suite has left in %s is no proof',
+    async (name) => {
+      const found = await verify(
+        { ...code(5), ...file('reads', `assert.ok(fs.existsSync('${name}'))`) },
+        file('first', `fs.mkdirSync('${name}')`),
+      );
+      expect(found.verdict).toBe('passes_without');
+    },
+  );
+
+  test('a check does not pass in its repeat by what its failure has left', async () => {
+    const checks = ['grep -q 0 fee.mjs || ! mkdir node_modules'];
+    expect(await verify(code(5), {}, { checks })).toMatchObject({ status: 'failed' });
+  });
+
+  test.each([
+    ['a changed test', NEW_TAX, {}, 1],
+    ['a new test on a red base', FIX, file('rates', `throw new Error('connect ECONNREFUSED')`), 0],
+  ])('a setup that builds the tests runs again for %s', async (_, change, base, length) => {
+    const plan = { setup: 'cp -r test out', checks: [CHECK.replace("'test/", "'out/")] };
+    expect(await verify(change, base, plan)).toMatchObject({ verdict: 'proven', weakened: { length } });
+  });
+});
+
+test('a stored base saves its run, and is confirmed before it blames a change', async () => {
+  const base = { ...BASE, ...file('maybe', `if (fee) t['sk' + 'ip']()`) };
+  await using origin = await TestRepository.create({ checks: checksOf([CHECK]) }, base);
+  const [store, records] = [memoryStore(), [] as RunRecord[]];
+  await verifierOf(origin, { store }).run({
+    commit: origin.main,
+    checks: origin.plan.checks,
+    reason: 'checks',
+    isBase: true,
+  });
+  const prove = async (files: Files) => {
+    const request = { base: origin.main, head: origin.commit(files), proof: { title: 'Fix it' } };
+    const { proof } = await verifyChange(
+      verifierOf(origin, { store, onRun: (run) => records.push(run) }),
+      request,
+    );
+    return [proof?.weakened, records.filter(({ side, tests }) => side === 'base' && tests === null).length];
+  };
+  expect(await prove({ 'test/helpers.mjs': 'export const unused = 1;\n' })).toEqual([[], 0]);
+  expect(await prove(code(5))).toEqual([[expect.stringContaining('"maybe" runs on the base')], 1]);
+});
+
+test.each([
+  [
+    'after the first check',
+    ({ checks }: Evidence) => checks[0]?.status === 'passed',
+    'could_not_run',
+    ['checks', 'proof', 'weakened'],
+  ],
+  ['after the checks', ({ open }: Evidence) => !open.includes('checks'), 'passed', ['proof', 'weakened']],
+])('a verification that is stopped %s reports what it knows', async (_, isDue, status, open) => {
+  await using origin = await TestRepository.create({ checks: checksOf(['true', CHECK]) }, BASE);
+  const stop = new AbortController();
+  const found = await verifyChange(verifierOf(origin, { signal: stop.signal }), {
+    base: origin.main,
+    head: origin.commit(FIX),
+    proof: { title: 'Fix it' },
+    onAnswer: (known) => isDue(known) && stop.abort(),
+  });
+  expect(found).toMatchObject({
+    checks: [{ status: 'passed' }, { status }],
+    proof: { verdict: 'unknown' },
+    open,
+  });
+});

@@ -1,0 +1,228 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type project, type proof as proofs, type untested, type work } from '@whoosh/contracts';
+import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import { withoutAllowed } from '@whoosh/contracts/consent';
+import { workRules } from '@whoosh/contracts/work-kinds';
+import { type ProofRequest, type Verification } from '@whoosh/verifier';
+import { unmet } from '@whoosh/verifier/domain';
+import { criteriaPrompt, environmentPrompt } from '../prompts/acceptance.ts';
+import { checksPrompt } from '../prompts/checks.ts';
+import { brokenGuardPrompt } from '../prompts/finished-projects.ts';
+import { proofPrompt } from '../prompts/proof.ts';
+import { type ExecutorAnswer } from '../results/answer.ts';
+import { type Unallowed } from '../results/consent.ts';
+import { firstSearch } from '../results/untested-search.ts';
+import { fetchUpdate } from '../round/dependency-update.ts';
+import { type Prepared } from '../round/prepare.ts';
+import { type Round } from '../round/round.ts';
+import { showAnswers } from './show-answers.ts';
+
+/** After a shorter turn, the checks fill the build cache themselves if they need it. */
+const FILL_AFTER_MS = 5_000;
+
+/** Puts the turns of the agent between the steps of a verification, and makes prompts of their results. */
+export class RoundEvidence {
+  /** The pull request shows these notices. */
+  readonly notices: string[] = [];
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  readonly #answers: ExecutorAnswer[] = [];
+  #last: Verification | undefined;
+  #weakening: { readonly head: string; readonly files: string[] } | undefined;
+  #step: project.ProjectWork | undefined;
+  #hasAskedForEnvironment = false;
+
+  constructor(round: Round, prepared: Prepared) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#step = round.task.project;
+  }
+
+  /** Undefined when the checks have not begun on the present head. */
+  get present(): Verification | undefined {
+    return this.#last?.request.head === this.#prepared.branch.head ? this.#last : undefined;
+  }
+
+  get hasFailedCheck(): boolean {
+    return this.present?.evidence().checks.some(({ status }) => status === 'failed') === true;
+  }
+
+  /** Call it with each answer of the agent. */
+  hear(answer: ExecutorAnswer): void {
+    this.#answers.push(answer);
+  }
+
+  async guardNotices(): Promise<string[]> {
+    const { branch, guards } = this.#prepared;
+    if (guards.all.length === 0) return [];
+    const changes = await this.#round.git.repository.changes(await branch.origin(branch.head), branch.head);
+    return guards.notices(
+      changes.map(({ path }) => path),
+      branch.leftOut('guard'),
+    );
+  }
+
+  /** Call it before the base is merged. Then the head has all merged steps that the task counts on. */
+  async readOrder(): Promise<void> {
+    if (this.#step !== undefined) this.#step = (await this.#round.readTask()).project ?? this.#step;
+  }
+
+  /** Call it before anything runs in the agent's workspace, which can need the same ports. */
+  async makeWay(): Promise<void> {
+    await this.#last?.verifier.closeCheckouts();
+  }
+
+  /** Uses a turn of the agent to fill an empty build cache. Dispose it after the turn. */
+  besideTurn(): Disposable {
+    const {
+      branch,
+      workspace,
+      pipeline: { verifier },
+    } = this.#prepared;
+    // Nobody knows yet which of the checks with paths the change will need.
+    const checks = verifier.all.filter(({ paths }) => workspace.lacksBuilds && paths === undefined);
+    return setTimeout(() => void verifier.fillBuilds(branch.target, checks, true), FILL_AFTER_MS);
+  }
+
+  /**
+   * Returns the request for a further turn, when the agent can do something about the results.
+   *
+   * @param meanwhile works beside the checks of a change with tests. Its signal aborts at their end
+   */
+  async check(
+    task: work.TaskWork,
+    meanwhile: (ended: AbortSignal) => Promise<void>,
+  ): Promise<string | undefined> {
+    const { branch, read } = this.#prepared;
+    const { checked, guarded = [] } = await this.#round.timer.measure('checks', () =>
+      this.#check(task, meanwhile),
+    );
+    const { results = [], head } = checked ?? {};
+    const step = this.#step;
+    const open = unmet(head?.acceptance);
+    const failures = [
+      checksPrompt([...results, ...guarded]),
+      brokenGuardPrompt(guarded, this.#prepared.guards.all, branch.leftOut('guard')),
+      step && criteriaPrompt(step, open, branch.leftOut('plan')),
+    ];
+    if (failures.some((each) => each !== undefined)) return failures.filter(Boolean).join('\n\n');
+    // The problems of the base are the work of its repair, and of a project's first step.
+    if (workRules(task).evidence.repairsBase && task.request?.upkeep?.failing !== undefined)
+      return environmentPrompt(results, open, false);
+    if (step === undefined) return undefined;
+    if (read.isEmpty === true) return environmentPrompt(results, open, true);
+    if (this.#hasAskedForEnvironment) return undefined;
+    if (results.some(isSetupProblem) && step.step > 1) return undefined;
+    const request = environmentPrompt(results, open, false);
+    this.#hasAskedForEnvironment = request !== undefined;
+    return request;
+  }
+
+  /** Returns the request for a further turn, unless an earlier round has asked for one. */
+  async prove(task: work.TaskWork): Promise<string | undefined> {
+    const { git, timer, log } = this.#round;
+    const { head } = this.#prepared.branch;
+    const earlier = task.rounds.findLast(({ outcome }) => outcome === 'done');
+    // A stored proof does not say which of its findings are about a reproduction.
+    const isOpen =
+      earlier?.proof?.verdict === 'unknown' || (task.reproduction && earlier?.proof?.weakened.length);
+    const update = task.request?.upkeep?.update;
+    if (update)
+      await fetchUpdate(git.repository, update).catch((err: unknown) =>
+        log.warn({ err }, 'update not fetched'),
+      );
+    await timer.measure(
+      'proof',
+      async () => await this.present?.prove(earlier?.head === head && !isOpen ? earlier.proof : undefined),
+    );
+    await this.makeWay();
+    const { proof } = await this.describe(head, task);
+    const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof) !== undefined;
+    return proof && workRules(task).evidence.asksForTest && !wasAsked ? proofPrompt(proof) : undefined;
+  }
+
+  /** A commit that was not checked has only what its files show. The monitor starts a pending search later, so that nobody waits for it. */
+  async describe(head: string, task: work.TaskWork): Promise<Described> {
+    const verification = await this.#find(head, task);
+    const { checks, proof } = verification.evidence(this.#proofRequest(task));
+    const search = firstSearch(
+      this.#prepared.read.file.untested_changes,
+      verification.planUntested(proof),
+      checks,
+    );
+    if (!proof?.weakened.length) return { checks, proof, search };
+    const reason =
+      this.#answers.findLast((each) => each.changed_tests)?.changed_tests ??
+      task.rounds.findLast((each) => each.proof?.weakened_reason)?.proof?.weakened_reason;
+    const files = this.#weakening?.head === head && { weakened_files: this.#weakening.files };
+    return { checks, search, proof: { ...proof, ...files, ...(reason && { weakened_reason: reason }) } };
+  }
+
+  /** The proof itself goes on naming all weakened tests. */
+  async findUnallowed(task: work.TaskWork): Promise<Unallowed | undefined> {
+    const { head } = this.#prepared.branch;
+    const { consents = [] } = task;
+    const verification = await this.#find(head, task);
+    const all = verification.evidence(this.#proofRequest(task)).proof?.weakened ?? [];
+    if (all.length === 0) return undefined;
+    const { weakened, files } = await verification.findWeakening(
+      all,
+      consents.flatMap(({ paths }) => paths),
+    );
+    this.#weakening = { head, files };
+    const paths = withoutAllowed(files, consents);
+    return paths.length === 0 ? undefined : { weakened, paths };
+  }
+
+  /** Results with a failure are not reused, because a test can fail at random. */
+  async #check(task: work.TaskWork, meanwhile: (ended: AbortSignal) => Promise<void>): Promise<Verification> {
+    const { present } = this;
+    const isSound = present && !this.hasFailedCheck && unmet(present.checked?.head?.acceptance).length === 0;
+    if (isSound && isDeepStrictEqual(this.#step?.acceptance, present.request.order)) return present;
+    await this.makeWay();
+    this.#last = await this.#open(this.#prepared.branch.head, task);
+    const ended = new AbortController();
+    const beside = (this.#last.hasNewTests ? meanwhile(ended.signal) : Promise.resolve()).catch(
+      (err: unknown) => this.#round.log.info({ err }, 'early review not started'),
+    );
+    await this.#last.check().finally(() => {
+      ended.abort();
+      return beside;
+    });
+    return this.#last;
+  }
+
+  async #find(head: string, task: work.TaskWork): Promise<Verification> {
+    return this.#last?.request.head === head ? this.#last : await this.#open(head, task);
+  }
+
+  async #open(head: string, task: work.TaskWork): Promise<Verification> {
+    const { pipeline, branch, guards } = this.#prepared;
+    const request = {
+      head,
+      base: await branch.origin(head),
+      order: this.#step?.acceptance,
+      guards: guards.all,
+    };
+    const onAnswer = showAnswers(this.#round.transcript, task.consents);
+    return await pipeline.open(
+      { ...request, proof: this.#proofRequest(task), onAnswer },
+      this.#step !== undefined,
+    );
+  }
+
+  #proofRequest({ title, labels, rounds, request, reproduction }: work.TaskWork): ProofRequest {
+    const { failing, update } = request?.upkeep ?? {};
+    const claims = [
+      ...rounds.map((each) => ({ title: each.title, kind: each.proof?.kind })),
+      ...this.#answers,
+    ];
+    return { title, labels, claims, failing, update, reproduction, isRepair: failing !== undefined };
+  }
+}
+
+interface Described {
+  readonly checks: readonly work.CheckResult[];
+  readonly proof: proofs.Proof | undefined;
+  readonly search: untested.Search | undefined;
+}
