@@ -106,7 +106,7 @@ test.each([true, false])(
       repaired: ['install'],
     });
     const change = await readChange(verifier.repository, commits, { lines: ['sh ci.sh'], areNew: false });
-    expect((await proveRepair({ ...verifier, commits, change }, found.failing!))?.tests).toEqual([
+    expect((await proveRepair(verifier, { ...commits, change }, found.failing!))?.tests).toEqual([
       'cat lock',
     ]);
   },
@@ -155,5 +155,5 @@ test.each([
   await using verifier = verifierOf(origin);
   const change = await readChange(verifier.repository, commits, { lines: ['sh ci.sh'], areNew: false });
   const failing = { check: 'sh ci.sh', tests: ['tests/a.sh'], source: 'inOutput' as const };
-  expect((await proveRepair({ ...verifier, commits, change }, failing))?.tests).toEqual(tests);
+  expect((await proveRepair(verifier, { ...commits, change }, failing))?.tests).toEqual(tests);
 });

@@ -191,6 +191,13 @@ test('unresolved conflicts and a folder without git are errors', async () => {
   await expect(verify(newFolder())).rejects.toThrow('not a git repository');
 });
 
+test.each([{}, rules('echo old')])('an uncommitted file of rules counts for a named commit', async (files) => {
+  const folder = create({ a: '0', ...files });
+  const named = commit(folder, { a: '1' });
+  writeFiles(folder, rules('echo new'));
+  expect((await verify(folder, { commit: named })).checks).toMatchObject([{ name: 'echo new' }]);
+});
+
 const workflow = (run: string) => ({
   '.github/workflows/ci.yml': JSON.stringify({
     on: 'push',
@@ -199,10 +206,10 @@ const workflow = (run: string) => ({
 });
 
 test.each([
-  ["the base's workflow runs in the sandbox", 'test -d data', true, 'first_choice', 'passed'],
+  ["the base's workflow runs in the sandbox", 'test -d data', true, 'guess_incomplete', 'passed'],
   ['the guess runs without the sandbox', 'test -d data', false, 'not_isolated', 'could_not_run'],
-  ['a workflow that fails falls back', '! test -d data', true, 'translation_fails', 'passed'],
-  ['no fallback hides what the change breaks', '! test -d data -a -f new', true, 'first_choice', 'failed'],
+  ['a guess that passes on the base stays', '! test -d data', true, 'guess_passes', 'passed'],
+  ['only the base chooses the plan', 'test -d data -a ! -f new', true, 'guess_incomplete', 'failed'],
 ])('%s', async (_, check, isConfined, reason, status) => {
   const folder = create({ Makefile: `test:\n\t${check}\n`, ...workflow('mkdir data') });
   writeFiles(folder, { new: '', ...workflow('mkdir other') });
