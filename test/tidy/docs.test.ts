@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { GENERATED, readSections, referencePages } from '@whoosh/devkit';
+import { readSections, referencePages } from '@whoosh/devkit';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const WRITTEN_WORDS_MAX = 25_000;
@@ -14,7 +14,6 @@ const PAGES = trackedFiles().filter(
 
 /** Counts as `wc -w` does, with code and tables. */
 function countWrittenWords(page: string): number {
-  if (page.startsWith(GENERATED)) return 0;
   return page.replaceAll(/<!-- generated:.*?<!-- \/generated:\w+ -->/gs, '').match(/\S+/g)?.length ?? 0;
 }
 
@@ -27,9 +26,9 @@ function findAnchors(page: string): string[] {
   );
 }
 
-test(`docs/ has at most ${WRITTEN_WORDS_MAX} written words`, () => {
-  const counts = PAGES.filter((name) => name.startsWith('docs/')).map((name) =>
-    countWrittenWords(read(name)),
+test(`docs/ has at most ${WRITTEN_WORDS_MAX} written words outside of docs/reference`, () => {
+  const counts = PAGES.filter((name) => name.startsWith('docs/') && !name.startsWith('docs/reference/')).map(
+    (name) => countWrittenWords(read(name)),
   );
   expect(counts.length).toBeGreaterThan(10);
   expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(WRITTEN_WORDS_MAX);

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { GENERATED } from '@whoosh/devkit';
 import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
 
@@ -55,7 +56,8 @@ test('names, comments, messages and documentation contain no banned word', () =>
     (name) =>
       existsSync(join(ROOT, name)) &&
       /\.(ts|tsx|mjs|md|sql|ya?ml|sh|css|html)$|Makefile$|\.env\.example$/.test(name) &&
-      !/(^|\/)(fixtures|testdata|deprecated)\/|^test\/tidy\/words\.test\.ts$|^docs\/reference\//.test(name),
+      !/(^|\/)(fixtures|testdata|deprecated)\/|^test\/tidy\/words\.test\.ts$/.test(name) &&
+      !(name.endsWith('.md') && readFileSync(join(ROOT, name), 'utf8').startsWith(GENERATED)),
   );
   expect(files.length).toBeGreaterThan(1_000);
   const found = files.flatMap((name) =>

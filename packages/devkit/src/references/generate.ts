@@ -1,4 +1,4 @@
-/** `make gen`: writes the files of the settings, and docs/reference, which reads one of them. */
+/** `make gen`: writes the files of the settings, and the generated pages of docs/reference, which read one of them. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '@whoosh/launcher';
