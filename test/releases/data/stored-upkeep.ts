@@ -41,9 +41,13 @@ export async function expectStoredUpkeep({ rest, database }: RunningWhoosh, star
     { name: 'red-branch', state: 'on' },
   ]);
   expect(
-    await rows("select result from upkeep_runs where source = 'red-branch' and created_at < $1"),
+    await rows(
+      "select result from upkeep_runs where source = 'red-branch' and created_at < $1 and not facts ? 'isRecheck'",
+    ),
   ).toEqual([{ result: 'merged' }]);
-  // The release has not checked the tip with the merged repair, so only that check may follow.
+  // Only the check of the tip with the merged repair may follow, unless the release has made it already.
+  const rechecks = await database.query("select from upkeep_runs where facts ? 'isRecheck'");
+  expect(rechecks.rowCount).toBeLessThanOrEqual(1);
   expect(
     await rows("select source, cause from upkeep_runs where created_at > $1 and not facts ? 'isRecheck'"),
   ).toEqual([]);
