@@ -40,11 +40,21 @@ export function describeConsents({ consents = [] }: Weakened): string[] {
   return consents.map(({ by, paths }) => `${by} has allowed the change of ${paths.join(', ')}`);
 }
 
+/** Whether a word of the line names a file: it has an extension or a folder. Without quotes, it has no punctuation of a remark. */
+export function isPathWord(word: string): boolean {
+  if (/^".+"$/.test(word)) return /\.\w+"$|\/../.test(word) || word.startsWith('"./');
+  return (
+    /^(?![-+])[\p{L}\p{M}\d_./@$+=%#()[\]-]+(?<![.)\]/])$/u.test(word) &&
+    /(?<!\.)\.\w+$|\/..|^\.\//.test(word)
+  );
+}
+
 /** The line that allows these files. Those that do not fit are offered after it is written. */
 export function allowLine(paths: readonly string[]): string {
   let line = '@whoosh allow';
   for (const path of paths) {
-    const word = /[\s,]|[.!]$/.test(path) ? `"${path.replaceAll(/[\r\n]/g, ' ')}"` : path;
+    const name = path.replaceAll(/[\r\n]/g, ' ');
+    const word = [name, `"${name}"`, `./${name}`].find(isPathWord) ?? `"./${name}"`;
     if (line.length + word.length < ALLOW_LINE_CHARACTERS_MAX) line += ` ${word}`;
   }
   return line;

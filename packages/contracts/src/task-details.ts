@@ -151,6 +151,9 @@ export const TaskDetails = z.object({
   evidence: TaskEvidence.describe(
     'About the current attempt. Each part names its commit, which can be older than `head`',
   ),
+  checking_agent_id: AgentId.optional().describe(
+    'Checks the head of the pull request now, without a model. Its transcript has the answers so far',
+  ),
   refusals: z
     .object({ stop: Refusal, retry: Refusal, reply: Refusal, command: Refusal.optional() })
     .describe('Why the state of the task does not allow an action. Null when it does'),

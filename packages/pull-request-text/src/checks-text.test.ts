@@ -1,7 +1,8 @@
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { findCode } from './find-code.ts';
-import { checkDetails, checkGroups } from './checks-text.ts';
+import { checkDetails } from './checks-text.ts';
+import { checkGroups } from './rows/index.ts';
 import { CELL } from './inline-text.ts';
 
 const FAILED: work.CheckResult = { name: 'test', status: 'failed', exit_code: 1, output: 'wrong sum' };

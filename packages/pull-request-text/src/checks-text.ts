@@ -1,52 +1,13 @@
 /** What a pull request says about the checks that the agent host has run: what a person can rely on, and what not. */
 import { type work } from '@whoosh/contracts';
-import {
-  causeOf,
-  CHECK_CAUSES,
-  SETUP_OFFER,
-  describeTests,
-  isSetupProblem,
-  isNeeded,
-} from '@whoosh/contracts/check-verdicts';
+import { CHECK_CAUSES, SETUP_OFFER, isSetupProblem, isNeeded } from '@whoosh/contracts/check-verdicts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeBlock, codeSpan, sanitizeLine } from './sanitize.ts';
-import { CELL, foldedSection, someOf, type Style } from './inline-text.ts';
+import { CELL, foldedSection } from './inline-text.ts';
+import { kindOf, LABELS } from './rows/check-groups.ts';
 
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */
 const DETAILS_CHARACTERS_MAX = 30_000;
-
-type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten' | 'not_needed';
-
-const LABELS: readonly (readonly [Kind, string])[] = [
-  ['failed', 'Failed'],
-  ['could_not_run', 'Not checked'],
-  ['passed', 'Passed'],
-  ['no_tests', 'Not checked'],
-  ['rewritten', 'Needs changes of tracked files, as on the base'],
-  ['failed_before', 'Fails on the base in the same way'],
-  ['not_needed', 'Not needed for the changed files'],
-];
-
-/** One line for each kind of result, the worst first. */
-export function checkGroups(checks: readonly work.CheckResult[], style: Style): string[] {
-  // The pass of a check has a note when it was flaky.
-  const limits = new Set(checks.flatMap(({ status, note }) => (status === 'passed' && note) || []));
-  const groups = LABELS.flatMap(([kind, label]) => {
-    const members = checks.filter((check) => kindOf(check) === kind);
-    return [...Map.groupBy(members, causeOf)].map(([cause, same]) => {
-      const shown = same.map(
-        ({ name, tests }) =>
-          `${style.name(name)}${tests && tests.passed + tests.failed > 0 ? ` (${describeTests(tests)})` : ''}`,
-      );
-      const why = cause === undefined ? '' : `, because ${CHECK_CAUSES[cause].reason}`;
-      return `${style.strong(`${label}:`)} ${someOf(shown, (text) => text, ', ')}${why}`;
-    });
-  });
-  return [
-    ...groups,
-    ...[...limits].map((note) => `${style.strong('But:')} ${style.text(note.replace(/\.$/, ''))}`),
-  ];
-}
 
 /** The first paragraph of a pull request whose checks have no verdict: the cause, and one next step. Otherwise it is empty. */
 export function notCheckedLead(checks: readonly work.CheckResult[] = []): string {
@@ -66,13 +27,6 @@ export function checkDetails(checks: readonly work.CheckResult[]): string {
   );
   if (notPassed.length === 0) return '';
   return foldedSection('Output of the checks that did not pass', detailsOf(notPassed).join('\n\n'));
-}
-
-function kindOf(check: work.CheckResult): Kind {
-  const { status, has_no_tests: hasNoTests, has_rewritten: hasRewritten } = check;
-  if (!isNeeded(check)) return 'not_needed';
-  if (status === 'failed_before' && hasRewritten === true) return 'rewritten';
-  return status === 'passed' && hasNoTests === true ? 'no_tests' : status;
 }
 
 function detailsOf(checks: readonly work.CheckResult[]): string[] {

@@ -1,16 +1,13 @@
-import { type proof, type untested, type work } from '@whoosh/contracts';
+import { type untested } from '@whoosh/contracts';
 import { checkDetails } from './checks-text.ts';
-import { CELL, type Style } from './inline-text.ts';
+import { CELL } from './inline-text.ts';
 import { sanitizeLine } from './sanitize.ts';
 import { describeSearch, describeUntested, UNTESTED_ROW } from './untested-text.ts';
-import { judgeChecks, judgeProof, judgeWeakened, type Verdict } from './verdicts.ts';
+import { finishedChecks, listRows, type Row, type RowEvidence } from './rows/index.ts';
 
 const NOTICES_SHOWN_MAX = 10;
 
-export interface RunResults {
-  readonly checks: readonly work.CheckResult[];
-  /** Null when there is no change to prove. */
-  readonly proof?: proof.Proof | null | undefined;
+export interface RunResults extends RowEvidence {
   readonly untested?: untested.UntestedChanges | undefined;
   /** Replaces `untested` where the search is a run of its own, which can fail. */
   readonly search?: untested.Search | undefined;
@@ -19,17 +16,13 @@ export interface RunResults {
   readonly notices: readonly string[];
 }
 
-export function runRows(
-  { checks, proof: found }: RunResults,
-  style: Style,
-): (readonly [name: string, verdict: Verdict])[] {
-  const checked = ['Checks', judgeChecks(checks, style)] as const;
-  if (found === null) return [checked];
-  return [
-    checked,
-    ['Proof', judgeProof(found, style)],
-    ['Tests removed or weakened', judgeWeakened(found, style)],
-  ];
+export function rowTable(
+  subject: string,
+  heading: string,
+  rows: readonly Pick<Row, 'name' | 'lines'>[],
+): string {
+  const body = rows.map(({ name, lines }) => `| ${name} | ${lines.join('<br>')} |`);
+  return [`| ${subject} |${heading && ` ${heading}`} |`, '|:--|:--|', ...body].join('\n');
 }
 
 /** Returns the table for a change that no agent has made, with the warnings and outputs below it. */
@@ -38,13 +31,11 @@ export function runReport(subject: string, results: RunResults): string {
   const places = search
     ? describeSearch(search, CELL, filesUrl)
     : found && describeUntested(found, CELL, filesUrl);
-  const table = [
-    `| ${subject} | Found by running the tests, without a model |`,
-    '|:--|:--|',
-    ...runRows(results, CELL).map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
-    ...(places ? [`| ${UNTESTED_ROW} | ${places.join('<br>')} |`] : []),
-  ];
-  return [table.join('\n'), warningList(results.notices), checkDetails(results.checks)]
+  const table = rowTable(subject, 'Found by running the tests, without a model', [
+    ...listRows(results, CELL),
+    ...(places ? [{ name: UNTESTED_ROW, lines: places }] : []),
+  ]);
+  return [table, warningList(results.notices), checkDetails(finishedChecks(results))]
     .filter(Boolean)
     .join('\n\n');
 }

@@ -1,5 +1,5 @@
 import { type untested } from '@whoosh/contracts';
-import { NAMES_MAX, someOf, type Style } from './inline-text.ts';
+import { NAMES_MAX, someOf, type Style } from './rows/index.ts';
 
 export const UNTESTED_ROW = 'Untested changes';
 

@@ -91,7 +91,7 @@ test('the inbox has the most urgent first, each with its evidence, and a person 
   await page.keyboard.press('j');
   await detail.getByRole('heading', { name: LONG }).waitFor();
   await page.keyboard.press('j');
-  await detail.getByText('A test fails without the change').waitFor();
+  await detail.getByText('Fails before and passes now').waitFor();
   expect(await detail.getByRole('link', { name: 'Review pull request #11' }).getAttribute('href')).toBe(
     'http://gitea.test/pulls/11',
   );

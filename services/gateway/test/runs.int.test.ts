@@ -65,6 +65,7 @@ test('the token of a run is refused on all routes but those of its work', async 
     'get /api/v1/runs/{runID}/work',
     'get /api/v1/tasks/{taskID}/base-results/{commit}/{digest}',
     'post /api/v1/agents/register',
+    'post /api/v1/agents/{agentID}/transcript',
     'post /api/v1/installs',
     'post /api/v1/runs/{runID}/result',
     'post /api/v1/runs/{runID}/secrets',

@@ -152,6 +152,23 @@ test('a task shows its timeline, its agent at work, and which commit the evidenc
   await page.getByText('The transcript has expired').waitFor();
 });
 
+test('each row appears when it is known, until the agent gets its next prompt', async () => {
+  await button('Activity').click();
+  const proof = { id: 'row:1:proof', kind: 'check', title: 'Proof' };
+  const region = page.getByRole('region', { name: 'Proof' });
+  await say(
+    { id: 'row:1:checks', kind: 'check', title: 'Checks', status: 'done', text: 'Passed: npm test' },
+    { ...proof, status: 'running', text: 'Not finished' },
+  );
+  await page.getByRole('region', { name: 'Checks' }).locator('.chip.good').waitFor();
+  await region.getByText('Running').waitFor();
+  await expectGoodView('verifying');
+  await say({ ...proof, status: 'failed', text: 'No proof: no test' });
+  await region.locator('.chip.bad').waitFor();
+  await say({ kind: 'prompt', text: 'Add a test.' });
+  await region.getByText('About the earlier commit').waitFor();
+});
+
 test('the diff folds a large file, and names binary, renamed and cut files', async () => {
   await button('Changes').click();
   await page.getByText('src/old.ts → src/new.ts').waitFor();

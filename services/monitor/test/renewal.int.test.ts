@@ -1,6 +1,13 @@
 /** Checks and proof after a change of the base or the environment, and the mark "not set up". */
 import { randomUUID } from 'node:crypto';
-import { environments, organisations, repositories, taskDetails, type work } from '@whoosh/contracts';
+import {
+  deployments,
+  environments,
+  organisations,
+  repositories,
+  taskDetails,
+  type work,
+} from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -88,6 +95,21 @@ test('a draft that is not checked becomes ready after a repair of the base, and 
   const update = await playRun({ merged_into: [head] });
   expect(update?.renewal).toEqual({});
   await until(async () => (await statuses(on, update!.commit))[1]?.includes('success'));
+});
+
+test('the details of a task name the host that checks its head, until the run has ended', async () => {
+  const { bus } = on.environment;
+  bus.serve(deployments.listDeployments, async ({ owner_id: id }) => ({
+    items: id ? [{ ...deploymentOf(id, REPO), agent_id: 'host' }] : [],
+    next_cursor: null,
+  }));
+  const { id } = await on.submit({ ...NOT_CHECKED, head, base });
+  const readHost = async () => (await bus.call(taskDetails.getDetails, { id })).checking_agent_id;
+  await untilSaid(on, 'is a draft, because');
+  await push({ repair: '' });
+  expect(await until(readHost)).toBe('host');
+  await playRun();
+  await until(async () => (await readHost()) === undefined);
 });
 
 test('a setup run that passes removes the mark, and a refusal of a hook outlasts the new checks', async () => {

@@ -1,10 +1,9 @@
 /** A task for the terminal. */
 import type { taskDetails, tasks } from '@whoosh/contracts';
-import { causeOf, CHECK_CAUSES, NOT_NEEDED } from '@whoosh/contracts/check-verdicts';
 import { taskWord, timeParts } from '@whoosh/contracts/words';
+import { STATES, taskRows } from '@whoosh/pull-request-text/rows';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
-import { proofText } from './proof-text.ts';
 import { fields } from './table.ts';
 import { holdOf, nameOf, queuedText } from './task-state.ts';
 import { clock, count, day, duration, indent, words } from './words.ts';
@@ -70,20 +69,10 @@ function timesText(times: taskDetails.TaskTimes): string {
 function evidenceFields({ head, checks, proof, untested, review, notices }: taskDetails.TaskEvidence) {
   const older = ({ commit }: { readonly commit: string | null }): string =>
     commit === null || commit === head ? '' : `, on the earlier commit ${commit.slice(0, 7)}`;
-  const each = checks?.items
-    .map((check) => {
-      if (check.is_not_needed) return `${check.name}: ${NOT_NEEDED}`;
-      const cause = causeOf(check);
-      return `${check.name}: ${cause ? `not checked, because ${CHECK_CAUSES[cause].reason}` : words(check.status)}`;
-    })
-    .join(', ');
   return [
-    [
-      'checks',
-      checks &&
-        `${checks.verdict === 'none' ? 'the repository has none' : checks.verdict}${each ? ` (${each})` : ''}${older(checks)}`,
-    ],
-    ['proof', proof && proofText(proof) + older(proof)],
+    ...taskRows({ checks, proof }).map(
+      (row) => [row.answer, `${STATES[row.state].result} (${row.lines.join('. ')})${older(row)}`] as const,
+    ),
     ['untested', untested && untested.summary + older(untested)],
     ...(untested?.places ?? []).map(
       ({ path, line, kind, code }) =>

@@ -8,8 +8,10 @@ import { type CheckoutEvidence, proposeForCheckout, verifyCheckout } from '@whoo
 import { InvalidInput, UserCheckout } from '@whoosh/workspace';
 import { printOnStderr, printOnStdout } from '../progress.ts';
 import { showCommands } from '../prove/command-progress.ts';
+import { describeTime } from '../prove/domain/describe-time.ts';
 import {
   describeSubject,
+  earlyAnswers,
   jsonReport,
   markdownReport,
   overallResult,
@@ -31,6 +33,7 @@ interface Options {
 const EXIT_UNKNOWN = EXIT.unavailable;
 /** A shell reports a signal as this number plus the number of the signal. */
 const EXIT_SIGNAL = 128;
+const STOPPED = 'This run was stopped, so the report has only what was known by then.';
 
 export async function prove(options: Options): Promise<void> {
   if (options.json && options.markdown) throw new CliError(EXIT.usage, 'Choose either --json or --markdown.');
@@ -48,14 +51,18 @@ export async function prove(options: Options): Promise<void> {
     );
   };
   if (options.plan) return await printPlan(options, stop.signal).catch(fail);
-  const { evidence, isConfined } = await verify(options, stop.signal).catch(fail);
-  stop.signal.throwIfAborted();
+  const { evidence: found, isConfined } = await verify(options, stop.signal).catch(fail);
+  const stopped = stop.signal.reason as CliError | undefined;
+  const evidence = stopped ? { ...found, notices: [STOPPED, ...found.notices] } : found;
+  const result = overallResult(evidence, stop.signal.aborted);
   const format = options.markdown ? markdownReport : terminalReport;
-  printOnStdout(options.json ? jsonReport(evidence, isConfined) : plainText(maskSecrets(format(evidence))));
-  const result = overallResult(evidence);
-  if (result !== 'passed')
-    throw new CliError(result === 'failed' ? EXIT.failed : EXIT_UNKNOWN, `\nResult: ${result}`);
-  printOnStderr(`\nResult: ${result}`);
+  printOnStdout(
+    options.json ? jsonReport(evidence, result, isConfined) : plainText(maskSecrets(format(evidence))),
+  );
+  const end = `\nResult: ${result}\n${describeTime(evidence.runs, performance.now())}`;
+  if (stopped) throw new CliError(stopped.exitCode, `\n${stopped.message}${end}`);
+  if (result !== 'passed') throw new CliError(result === 'failed' ? EXIT.failed : EXIT_UNKNOWN, end);
+  printOnStderr(end);
 }
 
 async function printPlan({ args: [commit], base }: Options, signal: AbortSignal): Promise<void> {
@@ -81,6 +88,7 @@ async function verify(
   const checkout = await UserCheckout.open(process.cwd(), signal);
   await using resources = new AsyncDisposableStack();
   const machine = await openMachine({ checkout: checkout.folder, sandbox, say }, resources);
+  let shown: readonly string[] = [];
   const evidence = await verifyCheckout(checkout, {
     ...machine,
     commit,
@@ -89,8 +97,15 @@ async function verify(
     signal,
     transcript: resources.use(showCommands(say, machine.isolation)),
     onStart: (subject) => say(`${describeSubject(subject)}\n`),
+    onAnswer(known) {
+      const answers = earlyAnswers(known);
+      for (const answer of answers) if (!shown.includes(answer)) say(maskSecrets(answer));
+      shown = answers;
+    },
   });
-  await machine.cache.trim(signal);
+  await machine.cache.trim(signal).catch((cause: unknown) => {
+    if (!signal.aborted) throw cause;
+  });
   say('');
   return { evidence, isConfined: machine.isolation.isConfined };
 }

@@ -1,5 +1,6 @@
 /** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
 import { type proof, type untested, type work } from '@whoosh/contracts';
+import { type OpenAnswer, type RunRecord } from '@whoosh/contracts/verification';
 import {
   chooseWithoutRuns,
   type ChosenPlan,
@@ -40,6 +41,8 @@ export interface CheckoutEvidence extends Subject {
   /** Null without a change. */
   readonly proof: proof.Proof | null | undefined;
   readonly untested?: untested.UntestedChanges | undefined;
+  readonly runs: readonly RunRecord[];
+  readonly open?: readonly OpenAnswer[];
 }
 
 export interface CheckoutOptions
@@ -53,6 +56,7 @@ export interface CheckoutOptions
   readonly untested?: boolean | undefined;
   /** Is called before any code of the repository runs, and again before a fallback to the guess. */
   readonly onStart: (subject: Subject) => void;
+  readonly onAnswer?: (evidence: CheckoutEvidence) => void;
 }
 
 /**
@@ -147,7 +151,7 @@ async function verifyWith(
   const found = base
     ? await checkChange(verifier, { base: base.commit, head, areNew }, rules.file, options.untested)
     : { ...(await checkAlone(verifier, subject)), proof: null };
-  return { ...subject, ...found, notices: [...notices, ...found.notices] };
+  return { ...subject, ...found, runs: [], notices: [...notices, ...found.notices] };
 }
 
 async function checkChange(

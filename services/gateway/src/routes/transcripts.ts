@@ -9,6 +9,7 @@ export const TRANSCRIPT_ROUTES: readonly Route[] = [
   ownRoute('post', TRANSCRIPT_PATH, {
     params: { agentID: 'agent_id' },
     who: 'agent',
+    allowsRuns: true,
     operation: 'addTranscript',
     status: 202,
     message: 'Transcript stored',

@@ -4,39 +4,38 @@ import { planText } from '@whoosh/contracts/plan-words';
 import { CHECK_CAUSES, isBlocking } from '@whoosh/contracts/check-verdicts';
 import {
   describeUntested,
+  finishedChecks,
+  listRows,
   notCheckedLead,
   PLAIN,
   runReport,
-  runRows,
   shortCommit,
   UNTESTED_ROW,
-  type Verdict,
+  type Row,
+  type RowEvidence,
+  STATES,
+  worstOf,
 } from '@whoosh/pull-request-text';
 import { planView } from '@whoosh/repository-rules';
 import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutEvidence, type Subject } from '@whoosh/verifier';
 
-type Result = 'passed' | 'failed' | 'unknown';
+const MARKS = { passed: '✓', failed: '✗', unknown: '?' } as const;
+type Result = keyof typeof MARKS;
 
-const RESULTS: Readonly<Record<Verdict['state'], Result>> = {
-  success: 'passed',
-  failure: 'failed',
-  pending: 'unknown',
-};
-const MARKS: Readonly<Record<Result, string>> = { passed: '✓', failed: '✗', unknown: '?' };
-
-function judgeRows(evidence: CheckoutEvidence): { name: string; result: Result; lines: readonly string[] }[] {
-  const hasFailed = evidence.checks.some(({ status }) => status === 'failed');
-  return runRows(evidence, PLAIN).map(([name, { state, lines }], index) => {
-    // The first row has the checks. One that could not run keeps a pull request from being merged, but it has not failed.
-    const isUndecided = index === 0 && state === 'failure' && !hasFailed;
-    return { name, result: isUndecided ? 'unknown' : RESULTS[state], lines };
-  });
+export function overallResult(evidence: RowEvidence, isStopped: boolean): Result {
+  const { result } = STATES[worstOf(...listRows(evidence)).state];
+  return isStopped && result === 'passed' ? 'unknown' : result;
 }
 
-export function overallResult(evidence: CheckoutEvidence): Result {
-  const results = new Set(judgeRows(evidence).map(({ result }) => result));
-  return results.has('failed') ? 'failed' : results.has('unknown') ? 'unknown' : 'passed';
+function drawRow({ name, state, lines }: Row) {
+  return [`${MARKS[STATES[state].result]} ${name}`, lines] as const;
+}
+
+/** The final rows while others are open. When none is open, the report follows. */
+export function earlyAnswers(evidence: RowEvidence): string[] {
+  const final = evidence.open?.length ? listRows(evidence).filter(({ isOpen }) => !isOpen) : [];
+  return final.map((row) => columns([drawRow(row)]).join('\n'));
 }
 
 function heading({ head, isUncommitted }: Subject): string {
@@ -62,15 +61,14 @@ export function describeSubject(subject: Subject): string {
 /** The table is last, where a terminal shows it without scrolling. */
 export function terminalReport(evidence: CheckoutEvidence): string {
   const table = columns([
-    ...judgeRows(evidence).map(({ name, result, lines }) => [`${MARKS[result]} ${name}`, lines] as const),
+    ...listRows(evidence).map(drawRow),
     ...(evidence.untested
       ? [[`  ${UNTESTED_ROW}`, describeUntested(evidence.untested, PLAIN)] as const]
       : []),
   ]);
   const warnings = evidence.notices.map((notice) => `Warning: ${notice}`);
-  return [...evidence.checks.filter(isBlocking).map(describeCheck), ...warnings, table.join('\n')].join(
-    '\n\n',
-  );
+  const outputs = finishedChecks(evidence).filter(isBlocking).map(describeCheck);
+  return [...outputs, ...warnings, table.join('\n')].join('\n\n');
 }
 
 function describeCheck({ name, output, note, cause, new_failures: added = [] }: work.CheckResult): string {
@@ -102,10 +100,10 @@ export function markdownReport(evidence: CheckoutEvidence): string {
 }
 
 /** `checks` and `proof` have the form of the REST API. */
-export function jsonReport(evidence: CheckoutEvidence, isConfined: boolean): string {
+export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfined: boolean): string {
   const { head, isUncommitted, base, plan, checks, proof, notices } = evidence;
   const report = {
-    result: overallResult(evidence),
+    result,
     commit: isUncommitted ? null : head,
     base: base?.commit ?? null,
     sandbox: isConfined,
@@ -122,6 +120,8 @@ export function jsonReport(evidence: CheckoutEvidence, isConfined: boolean): str
     proof,
     untested: evidence.untested ?? null,
     notices,
+    runs: evidence.runs,
+    open: evidence.open ?? [],
   };
   return JSON.stringify(
     report,

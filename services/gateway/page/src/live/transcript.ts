@@ -1,4 +1,5 @@
 import type { transcripts } from '@whoosh/contracts';
+import { ROW_ENTRY_PREFIX } from '@whoosh/contracts/verification';
 import { finalCodeBlock } from './markdown.ts';
 
 /** An entry of a transcript. `at` is the time of its first version, and `changedAt` the time of the newest one. */
@@ -22,6 +23,13 @@ export function addPart(
   }
   if (all.size <= ENTRIES_KEPT) return all;
   return new Map([...all].slice(-ENTRIES_KEPT));
+}
+
+/** The newest version of each row of evidence. Rows from before the last prompt are about code that the agent has changed since. */
+export function currentRows(entries: readonly ShownEntry[], since = ''): ShownEntry[] {
+  const later = entries.slice(entries.findLastIndex(({ kind }) => kind === 'prompt') + 1);
+  const rows = later.filter(({ key, at }) => key.startsWith(ROW_ENTRY_PREFIX) && at >= since);
+  return [...new Map(rows.map((row) => [row.title, row])).values()];
 }
 
 export interface AgentResult {

@@ -41,6 +41,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   queued: 'wait',
   stale: 'wait',
   held: 'wait',
+  unknown: 'wait',
   blocked: 'wait',
   absent: 'wait',
   failed: 'bad',
@@ -49,7 +50,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   error: 'bad',
 };
 
-function toneOf(state: string): Tone {
+export function toneOf(state: string): Tone {
   return TONES[state] ?? 'quiet';
 }
 

@@ -36,6 +36,7 @@ export function getDetails({ bus, db, clock }: Shared) {
       listAgents(bus, id).catch(unanswered),
       readTeamWait(bus, task).catch(unanswered),
     ]);
+    const checking = later?.runId && !later.checks && (await findHost(bus, later.runId).catch(unanswered));
     const startedAt = record.attempts.find(({ attempt }) => attempt === task.attempt)?.at;
     const changes = record.changes.filter(({ at }) => at >= (startedAt ?? 0));
     const endedAt = startedAt && endOfWork(task, changes, results.at(-1)?.at);
@@ -58,6 +59,7 @@ export function getDetails({ bus, db, clock }: Shared) {
       ...timelineOf(task, record),
       agents: agents === undefined ? null : agentsOf({ ...agents, attemptOf }, clock.now()),
       evidence: { ...evidence, ...(untested && { untested }) },
+      ...(checking && { checking_agent_id: checking }),
       refusals: {
         stop: whyNoStop(task) ?? null,
         retry: whyNoRetry(task) ?? null,
@@ -78,6 +80,11 @@ async function listAgents(bus: Bus, id: string): Promise<Omit<AgentSources, 'att
     }),
   ]);
   return { deployments: started.items, assignments: assigned.items };
+}
+
+async function findHost(bus: Bus, runId: string): Promise<string | undefined> {
+  const { items } = await bus.call(deployments.listDeployments, { owner_id: runId, limit: 1 }, OTHERS);
+  return items.find(({ desired }) => desired === 'present')?.agent_id;
 }
 
 async function readTeamWait(bus: Bus, { status, assignedTeamId: id }: Task): Promise<string | undefined> {

@@ -2,7 +2,7 @@
 import { type tasks } from '@whoosh/contracts';
 import { WORK_KINDS, type WorkKind } from '@whoosh/contracts/work-kinds';
 import { mentions, ownWords } from './own-words.ts';
-import { ALLOW_LINE_CHARACTERS_MAX } from '@whoosh/contracts/consent';
+import { ALLOW_LINE_CHARACTERS_MAX, isPathWord } from '@whoosh/contracts/consent';
 
 export interface IssueCommand {
   readonly name: tasks.CommandName;
@@ -57,18 +57,37 @@ const ALLOW_LINE = new RegExp(
   'gim',
 );
 
-/** The paths of the lines `@whoosh allow PATH…`, outside of quotes and code. A path with spaces stands in backticks or double quotes. */
-export function allowedPaths(body: string, names: readonly string[]): string[] {
-  const words = ownWords(body.replaceAll(ALLOW_LINE, (line) => line.replaceAll(/`([^`]+)`/g, '"$1"')));
-  return [...words.matchAll(ALLOW_LINE)]
+/** The paths of each line `@whoosh allow PATH…`, outside of quotes and code. A path with spaces stands in backticks or double quotes. */
+export function allowLines(body: string, names: readonly string[]): string[][] {
+  return [...ownWords(body.replaceAll(ALLOW_LINE, quoteCode)).matchAll(ALLOW_LINE)]
     .filter(([, to = '']) => mentions(to, names))
-    .flatMap(([, , paths = '']) => [...paths.matchAll(/"([^"]+)"|[^\s,"]+/g)])
-    .map(([word, quoted]) => (quoted ?? word.replace(/[.!]$/, '')).replace(/^\.?\//, ''))
-    .filter((path) => path !== '');
+    .map(([, , list = '']) => readPaths(list));
 }
 
+export function allowedPaths(body: string, names: readonly string[]): string[] {
+  return allowLines(body, names).flat();
+}
+
+function quoteCode(line: string): string {
+  return line.replaceAll(/`([^`]+)`/g, '"$1"');
+}
+
+/** Any other word can be an exception or a condition, so a list with one has no paths. A name alone, such as `Makefile`, is neither. */
+function readPaths(list: string): string[] {
+  const words =
+    list
+      .trim()
+      .replace(/[.!]$/, '')
+      .match(/"[^"]+"|[^\s,]+/g) ?? [];
+  if (!words.every(isPathWord) && !/^"?[\w-]+"?$/.test(words.join(' '))) return [];
+  return words.map((word) => word.replaceAll('"', '').replace(/^\.?\//, ''));
+}
+
+/** A line with other words stays, because it can be a request. */
 export function withoutAllowLines(body: string): string {
-  return body.replaceAll(ALLOW_LINE, '').trim();
+  return body
+    .replaceAll(ALLOW_LINE, (line, _to, list: string) => (readPaths(quoteCode(list)).length > 0 ? '' : line))
+    .trim();
 }
 
 export const KIND_OF_COMMAND: Readonly<Record<tasks.CommandName, WorkKind>> = {

@@ -23,13 +23,24 @@ test.each([
 test.each([
   ['Yes, thanks!\n\n@whoosh allow a.snap', true],
   ['@whoosh allow a.snap\n\nAlso rename it.', false],
+  ['@whoosh allow a.snap\n@whoosh allow negative prices', false],
   ['@whoosh allow negative prices', false],
 ])('%j needs no round: %s', (body, expected) => {
   expect(isOnlyConsent(body, { ...FACTS, consents })).toBe(expected);
 });
 
 test('the offered line allows exactly its files', () => {
-  const paths = ['test/__snapshots__/a.snap', 'my tests/a, b.js', 'app/[id]/x.', '.whoosh.yaml'];
+  const paths = [
+    'test/__snapshots__/a.snap',
+    'my tests/a, b.js',
+    'app/[id]/x.',
+    '.whoosh.yaml',
+    'Makefile',
+    'my file',
+    'w/o',
+    '-a.js',
+    'a?.js',
+  ];
   expect(allowedPaths(allowLine(paths), ['whoosh'])).toEqual(paths);
 });
 
@@ -39,4 +50,25 @@ test.each([
   [undefined, true],
 ])('weakened tests in %j lack consent when one file is allowed: %s', (files, expected) => {
   expect(lacksConsent({ weakened: ['Changed.'], weakened_files: files, consents })).toBe(expected);
+});
+
+test.each([
+  'a.snap, but not b.snap',
+  '`a.snap` except `b.snap`',
+  'a.snap "but not" b.snap',
+  'everything but a.snap',
+  'a.snap if CI passes',
+  'a.snap w/o b.snap',
+  'a.snap excl. b.snap',
+  'a.snap, b.snap?',
+  'a.snap !b.snap',
+  'a.snap -b.snap',
+  'a.snap (b.snap)',
+  'a.snap ~~b.snap~~',
+  'a.snap ❌ b.snap',
+  'a.snap 不要 b.snap',
+])('"allow %s" allows nothing, and gets a question', (words) => {
+  const body = `@whoosh allow ${words}\r\n`;
+  expect(allowedPaths(body, FACTS.names)).toEqual([]);
+  expect(offerAfter(body, FACTS)).toContain('Which files do you allow?');
 });

@@ -2,7 +2,7 @@
 import { type proof, type tasks, type work } from '@whoosh/contracts';
 import { allowLine, withoutAllowed } from '@whoosh/contracts/consent';
 import { codeBlock } from '@whoosh/pull-request-text';
-import { allowedPaths, withoutAllowLines } from './commands.ts';
+import { allowedPaths, allowLines, withoutAllowLines } from './commands.ts';
 import { isOnlyPraise, ownWords } from './own-words.ts';
 
 /** It only decides whether the line is offered. No word is a consent. */
@@ -24,8 +24,10 @@ export function offerAfter(
 ): string | undefined {
   const open = withoutAllowed(result?.allow ?? proof?.weakened_files ?? [], consents);
   if (open.length === 0) return undefined;
+  if (allowLines(body, names).some((paths) => paths.length === 0))
+    return `**Not allowed yet:** a line with other words than paths allows nothing. Which files do you allow? Write this line in a comment in Gitea, without the files that you refuse:\n\n${codeBlock(allowLine(open))}`;
   // People also copy the offered line together with its fences.
-  const hasLine = allowedPaths(body.replaceAll('`', ''), names).length > 0;
+  const hasLine = allowLines(body.replaceAll('`', ''), names).length > 0;
   if (!hasLine && !YES.test(ownWords(body))) return undefined;
   return `**Not allowed yet:** to allow the change of these tests, write this line as plain text in a comment in Gitea:\n\n${codeBlock(allowLine(open))}`;
 }

@@ -1,16 +1,16 @@
 /** The commit statuses that a branch protection can require. */
 import { type CommitStatus } from '@whoosh/forge';
-import { countOf, PLAIN, sanitizeLine, type Verdict, worstOf } from '@whoosh/pull-request-text';
+import { countOf, PLAIN, sanitizeLine, STATES, type Verdict, worstOf } from '@whoosh/pull-request-text';
 import { type Evidence } from './evidence.ts';
 import { criteriaVerdict } from './step-criteria.ts';
-import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
+import { headRows, reviewVerdict } from './verdicts.ts';
 import { lacksConsent } from '@whoosh/contracts/consent';
 
-export const DESCRIPTION_CHARACTERS_MAX = 250;
+const DESCRIPTION_CHARACTERS_MAX = 250;
 
 /** @param url of the pull request */
 export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] {
-  const [proof, weakened] = [proofVerdict(evidence, PLAIN), weakenedVerdict(evidence, PLAIN)];
+  const { checks, proof, weakened } = headRows(evidence, PLAIN);
   const count = countOf(evidence.proof?.weakened ?? []);
   const consent = lacksConsent(evidence.proof) ? '' : ', with consent';
   const removal = { state: weakened.state, lines: [`Tests removed or weakened: ${count}${consent}`] };
@@ -21,7 +21,7 @@ export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] 
     : [];
   const criteria = criteriaVerdict(evidence.criteria, PLAIN);
   const verdicts = {
-    'whoosh/checks': checksVerdict(evidence, PLAIN),
+    'whoosh/checks': checks,
     ...(criteria && { 'whoosh/criteria': criteria }),
     'whoosh/proof': worstOf(...unconfirmed, ...(count === 0 ? [] : [removal]), proof),
     'whoosh/review': worstOf(...unconfirmed, reviewVerdict(evidence, PLAIN)),
@@ -30,7 +30,10 @@ export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] 
 }
 
 export function toStatuses(verdicts: Readonly<Record<string, Verdict>>, url: string): CommitStatus[] {
-  return Object.entries(verdicts).map(([name, { state, lines }]) => {
-    return { name, state, description: sanitizeLine(lines.join('. '), DESCRIPTION_CHARACTERS_MAX), url };
-  });
+  return Object.entries(verdicts).map(([name, found]) => ({ ...toStatus(name, found), url }));
+}
+
+export function toStatus(name: string, { state, lines }: Verdict) {
+  const description = sanitizeLine(lines.join('. '), DESCRIPTION_CHARACTERS_MAX);
+  return { name, state: STATES[state].status, description };
 }

@@ -13,6 +13,7 @@ import {
   shortCommit,
   UNTESTED_ROW,
   warningList,
+  rowTable,
 } from '@whoosh/pull-request-text';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
@@ -24,7 +25,7 @@ import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { figures, screenshotList } from './screenshots.ts';
-import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
+import { caveatOf, headRows, reviewVerdict } from './verdicts.ts';
 import { setupOffer, setupText } from './setup-text.ts';
 import { untestedLines } from './untested.ts';
 import { consentOffer } from './consent-offer.ts';
@@ -104,21 +105,14 @@ function summary({ issue, evidence, readiness, warnings, cost, results }: Descri
   const criteria = criteriaVerdict(evidence.criteria, CELL);
   const differences = results.findLast(isDone)?.planDifferences;
   const places = untestedLines(issue, results, evidence.change);
-  const rows = [
-    ...(differences === undefined ? [] : [['Plan', differenceLines(differences)] as const]),
-    ...(criteria === undefined ? [] : [['Criteria', criteria.lines] as const]),
-    ['Checks', checksVerdict(evidence, CELL).lines],
-    ['Proof', proofVerdict(evidence, CELL).lines],
-    ['Tests removed or weakened', weakenedVerdict(evidence, CELL).lines],
-    ...(places.length === 0 ? [] : [[UNTESTED_ROW, places] as const]),
-    ['Review', reviewVerdict(evidence, CELL).lines],
-    ['Cost', [cost]],
-  ] as const;
-  const table = [
-    `| Commit ${shortCommit(evidence.head)} | ${heading(readiness, evidence)} |`,
-    '|:--|:--|',
-    ...rows.map(([name, lines]) => `| ${name} | ${lines.join('<br>')} |`),
-  ];
+  const table = rowTable(`Commit ${shortCommit(evidence.head)}`, heading(readiness, evidence), [
+    ...(differences === undefined ? [] : [{ name: 'Plan', lines: differenceLines(differences) }]),
+    ...(criteria === undefined ? [] : [{ name: 'Criteria', ...criteria }]),
+    ...Object.values(headRows(evidence, CELL)),
+    ...(places.length === 0 ? [] : [{ name: UNTESTED_ROW, lines: places }]),
+    { name: 'Review', ...reviewVerdict(evidence, CELL) },
+    { name: 'Cost', lines: [cost] },
+  ]);
   const passed = evidence.checks?.filter(({ status }) => status === 'passed') ?? [];
   const inTable = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
   const notices = evidence.notices.filter((notice) => !inTable.includes(notice));
@@ -127,7 +121,7 @@ function summary({ issue, evidence, readiness, warnings, cost, results }: Descri
   const lead = notCheckedLead(checks);
   return [
     lead,
-    table.join('\n'),
+    table,
     warningList([...warnings, ...notices]),
     consentOffer(evidence),
     lead === '' ? setupOffer(checks) : '',

@@ -2,7 +2,7 @@ import { type work } from '@whoosh/contracts';
 import { notCheckedLead, PLAIN } from '@whoosh/pull-request-text';
 import { expect, test } from 'vitest';
 import { type CiState } from './pull-request-state.ts';
-import { caveatOf, checksVerdict, proofVerdict } from './verdicts.ts';
+import { caveatOf, headRows } from './verdicts.ts';
 
 const PASSED: work.CheckResult = { name: 'test', status: 'passed', exit_code: 0, output: '' };
 const GREEN: CiState = {
@@ -18,8 +18,8 @@ test('a missing database gets its cause, numbers and next step, and CI does not 
   const checks: work.CheckResult[] = [
     { ...PASSED, status: 'could_not_run', cause: 'service', tests: { passed: 0, failed: 2 } },
   ];
-  const { state, lines } = checksVerdict({ checks, hasChecks: true, ci: GREEN }, PLAIN);
-  expect([state, lines[0]]).toEqual(['failure', expect.stringContaining('test (0 passed, 2 failed)')]);
+  const { state, lines } = headRows({ checks, hasChecks: true, ci: GREEN }, PLAIN).checks;
+  expect([state, lines[0]]).toEqual(['blocked', expect.stringContaining('test (0 passed, 2 failed)')]);
   expect(notCheckedLead(checks)).toMatch(
     /^> \*\*Not checked, because a database.*\n>\n> \*\*Next step:.*`services`/,
   );
@@ -35,7 +35,7 @@ test.each<[string, Partial<CiState>]>([
     { ...PASSED, name: 'api', status: 'could_not_run', cause: 'uncovered' },
   ];
   const evidence = { checks, hasChecks: true, ci: { ...GREEN, ...ci }, proof: undefined };
-  expect(checksVerdict(evidence, PLAIN).state).toBe(state);
+  expect(headRows(evidence, PLAIN).checks.state).toBe(state);
   expect(caveatOf(evidence)).toBe(state === 'pending' ? ', but changed code is not checked' : '');
 });
 
@@ -47,6 +47,6 @@ test.each([
 ] as const)('a fix without a test, with the cause %s, is %s', (cause, state) => {
   const found = { verdict: 'no_test', cause, kind: 'fix', is_kind_claimed: false } as const;
   expect(
-    proofVerdict({ proof: { ...found, tests: [], weakened: [] }, change: '', submitted: '' }, PLAIN).state,
+    headRows({ proof: { ...found, tests: [], weakened: [] }, change: '', submitted: '' }, PLAIN).proof.state,
   ).toBe(state);
 });

@@ -1,12 +1,9 @@
-/** What checks, proof and review say about the head. Each verdict is a row of the table and a commit status, so the two cannot disagree. */
-import { type proof } from '@whoosh/contracts';
+/** Adds to the rows what only a pull request has: CI, later commits and the review. */
 import { lacksCheck } from '@whoosh/contracts/check-verdicts';
 import {
-  judgeChecks,
-  judgeProof,
-  judgeWeakened,
+  evidenceRows,
   names,
-  PLAIN,
+  REVIEWS,
   shortCommit,
   type Style,
   type Verdict,
@@ -19,30 +16,26 @@ import { type Evidence } from './evidence.ts';
 import { type CiState } from './pull-request-state.ts';
 import { lacksConsent } from '@whoosh/contracts/consent';
 
-/** The checks of the agent host, and CI. */
-export function checksVerdict(
-  { checks, hasChecks, ci }: Pick<Evidence, 'checks' | 'hasChecks' | 'ci'>,
-  style: Style,
-): Verdict {
+export function headRows(evidence: Partial<Evidence>, style: Style): ReturnType<typeof evidenceRows> {
+  const { ci, change, submitted = '' } = evidence;
+  const passed = ci && ci.state !== 'none' ? hasPassedCi(ci) : undefined;
+  const { checks, proof, weakened } = evidenceRows(
+    { ...evidence, hasPassedCi: passed, isByAgent: true },
+    style,
+  );
   const inGitea = ci === undefined ? verdict('pending') : ciVerdict(ci, style);
-  if (checks === undefined) return worstOf(verdict('pending', 'No results for this commit yet'), inGitea);
-  if (checks.length === 0 && hasChecks)
-    return worstOf(
-      verdict(
-        'failure',
-        `${style.strong('Not checked:')} the agent has submitted no results for this commit`,
-      ),
-      inGitea,
-    );
-  if (checks.length === 0 && ci !== undefined && ci.state !== 'none')
-    return worstOf(
-      inGitea,
-      verdict(
-        hasPassedCi(ci) ? 'success' : 'pending',
-        'WHOOSH knows no checks of its own for this repository',
-      ),
-    );
-  return worstOf(judgeChecks(checks, style, hasPassedCi(ci)), inGitea);
+  const hasOnlyCi = evidence.checks?.length === 0 && !evidence.hasChecks && passed !== undefined;
+  // A pass of the agent's commit says nothing about what was pushed on top of it.
+  const isEarlier = evidence.proof && change !== evidence.submitted;
+  const renewal =
+    evidence.isRenewing &&
+    !evidence.proof &&
+    verdict('pending', 'The base or its environment has changed, and there is no new result yet');
+  return {
+    checks: { ...checks, ...(hasOnlyCi ? worstOf(inGitea, checks) : worstOf(checks, inGitea)) },
+    proof: { ...proof, ...(isEarlier ? earlier(proof, submitted, style) : renewal) },
+    weakened: { ...weakened, ...(isEarlier && earlier(weakened, submitted, style)) },
+  };
 }
 
 /** CI can stand in for a missing check only with a job that has passed. A job that fails on the base too can be the one with the tests. */
@@ -70,36 +63,6 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
   return verdict('success', ...line('Passed in CI:', passed), ...known);
 }
 
-type ProofEvidence = Pick<Evidence, 'proof' | 'change' | 'submitted' | 'isRenewing'>;
-
-export function proofVerdict(evidence: ProofEvidence, style: Style): Verdict {
-  const { proof: found } = evidence;
-  if (found === undefined && evidence.isRenewing === true)
-    return verdict('pending', 'The base or its environment has changed, and there is no new result yet');
-  return found === undefined ? judgeProof(found, style) : forHead(judgeProof(found, style), evidence, style);
-}
-
-/** What the commit status says about the commit of this proof. */
-export function isProofPassed(found: proof.Proof): boolean {
-  return judgeProof(found, PLAIN).state === 'success' && !lacksConsent(found);
-}
-
-export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict {
-  const found = judgeWeakened(evidence.proof, style);
-  if (evidence.proof === undefined) return found;
-  if (found.state === 'success') return forHead(found, evidence, style);
-  const given = evidence.proof?.weakened_reason?.replace(/\.\s*$/, '');
-  const reason =
-    given === undefined
-      ? 'The agent gives no reason'
-      : `${style.strong("The agent's reason:")} ${style.text(given)}`;
-  const allowed = (evidence.proof.consents ?? []).map(
-    ({ by, paths }) => `${style.strong('Allowed')} by ${style.name(by)}: ${names(paths, style)}`,
-  );
-  const state = lacksConsent(evidence.proof) ? 'failure' : 'success';
-  return forHead(verdict(state, ...found.lines, reason, ...allowed), evidence, style);
-}
-
 /** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */
 export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 'checks' | 'ci'>): string {
   const caveats = [
@@ -110,11 +73,6 @@ export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 
     ...(lacksConsent(found) ? ['tests are removed or weakened'] : []),
   ];
   return caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`;
-}
-
-/** A pass of the agent's commit says nothing about what was pushed on top of it. */
-function forHead(about: Verdict, { change, submitted }: ProofEvidence, style: Style): Verdict {
-  return change === submitted ? about : earlier(about, submitted, style);
 }
 
 function earlier({ lines }: Verdict, commit: string, style: Style): Verdict {
@@ -152,6 +110,6 @@ function reviewerSaid(
   const found = counts.flatMap(([count, noun]) =>
     count === 0 ? [] : [`, ${count} ${noun}${count > 1 ? 's' : ''}`],
   );
-  const label = style.strong(isApproved ? 'No blocking defect found' : 'Changes needed');
-  return verdict(isApproved ? 'success' : 'failure', `${label} (${style.name(agent)}${found.join('')})`);
+  const { state, label } = REVIEWS[isApproved ? 'approved' : 'changes_requested'];
+  return verdict(state, `${style.strong(label)} (${style.name(agent)}${found.join('')})`);
 }

@@ -78,24 +78,23 @@ export function Transcript({
   );
 }
 
-function useTranscript(live: LiveData, agentId: string) {
+export function useTranscript(live: LiveData, agentId: string | undefined) {
   const [entries, setEntries] = useState<ReadonlyMap<string, ShownEntry>>(new Map());
   const [connection, setConnection] = useState<ConnectionState>('connecting');
-  useEffect(
-    () =>
-      readEvents({
-        api: live.api,
-        path: `/api/v1/agents/${agentId}/transcript`,
-        onEvent: ({ event, data }) => {
-          if (event === 'reset') setEntries(new Map());
-          else if (event === 'transcript')
-            setEntries((known) => addPart(known, data as transcripts.Transcript));
-        },
-        onStateChange: setConnection,
-        onUnauthorized: () => undefined,
-      }),
-    [live, agentId],
-  );
+  useEffect(() => {
+    if (agentId === undefined) return undefined;
+    return readEvents({
+      api: live.api,
+      path: `/api/v1/agents/${agentId}/transcript`,
+      onEvent: ({ event, data }) => {
+        if (event === 'reset') setEntries(new Map());
+        else if (event === 'transcript')
+          setEntries((known) => addPart(known, data as transcripts.Transcript));
+      },
+      onStateChange: setConnection,
+      onUnauthorized: () => undefined,
+    });
+  }, [live, agentId]);
   return { entries, connection };
 }
 

@@ -104,7 +104,7 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
           {!workRules(task).needsCouncil && <ReplyBox live={live} task={task} refusal={refusals.reply} />}
         </div>
         <aside aria-label="Evidence and facts">
-          {!workRules(task).needsCouncil && <Evidence details={details} />}
+          {!workRules(task).needsCouncil && <Evidence live={live} details={details} />}
           {details.times && <Times times={details.times} />}
           <About live={live} task={task} />
         </aside>
@@ -113,10 +113,12 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
   );
 }
 
-/** Changes with each event of the task, of its team and of its agents. */
+/** Changes with each event of the task, of its team and of its agents. A run names no task, so all runs count. */
 function useVersion(live: LiveData, id: string): string {
   const others = [...useObservable(live.teams).values(), ...useObservable(live.deployments).values()];
-  const sum = others.reduce((total, { task_id: of, revision }) => (of === id ? total + revision : total), 0);
+  const sum = others
+    .filter((each) => each.task_id === id || ('owner_kind' in each && each.owner_kind === 'run'))
+    .reduce((total, { revision }) => total + revision, 0);
   return `${useObservable(live.tasks).get(id)?.revision}:${sum}`;
 }
 

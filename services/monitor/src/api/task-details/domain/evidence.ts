@@ -1,6 +1,7 @@
 /** The checks, the proof and the review of an attempt. Each names its commit, because a later push makes it outdated. */
 import { type taskDetails } from '@whoosh/contracts';
 import { isNeeded } from '@whoosh/contracts/check-verdicts';
+import { evidenceRows, worstOf } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
 import {
   findSubmitted,
@@ -8,7 +9,6 @@ import {
   type SubmittedResult,
 } from '../../../pull-requests/domain/evidence.ts';
 import { type LaterHead } from '../../../pull-requests/domain/later-head.ts';
-import { isProofPassed } from '../../../pull-requests/domain/verdicts.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type CheckOutcome } from './record.ts';
 import { withConsents } from '@whoosh/contracts/consent';
@@ -61,6 +61,8 @@ export function evidenceOf(
           proof: renewal.proof && withConsents(renewal.proof, done?.proof?.consents),
         }
       : same.findLast(({ proof }) => proof !== undefined);
+  const rows = evidenceRows({ proof: proven?.proof, isByAgent: true });
+  const isPassed = worstOf(rows.proof, rows.weakened).state === 'success';
   const review = results.findLast(isReview);
   const reviewed =
     review?.head ?? own.findLast(({ at, head }) => head !== null && at <= (review?.at ?? 0))?.head;
@@ -73,9 +75,7 @@ export function evidenceOf(
           items: [...checked.checks],
         }
       : null,
-    proof: proven?.proof
-      ? { ...proven.proof, commit: proven.head, is_passed: isProofPassed(proven.proof) }
-      : null,
+    proof: proven?.proof ? { ...proven.proof, commit: proven.head, is_passed: isPassed } : null,
     review: review
       ? {
           commit: reviewed ?? null,

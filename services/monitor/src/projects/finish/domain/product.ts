@@ -3,11 +3,11 @@ import { type briefs, type work } from '@whoosh/contracts';
 import { type CommitStatus } from '@whoosh/forge';
 import {
   CELL,
-  judgeProof,
   names,
   NAMES_MAX,
   PLAIN,
   shortCommit,
+  STATES,
   type Style,
   type Verdict,
   verdict,
@@ -15,7 +15,7 @@ import {
 } from '@whoosh/pull-request-text';
 import { toStatuses } from '../../../pull-requests/domain/commit-statuses.ts';
 import { type CiState } from '../../../pull-requests/domain/pull-request-state.ts';
-import { checksVerdict, weakenedVerdict } from '../../../pull-requests/domain/verdicts.ts';
+import { headRows } from '../../../pull-requests/domain/verdicts.ts';
 import { collectRemarks, isReview, type StepResults } from '../../progress/domain/remarks.ts';
 import { criteriaText } from '../../status/domain/progress-text.ts';
 
@@ -72,7 +72,11 @@ export function describeProduct(facts: ProductFacts): briefs.Product {
           screenshots: [...(newest.screenshots ?? [])],
         }
       : null,
-    table: Object.entries(rows).map(([name, { state, lines }]) => ({ name, state, lines: [...lines] })),
+    table: Object.entries(rows).map(([name, { state, lines }]) => ({
+      name,
+      state: STATES[state].status,
+      lines: [...lines],
+    })),
     remarks: collectRemarks(steps).map((remark) => ({ ...remark, is_settled: settled.includes(remark.id) })),
   };
 }
@@ -94,29 +98,27 @@ export function productStatuses(facts: ProductFacts, url: string): CommitStatus[
 function judgeProduct(facts: ProductFacts, style: Style) {
   const steps = facts.steps.filter(({ isTrial }) => !isTrial);
   const proofOf = ({ results }: StepResults) => results.findLast(({ proof }) => proof)?.proof;
+  const rowsOf = (step: StepResults) => headRows({ proof: proofOf(step) }, style);
   const others = facts.hasOtherCommits
     ? [verdict('pending', 'The branch also has changes outside of the steps')]
     : [];
   const isReviewed = ({ results }: StepResults): boolean => results.some(isReview);
   const unreviewed = steps.filter((step) => !isReviewed(step)).map(({ number }) => `#${number}`);
-  const lacksTest = steps.some(
-    (step) => !step.isMerge && judgeProof(proofOf(step), style).state === 'failure',
-  );
+  const lacksTest = steps.some((step) => !step.isMerge && rowsOf(step).proof.state === 'failure');
   return {
     criteria: judgeCriteria(facts, style),
     checks: judgeChecks(facts, style),
     proof: worstOf(
       sumUp(steps, 'Has tests or needs none:', (step) => {
-        const found = judgeProof(proofOf(step), style);
+        const found = rowsOf(step).proof;
         return found.state === 'success' || step.isMerge === true ? verdict('success') : found;
       }),
       ...(lacksTest ? [verdict('failure', 'Ask WHOOSH for a test, or judge these steps yourself')] : []),
       ...others,
     ),
     weakened: sumUp(steps, 'None found in', (step) => {
-      const proof = proofOf(step);
-      const { state, lines } = weakenedVerdict({ proof, change: '', submitted: '' }, style);
-      return proof?.weakened.length === 0 ? verdict('success') : verdict(state, lines.join('. '));
+      const { state, lines } = rowsOf(step).weakened;
+      return proofOf(step)?.weakened.length === 0 ? verdict('success') : verdict(state, lines.join('. '));
     }),
     review: worstOf(
       sumUp(steps.filter(isReviewed), `${style.strong('No blocking defect found')} in`, ({ results }) =>
@@ -159,7 +161,7 @@ function sumUp(
 
 function judgeChecks({ commit, checks, ci = NO_CI }: ProductFacts, style: Style): Verdict {
   const judge = (state: CiState, results?: readonly work.CheckResult[]) =>
-    checksVerdict({ checks: results, hasChecks: false, ci: state }, style);
+    headRows({ checks: results, ci: state }, style).checks;
   if (checks === undefined || checks.commit === commit) return judge(ci, checks?.results);
   const earlier = `${style.strong('Earlier commit')} ${shortCommit(checks.commit)}: ${judge(NO_CI, checks.results).lines.join('. ')}`;
   return worstOf(...(ci === NO_CI ? [] : [judge(ci)]), verdict('pending', earlier));

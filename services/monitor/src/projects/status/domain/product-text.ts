@@ -1,7 +1,7 @@
 /** The result of a project, in the order in which a person judges it. It is the text of its pull request, or a comment on the brief. */
 import { type briefs } from '@whoosh/contracts';
 import { transcriptText } from '@whoosh/contracts/words';
-import { CELL, codeBlock, foldedSection, shortCommit } from '@whoosh/pull-request-text';
+import { CELL, codeBlock, foldedSection, rowTable, shortCommit } from '@whoosh/pull-request-text';
 import { previewText } from '../../../pull-requests/domain/preview-text.ts';
 import { screenshotList } from '../../../pull-requests/domain/screenshots.ts';
 import { costText, criteriaSections, openList, paragraphs, type Result } from './result-text.ts';
@@ -60,12 +60,10 @@ function trialText({ trial, branch }: briefs.Product, cut: Cut): string {
 }
 
 function tableText({ commit, table }: briefs.Product, result: Result): string {
-  return [
-    `| Commit ${shortCommit(commit)} | |`,
-    '|:--|:--|',
-    ...table.map(({ name, lines }) => `| ${name} | ${lines.join('<br>')} |`),
-    `| Cost | ${costText(result)} |`,
-  ].join('\n');
+  return rowTable(`Commit ${shortCommit(commit)}`, '', [
+    ...table,
+    { name: 'Cost', lines: [costText(result)] },
+  ]);
 }
 
 function remarksText({ remarks }: briefs.Product, cut: Cut): string {

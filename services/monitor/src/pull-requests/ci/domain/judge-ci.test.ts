@@ -2,7 +2,7 @@ import { type Check } from '@whoosh/forge';
 import { PLAIN } from '@whoosh/pull-request-text';
 import { expect, test } from 'vitest';
 import { ciWaitLines } from '../../domain/ci-wait-text.ts';
-import { checksVerdict } from '../../domain/verdicts.ts';
+import { headRows } from '../../domain/verdicts.ts';
 import {
   type CiFacts,
   findOnBase,
@@ -36,7 +36,8 @@ test('a repository without CI does not wait, and is read often as long as CI can
 });
 
 test('a skipped job is not named as passed, and alone does not stand in for checks', () => {
-  const verdict = (...all: Check[]) => checksVerdict({ checks: [], hasChecks: false, ci: judge(all) }, PLAIN);
+  const verdict = (...all: Check[]) =>
+    headRows({ checks: [], hasChecks: false, ci: judge(all) }, PLAIN).checks;
   expect(verdict(check('test', 'skipped')).state).toBe('pending');
   expect(verdict(check('test', 'skipped'), check('lint', 'passed')).lines).toContain('Passed in CI: lint');
 });

@@ -8,6 +8,8 @@ import {
   notCheckedLead,
   sanitizeMarkdown,
   warningList,
+  listRows,
+  rowTable,
 } from '@whoosh/pull-request-text';
 import { code } from '../../../base/domain/markdown.ts';
 import { endReason } from '../../../conversation/domain/team-comment.ts';
@@ -18,7 +20,6 @@ import { type DescribedResult } from '../../domain/description.ts';
 import { previewText } from '../../domain/preview-text.ts';
 import { screenshotList } from '../../domain/screenshots.ts';
 import { answerList } from '../../domain/pull-request-text.ts';
-import { checksVerdict, proofVerdict, weakenedVerdict } from '../../domain/verdicts.ts';
 import { findingsText, TRIAL_AGAIN } from './findings-text.ts';
 import { nextStep, reproductionText } from './reproduction-text.ts';
 
@@ -114,20 +115,9 @@ function tryAgain(request: Work['request']): string {
 
 /** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
 function evidence(result: RequestResult): string[] {
-  const about = { proof: result.proof, change: '', submitted: '' };
-  const rows = [
-    ['Checks', checksVerdict({ ...result, ci: undefined }, CELL)],
-    ['Proof', proofVerdict(about, CELL)],
-    ['Tests removed or weakened', weakenedVerdict(about, CELL)],
-  ] as const;
-  const table = [
-    "| The agent's change | |",
-    '|:--|:--|',
-    ...rows.map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
-  ];
   return [
     notCheckedLead(result.checks),
-    table.join('\n'),
+    rowTable("The agent's change", '', listRows({ ...result, isByAgent: true }, CELL)),
     previewText(result.preview),
     screenshotList(result.screenshots ?? []),
     checkDetails(result.checks),

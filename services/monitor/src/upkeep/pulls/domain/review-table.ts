@@ -1,17 +1,7 @@
 /** What the host has found out about a person's pull request. The rows have the same verdicts as those of an agent's. */
 import { type environments } from '@whoosh/contracts';
-import {
-  CELL,
-  judgeChecks,
-  judgeProof,
-  judgeWeakened,
-  PLAIN,
-  runReport,
-  sanitizeLine,
-  shortCommit,
-  worstOf,
-} from '@whoosh/pull-request-text';
-import { DESCRIPTION_CHARACTERS_MAX } from '../../../pull-requests/domain/commit-statuses.ts';
+import { CELL, evidenceRows, runReport, shortCommit, worstOf } from '@whoosh/pull-request-text';
+import { toStatus } from '../../../pull-requests/domain/commit-statuses.ts';
 import { type RunFacts } from '../../domain/run.ts';
 import { type ChangedInput } from './inputs.ts';
 
@@ -24,26 +14,13 @@ export function reviewResults(
   filesUrl?: string,
 ): Results {
   const search = report.search?.state === 'pending' ? undefined : report.search;
-  const weakened = judgeWeakened(report.proof, PLAIN);
-  const removal = {
-    ...weakened,
-    lines: weakened.lines.map((line) => `Tests removed or weakened: ${line}`),
-  };
-  const statuses = Object.entries({
-    'whoosh/checks': judgeChecks(report.checks, PLAIN),
-    // A description is short, and the quoted failure would push the removal out of it.
-    'whoosh/proof': worstOf(
-      judgeProof(report.proof && { ...report.proof, failure: undefined }, PLAIN),
-      removal,
-    ),
-  });
+  // A description is short, and the quoted failure would push the removal out of it.
+  const brief = { ...report, proof: report.proof && { ...report.proof, failure: undefined } };
+  const { checks, proof, weakened } = evidenceRows(brief);
+  const removal = { ...weakened, lines: weakened.lines.map((line) => `${weakened.name}: ${line}`) };
   return {
     report: runReport(`Commit ${shortCommit(commit)}`, { ...report, search, filesUrl }),
-    statuses: statuses.map(([name, { state, lines }]) => ({
-      name,
-      state,
-      description: sanitizeLine(lines.join('. '), DESCRIPTION_CHARACTERS_MAX),
-    })),
+    statuses: [toStatus('whoosh/checks', checks), toStatus('whoosh/proof', worstOf(proof, removal))],
   };
 }
 

@@ -1,0 +1,24 @@
+import { type RunReason, type RunRecord } from '@whoosh/contracts/verification';
+
+/** All other runs count as checks. */
+const PURPOSES: Partial<Record<RunReason, string>> = {
+  plan_choice: 'choice of steps',
+  proof: 'proof',
+  proof_repeat: 'proof',
+  confirmation: 'proof',
+  control: 'proof',
+  old_tests: 'old tests',
+};
+
+/** Says where the time went, in one line. */
+export function describeTime(runs: readonly RunRecord[], totalMs: number): string {
+  const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+  if (runs.length === 0) return `Time: ${seconds(totalMs)}`;
+  const sum = (some: typeof runs, field: 'preparation_ms' | 'duration_ms'): string =>
+    seconds(some.reduce((ms, run) => ms + run[field], 0));
+  const parts = [...Map.groupBy(runs, ({ reason }) => PURPOSES[reason] ?? 'checks')].map(
+    ([purpose, some]) => `${purpose} ${sum(some, 'duration_ms')}`,
+  );
+  const count = runs.length === 1 ? '1 run' : `${runs.length} runs, which can overlap`;
+  return `Time: ${seconds(totalMs)} (preparation ${sum(runs, 'preparation_ms')}, ${parts.join(', ')}; ${count})`;
+}

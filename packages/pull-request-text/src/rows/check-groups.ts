@@ -1,0 +1,43 @@
+import type { work } from '@whoosh/contracts';
+import { causeOf, CHECK_CAUSES, describeTests, isNeeded } from '@whoosh/contracts/check-verdicts';
+import { someOf, type Style } from './style.ts';
+
+type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten' | 'not_needed';
+
+export const LABELS: readonly (readonly [Kind, string])[] = [
+  ['failed', 'Failed'],
+  ['could_not_run', 'Not checked'],
+  ['passed', 'Passed'],
+  ['no_tests', 'Not checked'],
+  ['rewritten', 'Needs changes of tracked files, as on the base'],
+  ['failed_before', 'Fails on the base in the same way'],
+  ['not_needed', 'Not needed for the changed files'],
+];
+
+/** One line for each kind of result, the worst first. */
+export function checkGroups(checks: readonly work.CheckResult[], style: Style): string[] {
+  // The pass of a check has a note when it was flaky.
+  const limits = new Set(checks.flatMap(({ status, note }) => (status === 'passed' && note) || []));
+  const groups = LABELS.flatMap(([kind, label]) => {
+    const members = checks.filter((check) => kindOf(check) === kind);
+    return [...Map.groupBy(members, causeOf)].map(([cause, same]) => {
+      const shown = same.map(
+        ({ name, tests }) =>
+          `${style.name(name)}${tests && tests.passed + tests.failed > 0 ? ` (${describeTests(tests)})` : ''}`,
+      );
+      const why = cause === undefined ? '' : `, because ${CHECK_CAUSES[cause].reason}`;
+      return `${style.strong(`${label}:`)} ${someOf(shown, (text) => text, ', ')}${why}`;
+    });
+  });
+  return [
+    ...groups,
+    ...[...limits].map((note) => `${style.strong('But:')} ${style.text(note.replace(/\.$/, ''))}`),
+  ];
+}
+
+export function kindOf(check: work.CheckResult): Kind {
+  const { status, has_no_tests: hasNoTests, has_rewritten: hasRewritten } = check;
+  if (!isNeeded(check)) return 'not_needed';
+  if (status === 'failed_before' && hasRewritten === true) return 'rewritten';
+  return status === 'passed' && hasNoTests === true ? 'no_tests' : status;
+}
