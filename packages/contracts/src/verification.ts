@@ -16,7 +16,8 @@ export type RunReason =
   | 'old_tests'
   | 'control'
   | 'acceptance'
-  | 'reproduction';
+  | 'reproduction'
+  | 'untested';
 
 export interface RunRecord {
   side: 'change' | 'base';

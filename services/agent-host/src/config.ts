@@ -51,8 +51,7 @@ export const StartEnv = z.object({
   /** Agents that run as processes share a cache of repositories, tools and installs. The least recently used entries are deleted, also when their disk has less than 2 GiB free. */
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }),
   /**
-   * Runs of checks that agents on one machine may start before they need the result, beside other work. By default, one for each core. Set 0
-   * when tests without a sandbox share a database.
+   * Runs of checks that agents on one machine may start beside other work, in the sandbox. By default, one for each core.
    *
    * @example 2
    */
