@@ -39,6 +39,36 @@ test(
   },
 );
 
+test(
+  'at a fixed port, the resumed workspace gets the connections',
+  { timeout: INSTALL_TIMEOUT_MS },
+  async () => {
+    using reserved = await reservePort();
+    const { port } = reserved;
+    const count = `redis-cli -p ${port} incr visits`;
+    await using repository = await TestRepository.create(
+      planOfFile({ services: { cache: { server: 'redis', port } }, setup: count }),
+    );
+    const [first, second] = [await repository.open(), await repository.open()];
+    const restore = await first.saveData();
+    expect(await outputOf(second, count)).toBe('2');
+    first.resume();
+    expect(await outputOf(first, count)).toBe('2');
+    expect(await restore?.()).toBe(true);
+    expect(await outputOf(first, count)).toBe('2');
+    second.resume();
+    expect(await outputOf(second, count)).toBe('3');
+  },
+);
+
+test('data counts as restored without services, and is not saved for a service with its own command', async () => {
+  await using repository = await TestRepository.create({});
+  const restore = await (await repository.open()).saveData();
+  expect(await restore?.()).toBe(true);
+  const plan = { ...repository.plan, services: [{ name: 'own', run: 'sleep 600', ready: 'true' }] };
+  expect(await (await repository.open({ plan })).saveData()).toBeUndefined();
+});
+
 test.each(LOOPBACK_ADDRESSES)('no command runs while another program has the port at %s', async (host) => {
   using reserved = await reservePort();
   const { port } = reserved;

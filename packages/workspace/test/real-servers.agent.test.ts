@@ -56,6 +56,24 @@ const CLIENTS: Record<string, { ask: string; entry: object; setup?: string }> = 
     setup: 'python3 -m pip install pymongo==4.10.1',
   },
 };
+const POSTGRES_DATA = {
+  setup: `psql -c 'CREATE ROLE reader; CREATE UNLOGGED TABLE a (id serial); CREATE SEQUENCE s' -c "INSERT INTO a VALUES (nextval('s'))"`,
+  change: `createdb added && psql -c 'DROP ROLE reader; CREATE ROLE added; INSERT INTO a VALUES (5)'`,
+  read: `psql -Atc "SELECT sum(id), nextval('s') FROM a"`,
+  expected: '1|2',
+  connect: `(echo 'SELECT 1;'; sleep 600) | psql`,
+  obstacles: [`psql -c 'ALTER SYSTEM SET max_connections = 50'`],
+};
+const REDIS_DATA = {
+  setup: 'redis-cli -n 3 set a 1 && redis-cli acl setuser reader',
+  change: 'redis-cli set added 1 && redis-cli acl deluser reader && redis-cli save',
+  read: 'redis-cli -n 3 incr a && redis-cli exists added && redis-cli acl users | grep reader',
+  expected: '2\n0\nreader',
+  connect: 'redis-cli subscribe news',
+  obstacles: ['setex brief 600 1', 'script load "return 1"', `acl setuser "o'brien"`].map(
+    (line) => `redis-cli ${line}`,
+  ),
+};
 /** `make test` starts only the smallest server. */
 const isQuick = TEST_SUITE === 'quick';
 const servers = SERVER_KINDS.filter(({ names }) => !isQuick || names[0] === 'redis').flatMap(
@@ -93,6 +111,42 @@ describe.runIf(bubblewrap).each(['in the sandbox', 'without a sandbox'])('%s', (
       expect((await workspace.run('login', `P=wrong; ${ask}`)).output).toMatch(
         /authentication failed|access denied|WRONGPASS/i,
       );
+    },
+  );
+
+  test.each(servers.filter(([, name]) => /^(?:post|pg|redis|valkey)/.test(name)))(
+    '%s returns to its saved data, and saves nothing that a restart would change',
+    async (server, name, port) => {
+      const { setup, change, read, expected, connect, obstacles } =
+        port === 5432 ? POSTGRES_DATA : REDIS_DATA;
+      const services = { db: { server, ...CLIENTS[name]!.entry, user: 'app' } };
+      const env = { PORT: port, REDISCLI_AUTH: LOGIN.password };
+      await using isolation = await open();
+      await using repository = await TestRepository.create(
+        planOfFile({ services, env, setup }),
+        {},
+        isolation,
+      );
+      const workspace = await repository.open({ cache, timeoutMs });
+      const restore = await workspace.saveData();
+      for (let run = 0; run < 3; run += 1) {
+        expect(await outputOf(workspace, read)).toBe(expected);
+        await outputOf(workspace, change);
+        expect(await restore?.()).toBe(true);
+      }
+
+      await using _client = workspace.start(`${connect} >connected`, {});
+      await outputOf(workspace, 'until [ -s connected ]; do sleep 0.1; done');
+      expect(await workspace.saveData()).toBeUndefined();
+      for (const obstacle of obstacles) {
+        expect(await restore?.()).toBe(true);
+        await outputOf(workspace, obstacle);
+        expect(await workspace.saveData()).toBeUndefined();
+        expect(await outputOf(workspace, read)).toBe(expected);
+      }
+
+      await outputOf(workspace, 'rm -r ~/.whoosh/services/.saved-db');
+      expect(await restore?.()).toBe(false);
     },
   );
 

@@ -12,6 +12,13 @@ const ADMIN = 'postgres';
 const FIRST_WITH_ICU = 17;
 const OPTIONS =
   '-c fsync=off -c synchronous_commit=off -c full_page_writes=off -c dynamic_shared_memory_type=mmap';
+const RUN = `exec postgres -D {data}/db -p {port} -k {data} -h 127.0.0.1${withIpv6(',::1')} ${OPTIONS}`;
+const READY = `pg_isready -h {data} -p {port} -U ${ADMIN}`;
+/** A setting that waits for a restart has an error. So has the one that `OPTIONS` overrides. */
+const COUNT_RESTART_OBSTACLES = `SELECT count(*) FROM (
+  SELECT FROM pg_stat_activity WHERE client_port IS NOT NULL AND pid <> pg_backend_pid()
+  UNION ALL SELECT FROM pg_tablespace WHERE pg_tablespace_location(oid) <> ''
+  UNION ALL SELECT FROM pg_file_settings WHERE error IS NOT NULL AND name IS DISTINCT FROM 'dynamic_shared_memory_type') AS obstacles`;
 
 const name = (text: string) => `"${text.replaceAll('"', '""')}"`;
 const string = (text: string) => `'${text.replaceAll("'", "''")}'`;
@@ -41,9 +48,9 @@ function commands(settings: ServerSettings, version: string, extension?: string)
         : [false, true].map((isStrict) =>
             execute([`CREATE EXTENSION IF NOT EXISTS ${extension}`], database, isStrict),
           )),
-      `exec postgres -D {data}/db -p {port} -k {data} -h 127.0.0.1${withIpv6(',::1')} ${OPTIONS}`,
+      RUN,
     ].join(' && '),
-    ready: `pg_isready -h {data} -p {port} -U ${ADMIN}`,
+    ready: READY,
   };
 }
 
@@ -61,6 +68,13 @@ export const POSTGRES: ServerKind = {
   images: /(?:^|\/)(?:postgres(?:ql)?|pgautoupgrade)$/,
   packages: (version) => [`postgresql=${version}`],
   commands,
+  restart: () => ({
+    check: `psql -XAtw -h {data} -p {port} -U ${ADMIN} -c "${COUNT_RESTART_OBSTACLES}" | grep -qx 0`,
+    // The copy of a running server would need a recovery, which advances sequences and empties unlogged tables.
+    stop: 'pg_ctl stop -D {data}/db -m fast',
+    run: RUN,
+    ready: READY,
+  }),
   clientVariables: ({ user = ADMIN, password, database = user }, { port }) => ({
     PGHOST: 'localhost',
     PGPORT: String(port),

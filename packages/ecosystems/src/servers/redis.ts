@@ -1,6 +1,8 @@
 import {
   firstValue,
+  literal,
   printLines,
+  type RestartCommands,
   type ServerCommands,
   type ServerKind,
   type ServerSettings,
@@ -8,6 +10,8 @@ import {
 } from './server.ts';
 
 const string = (text: string) => `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
+const serve = (program: string) =>
+  `exec ${program} {data}/conf --dir {data} --port {port} --bind 127.0.0.1 ${withIpv6('::1')}`;
 
 function commands(program: string, { user = 'default', password }: ServerSettings): ServerCommands {
   const lines = [
@@ -18,8 +22,21 @@ function commands(program: string, { user = 'default', password }: ServerSetting
       : [`user ${string(user)} on ${password ? string(`>${password}`) : 'nopass'} ~* &* +@all`]),
   ];
   return {
-    run: `${printLines(lines)} >{data}/conf && exec ${program} {data}/conf --dir {data} --port {port} --bind 127.0.0.1 ${withIpv6('::1')}`,
+    run: `${printLines(lines)} >{data}/conf && ${serve(program)}`,
     ready: 'port',
+  };
+}
+
+function restart(product: string, { password }: ServerSettings): RestartCommands {
+  const client = `${password ? `REDISCLI_AUTH=${literal(password)} ` : ''}${product}-cli -p {port}`;
+  const obstacles = '^connected_clients:([2-9]|1[0-9])|^number_of_cached_scripts:[1-9]|,expires=[1-9]';
+  return {
+    // The rewritten file has the users and settings. Redis cannot read it when a user's line has a quote.
+    check: `! ${client} info | grep -E '${obstacles}' && ${client} config rewrite | grep -qx OK && ! grep -q ${literal(`^user .*["']`)} {data}/conf`,
+    stop: `${client} -e shutdown save`,
+    run: serve(`${product}-server`),
+    // The port is already open while the server loads its data.
+    ready: `${client} ping | grep -qx PONG`,
   };
 }
 
@@ -35,6 +52,7 @@ export const REDIS: ServerKind = {
   images: /(?:^|\/)redis$/,
   packages: (version) => [`redis-server=${version}`],
   commands: (settings) => commands('redis-server', settings),
+  restart: (settings) => restart('redis', settings),
   readContainer: (env, option, image) => ({
     // The official image ignores these variables.
     password:
@@ -54,4 +72,5 @@ export const VALKEY: ServerKind = {
   images: /(?:^|\/)valkey$/,
   packages: (version) => [`valkey-server=${version}`],
   commands: (settings) => commands('valkey-server', settings),
+  restart: (settings) => restart('valkey', settings),
 };

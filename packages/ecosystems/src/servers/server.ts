@@ -25,6 +25,14 @@ export interface ServerCommands {
   readonly ready: string;
 }
 
+/** Here `{data}` has the files of a server, and `run` starts it on them. */
+export interface RestartCommands extends ServerCommands {
+  /** Fails when a restart from a copy of `{data}` would lose something, such as the connection of a client. */
+  readonly check: string;
+  /** Writes all data to `{data}`, and stops the server. */
+  readonly stop: string;
+}
+
 export interface ServerKind {
   /** The first name is the usual one. */
   readonly names: readonly [string, ...string[]];
@@ -45,6 +53,8 @@ export interface ServerKind {
   readonly images: RegExp;
   packages(version: string): string[];
   commands(settings: ServerSettings, version: string): ServerCommands;
+  /** Without it, the data cannot be saved and restored. */
+  restart?(settings: ServerSettings): RestartCommands;
   /** The variables with which client libraries find the server by default. */
   clientVariables?(settings: ServerSettings, place: { port: number; data: string }): Variables;
   /** @param option returns the value of an option of the container's command */

@@ -80,6 +80,13 @@ export interface Workspace extends AsyncDisposable {
   /** The number of processes that `setup` has left running. */
   countBackground(): Promise<number>;
   stopBackground(): Promise<void>;
+  /**
+   * Saves the data of all services. The returned function restores it, any number of times, and returns false when that fails. Both restart
+   * the servers. Returns undefined when a service cannot be restored exactly, and rejects when one does not start again.
+   */
+  saveData(): Promise<(() => Promise<boolean>) | undefined>;
+  /** Where workspaces share a port such as 5432, new connections reach the servers of this one again. */
+  resume(): void;
 }
 
 /** An ordinary clone at one commit. */

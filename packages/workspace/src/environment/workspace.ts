@@ -93,6 +93,14 @@ export class PreparedWorkspace implements Workspace {
     for (const build of this.#parts.builds) await build.save();
   }
 
+  saveData(): Promise<(() => Promise<boolean>) | undefined> {
+    return this.#parts.services.saveData(this.#parts.tooled);
+  }
+
+  resume(): void {
+    this.#parts.services.resume();
+  }
+
   async countBackground(): Promise<number> {
     const counts = await Promise.all(this.#background.map((command) => command.countProcesses()));
     return counts.reduce((sum, count) => sum + count, 0);

@@ -17,12 +17,14 @@ import { type CommandResult, type EnvironmentOptions, type Step } from '../types
 import { describePortProblem, findHostProblem } from './address-problems.ts';
 import { reservePort } from './ports.ts';
 import { findServiceUser, type ServiceUser } from './service-user.ts';
-import { claimPort } from './shared-ports.ts';
+import { claimPort, renewClaim } from './shared-ports.ts';
 
 const READY_TIMEOUT_MS = 5 * 60_000;
 const READY_COMMAND_TIMEOUT_MS = 30_000;
 const READY_POLL_MS = 100;
 const ENDED_OUTPUT_CHARACTERS_MAX = 1_000;
+const SAVED_DATA_MIB_MAX = 256;
+const IS_SMALL = `[ $(du -sm {data} | cut -f1) -le ${SAVED_DATA_MIB_MAX} ]`;
 /** Servers create sockets in their data folder. The path of a socket has at most 103 bytes on macOS. */
 const PLAIN_FOLDER = /^[\w./-]{1,75}$/;
 const FOLDER = '.whoosh/services';
@@ -30,6 +32,7 @@ const FOLDER = '.whoosh/services';
 const CLIENTS = `${FOLDER}/.bin`;
 
 type Options = Pick<EnvironmentOptions, 'plan' | 'isolation' | 'signal' | 'timeoutMs' | 'report'>;
+type Launch = Pick<Service, 'run' | 'ready'> & { readonly keepsData?: boolean };
 
 interface Slot {
   readonly service: Service;
@@ -188,6 +191,44 @@ export class Services implements AsyncDisposable {
     return steps;
   }
 
+  /** See `Workspace.saveData`. */
+  async saveData(tooled: TooledCheckout): Promise<(() => Promise<boolean>) | undefined> {
+    const passes = async (slot: Slot, line: string) => {
+      const context = this.#asServiceUser(serviceContext(slot, tooled));
+      const result = await runCommand(this.#fill(line, slot, tooled), context, this.#options.timeoutMs);
+      return result.exitCode === 0;
+    };
+    const servers = this.#slots.flatMap((slot) => {
+      const lines = slot.started && slot.service.server && slot.server?.kind.restart?.(slot.service.server);
+      return lines ? [{ ...lines, slot, copy: join(dirname(slot.data), `.saved-${slot.service.name}`) }] : [];
+    });
+    if (servers.length < this.#slots.length) return undefined;
+    for (const { slot, check } of servers)
+      if (!(await passes(slot, `${IS_SMALL} && ${check}`))) return undefined;
+    for (const { slot, stop, copy, run, ready } of servers) {
+      // Redis writes its data only when it stops, so the size is checked again.
+      const isSaved = await passes(slot, `${stop} && ${IS_SMALL} && rm -rf ${copy} && cp -Rp {data} ${copy}`);
+      if (!isSaved && (await passes(slot, ready))) return undefined;
+      const { status, name, output } = await this.#start(slot, tooled, { run, ready, keepsData: true });
+      if (status === 'failed') throw new Error(`The ${name} did not start again after the setup:\n${output}`);
+      if (!isSaved) return undefined;
+    }
+    return async () => {
+      for (const { slot, copy, run, ready } of servers) {
+        const launch = { run: `cp -Rp ${copy}/. {data} && ${run}`, ready };
+        const step = await this.#start(slot, tooled, launch).catch(() => undefined);
+        this.#options.signal.throwIfAborted();
+        if (step?.status !== 'passed') return false;
+      }
+      return true;
+    };
+  }
+
+  /** Makes the shared ports lead to these servers again. */
+  resume(): void {
+    for (const { port } of this.#slots) renewClaim(port, this.#options.isolation);
+  }
+
   /** One text for each service that was ready and has ended since. */
   async describeEnded(tooled: TooledCheckout): Promise<string[]> {
     const texts: string[] = [];
@@ -226,19 +267,19 @@ export class Services implements AsyncDisposable {
     return { name: `service ${service.name}`, run, isGuessed: false };
   }
 
-  async #start(slot: Slot, tooled: TooledCheckout): Promise<Step> {
+  async #start(slot: Slot, tooled: TooledCheckout, launch: Launch = slot.service): Promise<Step> {
     const { service, folder } = slot;
     const { files } = tooled.isolation.sandboxOf(folder);
     this.#options.report({ state: 'planning', notes: `starts the service ${service.name}` });
     await slot.started?.command.stop();
     slot.started = undefined;
     slot.exitCode = undefined;
-    await files.remove(folder);
+    if (!launch.keepsData) await files.remove(folder);
     await files.makeFolder(folder);
     await files.link(dirname(slot.data), dirname(folder)).catch(() => undefined);
     if (this.#user !== undefined) await chown(folder, this.#user.uid, this.#user.gid);
     const described = this.#describe(slot, tooled);
-    const line = this.#fill(service.run, slot, tooled);
+    const line = this.#fill(launch.run, slot, tooled);
     await using failed = new AsyncDisposableStack();
     const command = failed.use(new Command(line, this.#asServiceUser(serviceContext(slot, tooled))));
     command.endWithParent();
@@ -247,7 +288,9 @@ export class Services implements AsyncDisposable {
     });
     const step = stepOf(
       described,
-      await showCommand(tooled.display, described, () => this.#untilReady(slot, command, tooled)),
+      await showCommand(tooled.display, described, () =>
+        this.#untilReady(slot, command, tooled, launch.ready),
+      ),
     );
     if (step.status === 'failed') return step;
     failed.move();
@@ -255,13 +298,18 @@ export class Services implements AsyncDisposable {
     return step;
   }
 
-  async #untilReady(slot: Slot, command: Command, tooled: TooledCheckout): Promise<CommandResult> {
+  async #untilReady(
+    slot: Slot,
+    command: Command,
+    tooled: TooledCheckout,
+    ready: string,
+  ): Promise<CommandResult> {
     const { signal, timeoutMs } = this.#options;
     const limitMs = Math.min(timeoutMs, READY_TIMEOUT_MS);
     const endMs = performance.now() + limitMs;
     for (;;) {
       const { exitCode } = slot;
-      const asked = await this.#askReady(slot, tooled);
+      const asked = await this.#askReady(slot, tooled, ready);
       if (asked.exitCode === 0 && !exitCode) return resultOf(0, '');
       const fail = async (code: number | null, reason: string) =>
         withNotes({ ...(await command.readOutput()), exitCode: code }, [
@@ -281,8 +329,7 @@ export class Services implements AsyncDisposable {
     }
   }
 
-  async #askReady(slot: Slot, tooled: TooledCheckout): Promise<CommandResult> {
-    const { ready } = slot.service;
+  async #askReady(slot: Slot, tooled: TooledCheckout, ready = slot.service.ready): Promise<CommandResult> {
     if (ready === 'port') {
       const isOpen = await tooled.isolation.sandboxOf(tooled.home).accepts(slot.port);
       return resultOf(isOpen ? 0 : 1, '');

@@ -24,7 +24,7 @@ interface Relay {
   readonly resources: DisposableStack;
 }
 
-/** The checkouts of one isolation belong to one piece of work, in which an older one waits while a newer one is open. */
+/** The checkouts of one isolation belong to one piece of work, in which they take turns. */
 const relays = new WeakMap<Isolation, Map<number, Relay>>();
 
 /** Leads the port to the target until dispose. Waits while other work of WHOOSH has the port. */
@@ -46,6 +46,12 @@ export async function claimPort(
       relay.resources.dispose();
     },
   };
+}
+
+/** Leads new connections to this target again, if it has a claim. */
+export function renewClaim(target: number, isolation: Isolation): void {
+  for (const { targets } of relays.get(isolation)?.values() ?? [])
+    if (targets.includes(target)) targets.push(...targets.splice(targets.indexOf(target), 1));
 }
 
 async function openRelay(port: number, { signal, timeoutMs, report }: Options): Promise<Relay | PortRefusal> {
