@@ -2,6 +2,7 @@ import { IGNORED_PATTERNS } from '@whoosh/ecosystems';
 import { pathList } from '@whoosh/stdx';
 import { InvalidInput, type UserCheckout } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
+import { findDefaultBranches, listRemotes } from './default-branches.ts';
 
 export interface WantedCommits {
   /** By default, the working tree with its untracked files. */
@@ -20,8 +21,7 @@ export interface ChosenCommits {
 
 /**
  * Chooses what to compare. As in a pull request, the base is the commit at which the change has left its base branch, by default the
- * default branch. A named commit that the default branch has already is compared with its parent. Without a default branch, the working tree
- * is compared with `HEAD`.
+ * nearest default branch of any remote. A named commit that the default branch has already is compared with its parent.
  */
 export async function chooseCommits(
   checkout: UserCheckout,
@@ -32,8 +32,10 @@ export async function chooseCommits(
     wanted.commit === undefined
       ? await checkout.findCommit('HEAD')
       : await requireCommit(checkout, wanted.commit);
-  const base = await findBase(checkout, tip, wanted);
-  for (const commit of new Set([tip, base?.commit]))
+  const merged = wanted.commit === undefined ? await checkout.readState('MERGE_HEAD') : [];
+  const parents = tip === undefined ? [] : [tip, ...merged];
+  const base = await findBase(checkout, parents, wanted);
+  for (const commit of new Set([...parents, base?.commit]))
     if (commit !== undefined) await checkout.fetchFiles(commit);
   if (tip !== undefined && wanted.commit !== undefined)
     return { head: tip, isUncommitted: false, base, notices: [] };
@@ -42,9 +44,11 @@ export async function chooseCommits(
     leftOut.length === 0
       ? []
       : [`Left out, because they are uncommitted files of other repositories: ${pathList(leftOut)}.`];
-  if (tip !== undefined && tree === (await repository.treeOf(tip)))
+  if ((await checkout.readState('rebase-merge/git-rebase-todo')).length > 0)
+    notices.push('A rebase is in progress. The commits that it has not applied yet are left out.');
+  if (tip !== undefined && merged.length === 0 && tree === (await repository.treeOf(tip)))
     return { head: tip, isUncommitted: false, base, notices };
-  const head = await repository.line(['commit-tree', tree, ...(tip === undefined ? [] : ['-p', tip])], {
+  const head = await repository.line(['commit-tree', tree, ...parents.flatMap((id) => ['-p', id])], {
     input: '',
   });
   return { head, isUncommitted: true, base, notices };
@@ -52,19 +56,27 @@ export async function chooseCommits(
 
 async function findBase(
   checkout: UserCheckout,
-  tip: string | undefined,
+  parents: readonly string[],
   wanted: WantedCommits,
 ): Promise<ChosenCommits['base']> {
-  const name = wanted.base ?? (await checkout.findDefaultBranch());
-  const target = name === undefined ? tip : await requireCommit(checkout, name);
-  if (tip === undefined || target === undefined) return undefined;
-  const commit = await checkout.run(['merge-base', target, tip], { accept: [0, 1] });
-  if (commit === '')
+  const [tip] = parents;
+  const names = wanted.base === undefined ? await findDefaultBranches(checkout, tip) : [wanted.base];
+  const forks = [];
+  for (const name of names) {
+    const target = await requireCommit(checkout, name);
+    // Git compares the first commit with a merge of all others.
+    const commit = tip && (await checkout.run(['merge-base', target, ...parents], { accept: [0, 1] }));
+    if (!commit) continue;
+    const distance = Number(await checkout.run(['rev-list', '--count', ...parents, `^${commit}`]));
+    forks.push({ distance, base: { commit, name: name === tip && !wanted.base ? 'HEAD' : name } });
+  }
+  if (tip === undefined) return undefined;
+  const base = forks.toSorted((one, other) => one.distance - other.distance)[0]?.base;
+  if (base === undefined)
     throw new InvalidInput(
-      `The change has no commit in common with ${name}. Name another base, or fetch more history.`,
+      `The change has no commit in common with ${names[0]}. Name another base, or fetch more history: in a shallow clone, run \`git fetch --unshallow\`.`,
     );
-  if (wanted.base !== undefined || wanted.commit === undefined || commit !== tip)
-    return { commit, name: name ?? 'HEAD' };
+  if (wanted.base !== undefined || wanted.commit === undefined || base.commit !== tip) return base;
   const parent = await checkout.findCommit(`${tip}^`);
   if (parent === undefined && /^tree \w+\nparent /.test(await checkout.run(['cat-file', 'commit', tip])))
     throw new InvalidInput(
@@ -76,7 +88,12 @@ async function findBase(
 async function requireCommit(checkout: UserCheckout, name: string): Promise<string> {
   if (name.includes('..'))
     throw new InvalidInput(`"${name}" is a range. Name its end as the commit, and its start as the base.`);
-  const commit = (await checkout.findCommit(name)) ?? (await checkout.findCommit(`origin/${name}`));
-  if (commit === undefined) throw new InvalidInput(`This repository has no branch, tag or commit "${name}".`);
+  let commit = await checkout.findCommit(name);
+  for (const remote of commit ? [] : await listRemotes(checkout))
+    commit ??= await checkout.findCommit(`${remote}/${name}`);
+  if (commit === undefined)
+    throw new InvalidInput(
+      `This repository has no branch, tag or commit "${name}". Correct the name, or fetch it.`,
+    );
   return commit;
 }

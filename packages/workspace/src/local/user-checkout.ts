@@ -1,11 +1,10 @@
-import { copyFile, stat, utimes } from 'node:fs/promises';
+import { copyFile, readFile, stat, utimes } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { git, GitError, type GitOptions } from '../git/git.ts';
 import { InvalidInput } from '../workspace-error.ts';
 
 /** A hook gets these variables. They would make git ignore the folder in which it runs. */
 const REPOSITORY_VARIABLE = /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|PREFIX|COMMON_DIR|OBJECT_DIRECTORY)$/;
-const USUAL_BASES = ['main', 'master', 'trunk', 'develop'];
 
 /** A person's own git checkout. Git runs there with that person's settings, and writes no file, index or branch. */
 export class UserCheckout {
@@ -53,16 +52,10 @@ export class UserCheckout {
     return new Map([...listed.matchAll(/^(\S+) (\w+)$/gm)].map(([, name = '', id = '']) => [name, id]));
   }
 
-  /** Returns the branch into which a pull request would go: the default branch of `origin`, or else one with a usual name. */
-  async findDefaultBranch(): Promise<string | undefined> {
-    const declared = await this.run(['symbolic-ref', '--quiet', '--short', 'refs/remotes/origin/HEAD'], {
-      accept: [0, 1, 128],
-    });
-    const refs = await this.readRefs();
-    const remote = [declared, ...USUAL_BASES.map((name) => `origin/${name}`)].find((name) =>
-      refs.has(`refs/remotes/${name}`),
-    );
-    return remote ?? USUAL_BASES.find((name) => refs.has(`refs/heads/${name}`));
+  /** Reads a file of git such as `MERGE_HEAD`. A missing one has no lines. */
+  async readState(name: string): Promise<string[]> {
+    const file = resolve(this.folder, await this.run(['rev-parse', '--git-path', name]));
+    return (await readFile(file, 'utf8').catch(() => '')).match(/.+/g) ?? [];
   }
 
   /**
