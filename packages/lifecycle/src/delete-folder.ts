@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { rm, rmdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
 /**
@@ -9,6 +9,9 @@ import { promisify } from 'node:util';
  * @param path absolute
  */
 export async function deleteFolder(path: string): Promise<void> {
+  const hasFiles = await rmdir(path).catch(({ code }: NodeJS.ErrnoException) => code === 'ENOTEMPTY');
+  // For the many files of an install, Node needs several times the processor time of this program.
+  if (hasFiles) await promisify(execFile)('/bin/rm', ['-rf', '--', path]).catch(() => undefined);
   const remove = () => rm(path, { recursive: true, force: true });
   try {
     await remove();

@@ -66,13 +66,13 @@ describe.skipIf(bubblewrap === undefined)('a large install', () => {
     expect(readFileSync(join(workspace.checkout, 'deps/path'), 'utf8').trim()).toBe(workspace.checkout);
   });
 
-  test('lies below a build cache, and both are unpacked again after a damage', async () => {
+  test('lies below a build cache, and both are made again after a damage', async () => {
     await using on = await open();
     await on.run(`mkdir -p "$GOCACHE" && ${LARGE} > "$GOCACHE/large" && echo built > "$GOCACHE/file"`);
     const both = () => on.run(`${SHOW}; cat "$GOCACHE/file"`);
     expect(await both()).toEqual([on.how, 'installed', 'installed', 'built']);
     const files = globSync(
-      `${on.origin.folder}/cache/unpacked-*/files/{checkout/deps/a,home/.cache/go-build}/file`,
+      `${on.origin.folder}/cache/{install,unpacked}-*/files/{checkout/deps/a,home/.cache/go-build}/file`,
     );
     expect(files).toHaveLength(on.how === 'mounted' ? 2 : 0);
     for (const file of files) appendFileSync(file, 'damaged\n');

@@ -1,10 +1,14 @@
-import { readdirSync, readFileSync, truncateSync } from 'node:fs';
+import { globSync, mkdtempDisposableSync, readdirSync, readFileSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findTestBubblewrap } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { buildInstall } from '../src/environment/install/build-install.ts';
 import { type TrustedInstalls } from '../src/environment/types.ts';
+import { openIsolation } from './open-isolation.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
+const bubblewrap = await findTestBubblewrap();
 const TOKEN = 'npm_s3cr3t/with+signs';
 
 function installing(run: string) {
@@ -219,3 +223,52 @@ test('a stale lock file fails the install with its cause, and without the usage 
   expect(step?.output).toContain('Missing: local@1.0.0 from lock file');
   expect(step?.output).not.toContain('--install-strategy');
 });
+
+test('a new script uses the cached install, unless an install can run it or more has changed', async () => {
+  const install = {
+    ...declared('npm install --offline --no-audit --no-package-lock'),
+    key: ['**/package.json', 'lock'],
+  };
+  const files = { 'package.json': '{}', 'a/package.json': '{}', lock: '' };
+  await using repository = await TestRepository.create({ install }, files);
+  const isRestored = async (changed: Record<string, string | null>) =>
+    (
+      await repository.open({ commit: repository.commit({ ...files, ...changed }) })
+    ).steps[0]?.output.includes('Restored');
+  const script = { 'a/package.json': '{"scripts": {"build": "true"}}' };
+  const hook = { 'package.json': '{"scripts": {"postinstall": "cd a && npm run build --if-present"}}' };
+  expect(await isRestored(script)).toBe(true);
+  for (const changed of [
+    { ...script, lock: '2' },
+    hook,
+    { 'a/package.json': '{' },
+    { 'a/package.json': null },
+  ])
+    expect(await isRestored(changed)).toBe(false);
+  expect(entries(repository)).toHaveLength(1);
+  repository.main = repository.commit({ ...files, ...hook });
+  expect(await isRestored({ ...hook, ...script })).toBe(false);
+});
+
+test.runIf(bubblewrap).each([true, false])(
+  'the folder of a large install is kept without its secrets and tracked files (shared cache: %s)',
+  async (isShared) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-install-'));
+    await using isolation = await openIsolation(bubblewrap, folder.path);
+    const script =
+      'head -c 9000000 /dev/zero > a/large && echo "$TOKEN" | tee a/login ~/tmp/login > .git/login';
+    await using repository = await TestRepository.create(
+      { ...installing(script), secrets: ['TOKEN'] },
+      { lock: '', 'a/old': '' },
+      isolation,
+    );
+    const workspace = await repository.open({
+      commit: repository.commit({ 'a/old': null }),
+      cache: repository.cache('cache', isShared),
+      installs: trusted(repository, { TOKEN }),
+    });
+    expect(await outputOf(workspace, 'ls a; find . ~ -name login')).toBe('large');
+    const isLayer = isShared && (await isolation.sandboxOf(workspace.checkout).canMountLayers());
+    expect(globSync(`${repository.folder}/cache/install-*/*.tar`)).toHaveLength(isLayer ? 0 : 2);
+  },
+);

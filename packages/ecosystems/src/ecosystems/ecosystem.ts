@@ -26,9 +26,17 @@ export interface PartialEcosystem {
   readonly workflow?: WorkflowFacts;
   readonly machine?: MachineFacts;
   readonly home?: HomeFacts;
+  readonly installInput?: InstallInput;
   readonly buildCaches?: readonly BuildCacheFacts[];
   readonly output?: OutputFacts;
   readonly network?: NetworkFacts;
+}
+
+/** A manifest of which an install uses only a part. */
+export interface InstallInput {
+  readonly name: string;
+  /** Returns undefined when this command could use any part of any such file. Throws for an invalid text. */
+  usedPart(text: string, command: string): string | undefined;
 }
 
 export interface Recogniser {
@@ -231,8 +239,8 @@ export interface BuildCacheFacts {
   /** Matches the paths of the files whose changes the tool can miss. Other contents get another cache. */
   readonly inputs?: RegExp;
   /**
-   * This shell line removes or invalidates what must not be reused. It runs in each folder that has one of the paths, and `$CHECKOUT` names
-   * the checkout. When it fails, nothing is stored.
+   * This shell line removes or invalidates what must not be reused. It runs in each folder that has one of the paths.
+   * When it fails, nothing is stored.
    */
   readonly prune: string;
   /** The first build takes longer than most tests, so other runs of checks wait for it. */

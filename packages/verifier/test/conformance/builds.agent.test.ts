@@ -12,29 +12,18 @@ import { BUILD_CASES } from './build-cases.ts';
 const bubblewrap = await findTestBubblewrap();
 /** Each file gets the same time in each checkout. */
 const SET_TIMES = 'git ls-files | xargs touch -t 202001010000';
-const CASES = BUILD_CASES.slice(0, process.env['TEST_SUITE'] === 'quick' ? 1 : undefined).flatMap((each) =>
-  each.goesByTimes
-    ? [
-        { ...each, title: 'builds a fix again that is taken back', setup: undefined, isKept: true },
-        { ...each, title: 'has no cache when a command sets the times', setup: SET_TIMES, isKept: false },
-      ]
-    : [
-        {
-          ...each,
-          title: 'builds a fix again that is taken back with its time',
-          setup: SET_TIMES,
-          isKept: true,
-        },
-      ],
-);
+const CASES = BUILD_CASES.slice(0, process.env['TEST_SUITE'] === 'quick' ? 1 : undefined);
 
 test.runIf(bubblewrap).each(CASES)(
-  '$name $title',
-  async ({ files, broken, check, setup, coldOutput, replayedOutput, failure, isKept }) => {
-    const plan = planEnvironment(readRulesFile(JSON.stringify({ checks: [check], setup })) as RulesFile, {
-      paths: Object.keys(files),
-      texts: new Map(Object.entries(files)),
-    });
+  '$name builds a fix again that is taken back with its time',
+  async ({ files, broken, check, coldOutput, replayedOutput, failure }) => {
+    const plan = planEnvironment(
+      readRulesFile(JSON.stringify({ checks: [check], setup: SET_TIMES })) as RulesFile,
+      {
+        paths: Object.keys(files),
+        texts: new Map(Object.entries(files)),
+      },
+    );
     await using shared = await mkdtempDisposable(`${tmpdir()}/whoosh-builds-`);
     await using isolation = await openIsolation(bubblewrap, shared.path);
     await using origin = await TestRepository.create(plan, files, isolation);
@@ -50,11 +39,11 @@ test.runIf(bubblewrap).each(CASES)(
       return { hasPassed: outcome?.exitCode === 0, isCold: coldOutput.test(text), text };
     };
     expect(await runOn(origin.main)).toMatchObject({ hasPassed: true, isCold: true });
-    expect(await runOn(origin.main)).toMatchObject({ hasPassed: true, isCold: !isKept });
+    expect(await runOn(origin.main)).toMatchObject({ hasPassed: true, isCold: false });
     for (const [path, text] of Object.entries(broken)) expect(text).toHaveLength(files[path]!.length);
     expect(await runOn(origin.commit(broken))).toMatchObject({
       hasPassed: false,
-      isCold: !isKept,
+      isCold: false,
       text: expect.stringMatching(failure),
     });
   },

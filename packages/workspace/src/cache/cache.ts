@@ -154,9 +154,10 @@ async function isAbandoned(path: string): Promise<boolean> {
   return (await ageOf(path, 0)) > LOCK_EXPIRES_MS;
 }
 
-/** Measures an entry only when it was used since the last time. */
+/** Measures an entry only when it can have changed. An install or a layer never changes after the last file in its top folder. */
 async function sizeOf(path: string, signal: AbortSignal): Promise<number> {
-  const isKnown = (await ageOf(`${path}.size`)) + TOUCH_INTERVAL_MS < (await ageOf(`${path}.used`));
+  const changed = /^(?:install|unpacked)-/.test(basename(path)) ? path : `${path}.used`;
+  const isKnown = (await ageOf(`${path}.size`)) + TOUCH_INTERVAL_MS < (await ageOf(changed));
   if (isKnown) return Number(await readFile(`${path}.size`, 'utf8'));
   const mib = await sizeMib(path, signal);
   signal.throwIfAborted();

@@ -20,7 +20,7 @@ export interface Archive {
   readonly verify?: () => Promise<void>;
 }
 
-type Options = Pick<EnvironmentOptions, 'cache' | 'isolation' | 'signal' | 'log'>;
+type Options = Pick<EnvironmentOptions, 'cache' | 'isolation' | 'signal'>;
 
 /** Each layer is verified once, and stays in the cache until dispose. */
 export class Layers implements Disposable {
@@ -33,10 +33,10 @@ export class Layers implements Disposable {
   }
 
   /** Returns the folder for `Sandbox.mountLayer`, or undefined when this checkout should get a copy. Rejects for a damaged archive. */
-  async unpack({ home }: TooledCheckout, archives: readonly Archive[]): Promise<string | undefined> {
+  async unpack(tooled: TooledCheckout, archives: readonly Archive[]): Promise<string | undefined> {
     const versions = await Promise.all(archives.map(({ file }) => stat(file)));
-    const isLarge = versions.reduce((sum, { size }) => sum + size, 0) >= LAYER_BYTES_MIN;
-    if (!isLarge || !(await this.#options.isolation.sandboxOf(home).canMountLayers())) return undefined;
+    const bytes = versions.reduce((sum, { size }) => sum + size, 0);
+    if (!(await suitsLayer(tooled, bytes))) return undefined;
     const key = JSON.stringify([archives, versions.map(({ size, mtimeMs }) => [size, mtimeMs])]);
     return await this.#folders.getOrInsertComputed(key, () => this.#provide(key, archives));
   }
@@ -46,19 +46,14 @@ export class Layers implements Disposable {
   }
 
   async #provide(key: string, archives: readonly Archive[]): Promise<string> {
-    const { cache, signal, log } = this.#options;
+    const { cache, signal } = this.#options;
     const entry = this.#used.use(await cache.use('unpacked', key));
-    const [folder, digestFile] = [join(entry.folder, 'files'), join(entry.folder, 'digest')];
+    const folder = layerOf(entry.folder);
     await using _lock = await entry.lock(signal);
-    const known = await readFile(digestFile, 'utf8').catch(() => undefined);
-    if (known !== undefined) {
-      if (known === (await this.#digest(folder).catch(() => undefined))) return folder;
-      signal.throwIfAborted();
-      log.warn({ folder }, 'damaged layer dropped');
-    }
+    if (await hasIntactLayer(entry.folder, signal)) return folder;
     await deleteFolder(entry.folder);
     await this.#extract(folder, archives);
-    await writeFile(digestFile, await this.#digest(folder));
+    await sealLayer(entry.folder, signal);
     return folder;
   }
 
@@ -76,10 +71,32 @@ export class Layers implements Disposable {
       });
     }
   }
+}
 
-  /** Reading all files would take as long as a copy. Each write changes the time of a file's status, which no program can set. */
-  async #digest(folder: string): Promise<string> {
-    const args = [folder, '-printf', String.raw`%P %s %C@\n`];
-    return sha256Hex(await runProgram('find', args, { sandbox: UNCONFINED, signal: this.#options.signal }));
+export async function suitsLayer({ isolation, home }: TooledCheckout, bytes: number): Promise<boolean> {
+  return bytes >= LAYER_BYTES_MIN && (await isolation.sandboxOf(home).canMountLayers());
+}
+
+/** The unpacked files in the folder of a cache entry. */
+export function layerOf(entry: string): string {
+  return join(entry, 'files');
+}
+
+export async function sealLayer(entry: string, signal: AbortSignal): Promise<void> {
+  await writeFile(join(entry, 'digest'), await digest(entry, signal));
+}
+
+export async function hasIntactLayer(entry: string, signal: AbortSignal): Promise<boolean> {
+  try {
+    return (await readFile(join(entry, 'digest'), 'utf8')) === (await digest(entry, signal));
+  } catch {
+    signal.throwIfAborted();
+    return false;
   }
+}
+
+/** Reading all files would take as long as a copy. Each write changes the time of a file's status, which no program can set. */
+async function digest(entry: string, signal: AbortSignal): Promise<string> {
+  const args = [layerOf(entry), '-printf', String.raw`%P %s %C@\n`];
+  return sha256Hex(await runProgram('find', args, { sandbox: UNCONFINED, signal }));
 }

@@ -8,7 +8,7 @@ export const buildCache: BuildCacheFacts = {
   side: 'home',
   paths: [BUILD_CACHE],
   // Go does not look at what cgo includes from other folders.
-  inputs: /\.(?:[ch](?:c|h|pp|xx)?|inc|a|so)$/,
+  inputs: /\.(?:[ch](?:c|h|pp|xx)?|in[cl]|[it]pp|tcc|def|a|so)$/,
   prune: [
     `cd ${BUILD_CACHE}`,
     // The inputs that a fuzzer has found would be further tests.

@@ -16,6 +16,8 @@ export const buildCache: BuildCacheFacts = {
   markers: ['build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'],
   side: 'home',
   paths: ['.gradle/caches'],
+  // Lombok reads its settings without telling Gradle.
+  inputs: /(?:^|\/)lombok\.config$/,
   prune: `cd .gradle/caches && rm -rf ./*/fileHashes ./*/fileContent ./*/executionHistory && find . -name '*.lock' -type f -delete`,
   isSlow: true,
 };

@@ -37,6 +37,8 @@ export const maven: Ecosystem = {
       markers: ['pom.xml'],
       side: 'home',
       paths: ['.m2/repository'],
+      // Maven never fetches a version again, also from a folder of the repository.
+      inputs: /\.(?:jar|pom)$/,
       prune: [
         'cd .m2/repository',
         // After `mvn install`, a module's old jar could stand in for its sources.

@@ -1,8 +1,8 @@
 import { anyPattern, testNamePattern } from '../common/patterns.ts';
 import { GITHUB_RELEASES, GITHUB_SOURCES, GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type PartialEcosystem } from '../ecosystem.ts';
-import { buildCaches } from './build-caches.ts';
 import { buildFormat } from './build-format.ts';
+import { installInput } from './install-input.ts';
 import { BUN, NODEJS } from './versions.ts';
 import { workflow } from './workflow.ts';
 
@@ -33,7 +33,7 @@ export const node: PartialEcosystem = {
     packageFolders: ['node_modules'],
   },
   buildFormat,
-  buildCaches,
+  installInput,
   commands: {
     launcher: /npx|bunx/,
     programFolder: /node_modules\/\.bin\//,

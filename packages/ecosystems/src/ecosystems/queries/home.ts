@@ -12,6 +12,7 @@ export const INSTALLED_IN_HOME: readonly string[] = [
 export const READ_ONLY_IN_HOME: readonly string[] = collectFacts((it) => it.home?.readOnly);
 export const HOME_FILES = collectFacts((it) => Object.entries(it.home?.files ?? {}));
 export const BUILD_CACHES: readonly BuildCacheFacts[] = collectFacts((it) => it.buildCaches);
+export const INSTALL_INPUTS = collectFacts((it) => it.installInput);
 export const HOME_LAYERS: readonly HomeLayer[] = collectFacts((it) => it.home?.layer);
 
 /** Returns the variables that send global installs into this home folder, also for a program with another HOME. */

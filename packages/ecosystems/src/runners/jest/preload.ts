@@ -8,7 +8,7 @@ export function preloadJest(context: PreloadContext): void {
     addOptions(`--testNamePattern=${anyOf(titles)}`);
   if (fileNames.length > 0 && !hasOption(/^--(testPathPattern|runTestsByPath|findRelatedTests)/))
     addOptions(anyOf(fileNames), ...(hasOption(/^--passWithNoTests/) ? [] : ['--passWithNoTests']));
-  // By default, the cache lies in TMPDIR, which is new for each run.
+  // This cache can hide an error, so it must not outlive the files of its checkout.
   if (process.env['HOME'] && !hasOption(/^--cacheDirectory/))
     addOptions(`--cacheDirectory=${process.env['HOME']}/.cache/jest`);
   context.skipChildren();

@@ -174,7 +174,6 @@ export class BuildCache {
     const context = {
       ...tooled.commands,
       folder: join(this.#place.root, project),
-      environment: { ...tooled.commands.environment, CHECKOUT: tooled.checkout },
     };
     const { exitCode, output } = await runCommand(facts.prune, context, PRUNE_TIMEOUT_MS);
     if (exitCode !== 0) throw new Error(output);

@@ -7,7 +7,7 @@ import { endsPreparation, showCommand, withCause, withNotes } from '../shown-com
 import { type TooledCheckout, type ToolingOptions, equipCheckout } from '../tooled-checkout.ts';
 import { Tools } from '../tools/tools.ts';
 import { type CommandResult, type TrustedInstall } from '../types.ts';
-import { type Entry, packEntry, readEntry } from './entry.ts';
+import { type Entry, packEntry, readEntry, useSlot } from './entry.ts';
 import { keyOfCommit } from './install-key.ts';
 import { saveEntry, takeSnapshot } from './save-entry.ts';
 
@@ -56,14 +56,14 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
       reason: 'The default branch now has other files or tools than at the time of the request.',
     };
   }
-  const slot = resources.use(await cache.use('install', key));
+  const slot = resources.use(await useSlot(cache, key));
   resources.use(await slot.lock(signal));
   const entry =
-    (await readEntry(slot.folder)) ??
+    (await readEntry(slot.folder, signal)) ??
     (await install(options, tooled, { key, folder: slot.folder, run: plan.install.run }));
   if ('exitCode' in entry)
     return { state: 'failed', exitCode: entry.exitCode, output: withNotes(entry, missing).output };
-  if (archive !== undefined) await packEntry(entry.folder, archive, signal);
+  if (archive !== undefined) await packEntry(entry, archive, signal);
   const { notices } = entry.manifest;
   return { state: 'cached', ...(notices.length > 0 && { notices }) };
 }

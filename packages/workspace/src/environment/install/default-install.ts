@@ -4,7 +4,7 @@ import { type TooledCheckout } from '../tooled-checkout.ts';
 import { type Tools } from '../tools/tools.ts';
 import { type EnvironmentOptions, type TrustedInstall } from '../types.ts';
 import { buildWithTools } from './build-install.ts';
-import { type Entry, readEntry, unpackEntry } from './entry.ts';
+import { type Entry, readEntry, unpackEntry, useSlot } from './entry.ts';
 import { keyOfCommit, toolSpecs } from './install-key.ts';
 
 export type MissingInstall = Exclude<TrustedInstall, { readonly state: 'cached' }> & {
@@ -19,6 +19,8 @@ export class DefaultInstall implements Disposable {
   readonly #tools: Tools;
   readonly #used = new DisposableStack();
   readonly #results = new Map<string, Promise<Entry | MissingInstall>>();
+  /** A layer is verified once. */
+  readonly #cached = new Map<string, Promise<Entry | undefined>>();
 
   constructor(options: EnvironmentOptions, tools: Tools) {
     this.#options = options;
@@ -50,7 +52,11 @@ export class DefaultInstall implements Disposable {
 
   /** Any entry comes from the default branch, perhaps from an earlier commit. */
   async findCached(key: string): Promise<Entry | undefined> {
-    return await readEntry(await this.#folder(key));
+    const entry = await this.#cached.getOrInsertComputed(key, async () =>
+      readEntry(await this.#folder(key), this.#options.signal),
+    );
+    if (!entry?.isLayer) this.#cached.delete(key);
+    return entry;
   }
 
   [Symbol.dispose](): void {
@@ -93,6 +99,6 @@ export class DefaultInstall implements Disposable {
   }
 
   async #folder(key: string): Promise<string> {
-    return this.#used.use(await this.#options.cache.use('install', key)).folder;
+    return this.#used.use(await useSlot(this.#options.cache, key)).folder;
   }
 }

@@ -1,9 +1,13 @@
-/** An entry of the install cache is a folder with one tar file for the checkout, one for the home folder, and a manifest. */
+/** An entry of the install cache has a manifest, and the files of the checkout and the home folder: as a layer, or else as two tar files. */
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type Writable } from 'node:stream';
 import { deleteFolder } from '@whoosh/lifecycle';
 import * as z from 'zod';
+import { type Cache, type CacheEntry } from '../../cache/cache.ts';
 import { UNCONFINED } from '../../isolation/sandbox.ts';
+import { hasIntactLayer, layerOf } from '../layers.ts';
 import { runProgram } from '../programs.ts';
 
 export const SIDES = ['checkout', 'home'] as const;
@@ -41,18 +45,39 @@ export type Manifest = z.infer<typeof Manifest>;
 export interface Entry {
   readonly folder: string;
   readonly manifest: Manifest;
+  readonly isLayer: boolean;
 }
 
-/** Undefined when the entry is missing or unfinished. */
-export async function readEntry(folder: string): Promise<Entry | undefined> {
-  try {
-    return {
-      folder,
-      manifest: Manifest.parse(JSON.parse(await readFile(join(folder, MANIFEST_FILE), 'utf8'))),
-    };
-  } catch {
-    return undefined;
-  }
+/** Releases that know only tar files use the bare key. They would delete a layer as damaged. */
+export function useSlot(cache: Cache, key: string): Promise<CacheEntry> {
+  return cache.use('install', `2 ${key}`);
+}
+
+/** Undefined when the entry is missing or unfinished, or its layer is damaged. */
+export async function readEntry(folder: string, signal: AbortSignal): Promise<Entry | undefined> {
+  const manifest = await readFile(join(folder, MANIFEST_FILE), 'utf8')
+    .then((text) => Manifest.parse(JSON.parse(text)))
+    .catch(() => undefined);
+  const isLayer = existsSync(layerOf(folder));
+  return manifest && (!isLayer || (await hasIntactLayer(folder, signal)))
+    ? { folder, manifest, isLayer }
+    : undefined;
+}
+
+/** Packs one side of a layer into a file or a stream. */
+export async function packSide(
+  { folder }: Entry,
+  side: Side,
+  to: string | Writable,
+  signal: AbortSignal,
+): Promise<void> {
+  // Of two hard links, the first has the content. By name, that is the download, and not the installed file that a copy may leave out.
+  const isFile = typeof to === 'string';
+  await runProgram('tar', ['--sort=name', '-cf', isFile ? to : '-', '-C', join(layerOf(folder), side), '.'], {
+    sandbox: UNCONFINED,
+    signal,
+    ...(!isFile && { output: to }),
+  });
 }
 
 export function archiveOf({ folder }: Entry, side: Side): string {
@@ -60,6 +85,7 @@ export function archiveOf({ folder }: Entry, side: Side): string {
 }
 
 export async function isDamaged(entry: Entry): Promise<boolean> {
+  if (entry.isLayer) return false;
   const lists = SIDES.map((side) =>
     runProgram('tar', ['-tf', archiveOf(entry, side)], { sandbox: UNCONFINED }),
   );
@@ -73,7 +99,9 @@ export async function writeManifest({ folder, manifest }: Entry): Promise<void> 
   await rename(`${file}.new`, file);
 }
 
-export async function packEntry(folder: string, archive: string, signal: AbortSignal): Promise<void> {
+export async function packEntry(entry: Entry, archive: string, signal: AbortSignal): Promise<void> {
+  const { folder, isLayer } = entry;
+  for (const side of isLayer ? SIDES : []) await packSide(entry, side, archiveOf(entry, side), signal);
   await runProgram('tar', ['-czf', `${archive}.new`, '-C', folder, ...entryFiles()], {
     sandbox: UNCONFINED,
     signal,

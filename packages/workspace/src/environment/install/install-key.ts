@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { INSTALL_INPUTS } from '@whoosh/ecosystems';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import picomatch from 'picomatch';
@@ -49,6 +50,30 @@ export async function keyOfCheckout(sources: KeySources): Promise<string> {
     listed.map((line) => line.replace(/ 0\t/, '\t')),
     changes,
   );
+}
+
+/** Whether the files of the key differ from those of a commit only in parts that the install does not use. */
+export async function installsLike({ plan, tooled }: KeySources, commit: string): Promise<boolean> {
+  const diff = ['diff', '--raw', '--no-renames', '--ignore-submodules=dirty', '-z', commit, '--'];
+  const isKey = keyMatcher(plan);
+  const changed = [...(await git(tooled, diff)).matchAll(/:(\d+) (\d+) [^\0]+\0([^\0]+)\0/g)].flatMap(
+    ([, from, to, path = '']) => (isKey(path) || [from, to].includes(SUBMODULE_MODE) ? [path] : []),
+  );
+  const input = INSTALL_INPUTS.find(({ name }) => changed.every((path) => basename(path) === name));
+  if (input === undefined) return false;
+  const usedPart = (text: string) => input.usedPart(text, plan.install?.run ?? '');
+  // An unchanged manifest can run the scripts of a changed one.
+  const all = await gitList(tooled, ['ls-files', '-z', `:(glob)**/${input.name}`]);
+  for (const path of new Set([...changed.filter(staysInside), ...all])) {
+    const used = usedPart(String(await tooled.isolation.files.read(join(tooled.checkout, path))));
+    if (used === undefined) return false;
+    if (
+      changed.includes(path) &&
+      used !== usedPart(await git(tooled, ['cat-file', 'blob', `${commit}:${path}`]))
+    )
+      return false;
+  }
+  return true;
 }
 
 /** Runs the operator's git in the checkout. */

@@ -8,7 +8,7 @@ import { type TooledCheckout } from '../tooled-checkout.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
 import { type DefaultInstall, type MissingInstall } from './default-install.ts';
 import { type Entry, isDamaged } from './entry.ts';
-import { keyOfCheckout } from './install-key.ts';
+import { installsLike, keyOfCheckout, keyOfCommit } from './install-key.ts';
 import { restoreDownloads, restoreEntry } from './restore-entry.ts';
 
 const WITHOUT_SECRETS =
@@ -72,24 +72,37 @@ export class Installer {
       // With other files, the branch may repair the install or no longer need the secrets.
       if (needsSecrets && (found.key ?? key) === key) return await show(() => failureOf(found));
       if (needsSecrets) notes.push(failureOf(found).output);
-    } else if (found?.manifest.key === key) {
-      if (await this.#restore(found, restoreEntry)) {
-        const text = ['Restored from the cache.', ...found.manifest.notices].join('\n');
-        const step = await show(() => resultOf(0, text));
-        // An entry that was made for this workspace has passed just now.
-        return cached ? { ...step, status: 'cached' } : step;
-      }
-    } else if (found !== undefined && this.#last === undefined) {
-      // Without the secrets, only the installed files can provide the private packages.
-      await this.#restore(
-        found,
-        needsSecrets && found.manifest.toolchain === toolchain ? restoreEntry : restoreDownloads,
-      );
     }
-    return await show(async () => {
+    const entry = found && 'manifest' in found ? found : undefined;
+    let isRestored = false;
+    const step = await show(async () => {
+      if (entry && (await this.#fits(entry, key))) {
+        isRestored = await this.#restore(entry, restoreEntry);
+        if (isRestored)
+          return resultOf(0, ['Restored from the cache.', ...entry.manifest.notices].join('\n'));
+      } else if (entry && this.#last === undefined) {
+        // Without the secrets, only the installed files can provide the private packages.
+        await this.#restore(
+          entry,
+          needsSecrets && entry.manifest.toolchain === toolchain ? restoreEntry : restoreDownloads,
+        );
+      }
       const result = await runCommand(described.run, commands, timeoutMs);
       return result.exitCode === 0 ? result : withNotes(withCause(result), notes);
     });
+    // An entry that was made for this workspace has passed just now.
+    return cached && isRestored ? { ...step, status: 'cached' } : step;
+  }
+
+  async #fits({ manifest }: Entry, key: string): Promise<boolean> {
+    if (manifest.key === key) return true;
+    const sources = { ...this.#options, tooled: this.#tooled };
+    const { commit } = this.#options.defaultBranch ?? manifest;
+    // The checkout can lack this commit, or have an invalid manifest.
+    return (
+      (await installsLike(sources, commit).catch(() => false)) &&
+      manifest.key === (await keyOfCommit(sources, commit))
+    );
   }
 
   /** False when it fails. The next verifier builds a damaged entry again. A checkout that causes the failure does not cost others the entry. */

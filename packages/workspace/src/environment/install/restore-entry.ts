@@ -1,13 +1,14 @@
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
 import { createReadStream } from 'node:fs';
+import { PassThrough } from 'node:stream';
 import { INSTALLED_IN_HOME, READ_ONLY_IN_HOME } from '@whoosh/ecosystems';
 import { type Files } from '../../isolation/files.ts';
 import { type Move, relocate } from '../domain/relocation.ts';
-import { type Layers } from '../layers.ts';
+import { layerOf, type Layers } from '../layers.ts';
 import { runProgram } from '../programs.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';
-import { archiveOf, type Entry, type Side, SIDES } from './entry.ts';
+import { archiveOf, type Entry, packSide, type Side, SIDES } from './entry.ts';
 import { git, gitList } from './install-key.ts';
 
 /** Gives a checkout and its home folder all files of an entry, as a layer or else as a copy. Tracked files stay as they are. */
@@ -61,10 +62,13 @@ export async function restoreDownloads(entry: Entry, tooled: TooledCheckout): Pr
 
 async function mountEntry(entry: Entry, tooled: TooledCheckout, layers: Layers): Promise<boolean> {
   const { files } = tooled.isolation;
-  const layer = await layers.unpack(
-    tooled,
-    SIDES.map((side) => ({ side, file: archiveOf(entry, side) })),
-  );
+  if (entry.isLayer && !(await tooled.isolation.sandboxOf(tooled.home).canMountLayers())) return false;
+  const layer = entry.isLayer
+    ? layerOf(entry.folder)
+    : await layers.unpack(
+        tooled,
+        SIDES.map((side) => ({ side, file: archiveOf(entry, side) })),
+      );
   if (layer === undefined) return false;
   // The install can have changed a file that each new home folder gets, and that one would hide it.
   for (const path of entry.manifest.home.roots.map((root) => join(tooled.home, root)))
@@ -96,12 +100,14 @@ async function copySide(
       .map((path) => `./${path.replaceAll(/[*?[\\]/g, String.raw`\$&`).replaceAll('\n', '?')}\n`)
       .join(''),
   );
-  const input = createReadStream(archiveOf(entry, side));
-  await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', root, '-X', list], {
-    sandbox,
-    input,
-    signal,
-  });
+  const pipe = entry.isLayer ? new PassThrough() : undefined;
+  const input = pipe ?? createReadStream(archiveOf(entry, side), { highWaterMark: 1024 ** 2 });
+  // With `--ignore-zeros`, tar reads the pipe to its end.
+  const args = ['-xf', '-', '--no-same-owner', '-C', root, '-X', list, ...(pipe ? ['--ignore-zeros'] : [])];
+  await Promise.all([
+    pipe && packSide(entry, side, pipe, signal),
+    runProgram('tar', args, { sandbox, input, signal }),
+  ]);
   await files.remove(list);
 }
 
@@ -150,7 +156,7 @@ async function rewrite(files: Files, file: string, moves: readonly Move[]): Prom
 }
 
 /** `a/b` gives `a` and `a/b`. */
-function withParents(path: string): string[] {
+export function withParents(path: string): string[] {
   return path.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
 }
 

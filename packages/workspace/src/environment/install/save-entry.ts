@@ -1,20 +1,23 @@
-import { createReadStream } from 'node:fs';
-import { chmod, lstat, mkdir, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
+import { createReadStream, lstatSync, readFileSync } from 'node:fs';
+import { chmod, lstat, mkdir, readdir, readlink, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { deleteFolder, Semaphore } from '@whoosh/lifecycle';
+import { Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { deleteFolder } from '@whoosh/lifecycle';
 import { isWithin } from '@whoosh/stdx';
 import { UNCONFINED } from '../../isolation/sandbox.ts';
 import { WorkspaceError } from '../../workspace-error.ts';
 import { spellings } from '../domain/relocation.ts';
 import { type SecretMask } from '../domain/secret-mask.ts';
+import { layerOf, sealLayer, suitsLayer } from '../layers.ts';
 import { runProgram } from '../programs.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';
-import { type Entry, type Side, type SideFiles, writeManifest } from './entry.ts';
+import { type Entry, type Side, type SideFiles, SIDES, writeManifest } from './entry.ts';
 import { git } from './install-key.ts';
+import { withParents } from './restore-entry.ts';
 
 /** A larger file is no script or setting, so its paths are not rewritten. */
 const TEXT_BYTES_MAX = 32 * 1024 * 1024;
-const PARALLEL_FILES_MAX = 16;
 const NAMED_FILES_MAX = 20;
 const HOOKS = '.git/hooks';
 
@@ -48,16 +51,38 @@ export interface Saving {
   readonly commit: string;
 }
 
-/** Stores what an install has added since the snapshot. A file that contains a secret is left out and named. */
+interface Found {
+  readonly kept: Record<Side, Set<string>>;
+  readonly leftOut: string[];
+  bytes: number;
+}
+
+/** Stores what an install has added since the snapshot. A file that contains a secret is left out and named. The checkout is unusable afterwards. */
 export async function saveEntry(saving: Saving): Promise<Entry> {
   const { tooled, before, mask, folder, key, commit } = saving;
   await deleteFolder(folder);
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const hooksPath = await readHooksPath(tooled);
   await endProcesses(tooled);
-  const leftOut: string[] = [];
-  const checkout = await saveSide(saving, 'checkout', leftOut);
-  const home = await saveSide(saving, 'home', leftOut);
+  const found: Found = { kept: { checkout: new Set(), home: new Set() }, leftOut: [], bytes: 0 };
+  const checkout = await inspectSide(saving, 'checkout', found);
+  const home = await inspectSide(saving, 'home', found);
+  const { kept, leftOut, bytes } = found;
+  const isLayer = (await suitsLayer(tooled, bytes)) && (await moveToLayer(saving, found));
+  for (const side of isLayer ? [] : SIDES) {
+    const args = [
+      '-cf',
+      join(folder, `${side}.tar`),
+      '-C',
+      tooled[side],
+      '--no-recursion',
+      '--null',
+      '-T',
+      '-',
+    ];
+    const input = Readable.from([...kept[side]].map((path) => `./${path}\0`).join(''));
+    await runProgram('tar', args, { sandbox: UNCONFINED, input, signal: tooled.commands.signal });
+  }
   const hasHooksPath = hooksPath !== undefined && hooksPath !== before.hooksPath && !mask.isIn(hooksPath);
   const named = leftOut.toSorted().slice(0, NAMED_FILES_MAX).join(', ');
   const more = leftOut.length > NAMED_FILES_MAX ? ` and ${leftOut.length - NAMED_FILES_MAX} more` : '';
@@ -66,70 +91,80 @@ export async function saveEntry(saving: Saving): Promise<Entry> {
   const notices = leftOut.length === 0 ? [] : [notice];
   const entry = {
     folder,
+    isLayer,
     manifest: { key, commit, toolchain, prefix, checkout, home, notices, ...(hasHooksPath && { hooksPath }) },
   };
   await writeManifest(entry);
   return entry;
 }
 
-async function saveSide(
-  { tooled, before, mask, folder }: Saving,
-  side: Side,
-  leftOut: string[],
-): Promise<SideFiles> {
+/** Returns false when the cache is on another file system. */
+async function moveToLayer({ tooled, folder }: Saving, { kept }: Found): Promise<boolean> {
+  for (const side of SIDES) await prune(tooled[side], '', new Set([...kept[side]].flatMap(withParents)));
+  const layer = layerOf(folder);
+  await mkdir(layer);
+  try {
+    await rename(tooled.checkout, join(layer, 'checkout'));
+  } catch {
+    await deleteFolder(layer);
+    return false;
+  }
+  await rename(tooled.home, join(layer, 'home'));
+  await sealLayer(folder, tooled.commands.signal);
+  return true;
+}
+
+async function prune(root: string, folder: string, kept: ReadonlySet<string>): Promise<void> {
+  for (const entry of await readdir(join(root, folder), { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (!kept.has(path)) await deleteFolder(join(root, path));
+    else if (entry.isDirectory()) await prune(root, path, kept);
+  }
+}
+
+async function inspectSide({ tooled, before, mask }: Saving, side: Side, found: Found): Promise<SideFiles> {
   const root = tooled[side];
   const known = before.files[side];
   const seen = (path: string): string => tooled.isolation.sandboxOf(root).translate(path);
   const folders = [tooled.checkout, tooled.home, tooled.prefix ?? []].flat().map(seen);
-  const names = folders.flatMap(spellings);
+  const names = [...new Set(folders.flatMap(spellings))];
   const saved: SideFiles = { folder: seen(root), roots: [], texts: [], links: [] };
-  const kept = new Set<string>();
   const inspect = async (path: string) => {
     const file = join(root, path);
-    const status = await lstat(file);
+    const status = lstatSync(file);
+    // Some tools make their folders read-only. Then nobody can add to them or delete them.
+    if (status.isDirectory() && (status.mode & 0o700) !== 0o700) await chmod(file, status.mode | 0o700);
     // The repository decides the content of a tracked file.
     const mayChange = side === 'home' || path.startsWith(`${HOOKS}/`);
     if (known.has(path) && (!mayChange || status.isDirectory() || known.get(path) === status.ctimeMs)) return;
     const target = status.isSymbolicLink() ? await readlink(file) : '';
-    const content = status.isFile() && status.size <= TEXT_BYTES_MAX ? await readFile(file) : undefined;
+    const content = status.isFile() && status.size <= TEXT_BYTES_MAX ? readFileSync(file) : undefined;
     const hasSecret =
       mask.matchLengthMax > 0 &&
       status.isFile() &&
       (content === undefined ? await containsSecret(file, mask) : mask.isIn(content.toString()));
     if (hasSecret || mask.isIn(`${path}\n${target}`)) {
-      leftOut.push(side === 'home' ? `~/${path}` : path);
+      found.leftOut.push(side === 'home' ? `~/${path}` : path);
       return;
     }
-    kept.add(path);
+    found.kept[side].add(path);
+    found.bytes += status.size;
     if (known.has(dirname(path)) || dirname(path) === '.') saved.roots.push(path);
-    // Some tools make their folders read-only. Then nobody can add to them or delete them.
-    if (status.isDirectory() && (status.mode & 0o700) !== 0o700) await chmod(file, status.mode | 0o700);
     if (content?.includes(0) === false && names.some((name) => content.includes(name)))
       saved.texts.push(path);
+    if (target === '') return;
     const absolute = resolve(dirname(seen(file)), target);
     const staysValid = !target.startsWith('/') && isWithin(absolute, saved.folder);
-    if (
-      target !== '' &&
-      !staysValid &&
-      (target !== absolute || folders.some((one) => isWithin(absolute, one)))
-    ) {
+    if (!staysValid && (target !== absolute || folders.some((one) => isWithin(absolute, one)))) {
       saved.links.push([path, absolute]);
     }
   };
-  const paths = await listFiles(tooled, side);
-  const slots = new Semaphore(PARALLEL_FILES_MAX);
-  await Promise.all(paths.map((path) => slots.run(() => inspect(path))));
-  const list = join(folder, 'files');
-  await writeFile(
-    list,
-    paths
-      .filter((path) => kept.has(path))
-      .map((path) => `./${path}\0`)
-      .join(''),
-  );
-  const args = ['-cf', join(folder, `${side}.tar`), '-C', root, '--no-recursion', '--null', '-T', list];
-  await runProgram('tar', args, { sandbox: UNCONFINED, signal: tooled.commands.signal });
-  await rm(list);
+  for (const path of await listFiles(tooled, side)) {
+    await inspect(path);
+    // Synchronous reads need far less processor time, but timers must still run.
+    await setImmediate();
+    tooled.commands.signal.throwIfAborted();
+  }
   return saved;
 }
 
