@@ -191,12 +191,15 @@ test('unresolved conflicts and a folder without git are errors', async () => {
   await expect(verify(newFolder())).rejects.toThrow('not a git repository');
 });
 
-test.each([{}, rules('echo old')])('an uncommitted file of rules counts for a named commit', async (files) => {
-  const folder = create({ a: '0', ...files });
-  const named = commit(folder, { a: '1' });
-  writeFiles(folder, rules('echo new'));
-  expect((await verify(folder, { commit: named })).checks).toMatchObject([{ name: 'echo new' }]);
-});
+test.each([{}, rules('echo old')])(
+  'an uncommitted file of rules counts for a named commit',
+  async (files) => {
+    const folder = create({ a: '0', ...files });
+    const named = commit(folder, { a: '1' });
+    writeFiles(folder, rules('echo new'));
+    expect((await verify(folder, { commit: named })).checks).toMatchObject([{ name: 'echo new' }]);
+  },
+);
 
 const workflow = (run: string) => ({
   '.github/workflows/ci.yml': JSON.stringify({

@@ -203,7 +203,11 @@ test('a stored base saves its run, and is confirmed before it blames a change', 
       verifierOf(origin, { store, onRun: (run) => records.push(run) }),
       request,
     );
-    return [proof?.weakened, records.filter(({ side, tests }) => side === 'base' && tests === null).length];
+    return [
+      proof?.weakened,
+      records.filter(({ reason }) => reason === 'changed_test_support' || reason === 'no_single_tests')
+        .length,
+    ];
   };
   expect(await prove({ 'test/helpers.mjs': 'export const unused = 1;\n' })).toEqual([[], 0]);
   expect(await prove(code(5))).toEqual([[expect.stringContaining('"maybe" runs on the base')], 1]);

@@ -21,8 +21,14 @@ const code = (fee: number, tax = 1) => ({ 'fee.mjs': `export const fee = ${fee},
 const file = (name: string, body: string, mark = '') => ({
   [`${name}.test.mjs`]: `import test from 'node:test';\nimport assert from 'node:assert';\nimport * as shop from './fee.mjs';\ntest${mark}('${name}', () => {\n  ${body};\n});\n`,
 });
-const SHOP = { ...code(0), ...file('taxes', 'assert.equal(shop.tax, 1)'), ...file('loads', 'assert.ok(shop)') };
-const rules = (check: string) => ({ '.whoosh.yaml': JSON.stringify({ setup: 'touch .git/ready', checks: [check] }) });
+const SHOP = {
+  ...code(0),
+  ...file('taxes', 'assert.equal(shop.tax, 1)'),
+  ...file('loads', 'assert.ok(shop)'),
+};
+const rules = (check: string) => ({
+  '.whoosh.yaml': JSON.stringify({ setup: 'touch .git/ready', checks: [check] }),
+});
 const RULES = rules(CHECK);
 const FIX = { ...code(5), ...file('charges', 'assert.equal(shop.fee, 5)') };
 const WORKFLOW = {
@@ -34,10 +40,20 @@ const WORKFLOW = {
 };
 
 /** The commands that have run stand for the plan. */
-function summary({ checks, proof }: RowEvidence, runs: readonly RunRecord[], commands: readonly { text?: string | undefined }[]) {
+function summary(
+  { checks, proof }: RowEvidence,
+  runs: readonly RunRecord[],
+  commands: readonly { text?: string | undefined }[],
+) {
   return {
     plan: new Set(commands.flatMap(({ text = '' }) => /^\$ .*/.exec(text)?.[0] ?? [])),
-    runs: runs.map(({ side, reason, checks: names, tests, preparation_ms: ms }) => [side, reason, names, tests, ms > 0]),
+    runs: runs.map(({ side, reason, checks: names, tests, preparation_ms: ms }) => [
+      side,
+      reason,
+      names,
+      tests,
+      ms > 0,
+    ]),
     rows: listRows({ checks, proof }).map(({ state, lines }) => ({ state, lines })),
   };
 }
@@ -51,7 +67,16 @@ async function inHost(base: Record<string, string>, files: Files, author: 'agent
     const pull = { number: 7, is_trusted: true, proof: { title: TITLE, labels: [] } };
     const head = { commit, branch: 'theirs', base_branch: 'main', pull };
     const { repository, git: facts } = gateway.task;
-    gateway.run = { id, kind: 'setup', repository, git: facts!, task_id: null, key: null, needs_archive: false, head };
+    gateway.run = {
+      id,
+      kind: 'setup',
+      repository,
+      git: facts!,
+      task_id: null,
+      key: null,
+      needs_archive: false,
+      head,
+    };
   }
   const step = { files, says: { outcome: 'done', title: TITLE, summary: 'Done.' } };
   await using host = await startHost(gateway, {
@@ -61,23 +86,36 @@ async function inHost(base: Record<string, string>, files: Files, author: 'agent
   });
   const result = () => gateway.results[0] ?? gateway.runResults[0]?.report;
   await until(() => Boolean(result()), { timeoutMs: 100_000, describe: () => host.log() });
-  const runs = (host.log().match(/.*"checks ran".*/g) ?? []).map((line) => (JSON.parse(line) as { record: RunRecord }).record);
+  const runs = (host.log().match(/.*"checks ran".*/g) ?? []).map(
+    (line) => (JSON.parse(line) as { record: RunRecord }).record,
+  );
   // An agent gets a further turn after a failure, and then the checks begin again.
   const last = runs.findLastIndex(({ reason }) => reason === 'checks');
-  return summary(result()!, runs.filter(({ reason }, index) => index >= last || reason === 'plan_choice'), gateway.transcript);
+  return summary(
+    result()!,
+    runs.filter(({ reason }, index) => index >= last || reason === 'plan_choice'),
+    gateway.transcript,
+  );
 }
 
 async function inCheckout(base: Record<string, string>, files: Files) {
   await using gateway = await TestGateway.start({ title: TITLE, body: '' }, base);
   gateway.commit('theirs', files);
   using root = mkdtempDisposableSync(join(tmpdir(), 'whoosh-parity-'));
-  const [clone, folder, { signal }, log] = [join(root.path, 'clone'), join(root.path, 'run'), new AbortController(), quietLog()];
+  const [clone, folder, { signal }, log] = [
+    join(root.path, 'clone'),
+    join(root.path, 'run'),
+    new AbortController(),
+    quietLog(),
+  ];
   git(root.path, 'clone', '-qb', 'theirs', gateway.git('rev-parse', '--absolute-git-dir'), clone);
   git(clone, 'commit', '-q', '--amend', '-m', TITLE);
   mkdirSync(folder);
   const commands: { text: string }[] = [];
   const found = await verifyCheckout(await UserCheckout.open(clone, signal), {
-    folder, signal, log,
+    folder,
+    signal,
+    log,
     isolation: { ...noSandbox(), isConfined: true },
     cache: new Cache({ folder: join(folder, 'cache'), isShared: true, mibMax: 100, log }),
     run: randomUUID(),
@@ -91,11 +129,31 @@ async function inCheckout(base: Record<string, string>, files: Files) {
 test.each<[string, Record<string, string>, Files, string]>([
   ['a fix with a test', RULES, FIX, 'success success success'],
   ['a fix without a test', RULES, code(5), 'success failure success'],
-  ['a test that passes anyway', RULES, { ...code(5), ...file('charges', 'assert.ok(shop.tax)') }, 'success failure success'],
+  [
+    'a test that passes anyway',
+    RULES,
+    { ...code(5), ...file('charges', 'assert.ok(shop.tax)') },
+    'success failure success',
+  ],
   ['a broken test', RULES, code(0, 2), 'failure failure success'],
-  ['a changed expectation', RULES, { ...code(0, 2), ...file('taxes', 'assert.equal(shop.tax, 2)') }, 'success success failure'],
-  ['a skipped test', RULES, { ...FIX, ...file('taxes', 'assert.equal(shop.tax, 1)', '.skip') }, 'success success failure'],
-  ['a fix on a red base', { ...RULES, ...file('rates', 'assert.equal(1, 2)') }, FIX, 'success success success'],
+  [
+    'a changed expectation',
+    RULES,
+    { ...code(0, 2), ...file('taxes', 'assert.equal(shop.tax, 2)') },
+    'success success failure',
+  ],
+  [
+    'a skipped test',
+    RULES,
+    { ...FIX, ...file('taxes', 'assert.equal(shop.tax, 1)', '.skip') },
+    'success success failure',
+  ],
+  [
+    'a fix on a red base',
+    { ...RULES, ...file('rates', 'assert.equal(1, 2)') },
+    FIX,
+    'success success success',
+  ],
   ['documentation', RULES, { 'README.md': '# Fees\n' }, 'success success success'],
   ['a suite that cannot start', rules(`no-such-program && ${CHECK}`), FIX, 'blocked pending success'],
   ['a fix that needs the workflow', WORKFLOW, FIX, 'success success success'],

@@ -164,7 +164,8 @@ export class Verifier implements AsyncDisposable {
     if (this.#hasFixedPort) await this.options.author?.()?.stopBackground();
     const options = {
       ...this.options,
-      folder: join(this.options.folder, 'checks', side ?? newId().slice(-8)),
+      // All names have one length, because programs wrap and align the paths that they print.
+      folder: join(this.options.folder, 'checks', (side ?? newId()).slice(-6).padEnd(6, '_')),
       signal: AbortSignal.any([this.options.signal, this.#end.signal, stop.signal]),
       // A run beside other work does not say what that work is doing.
       ...(request.signal && { report: () => undefined }),

@@ -18,6 +18,7 @@ import { type Change } from '../proof/domain/change/change.ts';
 import { findWeakened } from '../proof/domain/change/weakened.ts';
 import { findWeakeningFiles } from '../proof/domain/change/weakening-files.ts';
 import { type Claim, type Kind, kindOf, type Purpose } from '../proof/domain/kind.ts';
+import { unknown } from '../proof/domain/runs/verdict.ts';
 import { type Commits, readChange } from '../proof/read-change.ts';
 import { newFailures } from '../reproduction/domain/failures.ts';
 import { findWeakenedReproduction } from '../reproduction/kept-test.ts';
@@ -180,7 +181,7 @@ export class Verification {
       describeProof(
         {
           ...withoutRuns(change, NOT_ENDED),
-          ...(!final && { weakened: certainlyWeakened(change) }),
+          ...(!final && { proof: unknown(NOT_ENDED), weakened: certainlyWeakened(change) }),
           ...answers,
         },
         'kind' in wanted ? wanted : kindOf(change, wanted, wanted.claims ?? []),

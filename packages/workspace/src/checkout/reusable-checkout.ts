@@ -53,10 +53,19 @@ export async function openReusableCheckout(
   // A process of the setup can keep anything in its memory.
   const hasProcesses = async () => (await workspace.countBackground()) > 0;
   const isKey = keyMatcher(plan);
+  const switchTo = async (commit: string): Promise<void> => {
+    if (commit === tracked.commit) return;
+    await sleep(Math.max(0, writtenMs - (writtenMs % 1_000) + SAME_TIME_MS - Date.now()), undefined, {
+      signal,
+    });
+    await tracked.restore(commit);
+    writtenMs = Date.now();
+  };
   resources.move();
   return {
     ...opened,
     tracked,
+    switchTo,
     async save() {
       const restoreData = (await hasProcesses()) ? undefined : await workspace.saveData();
       if (restoreData === undefined) return () => Promise.resolve(false);
@@ -65,7 +74,7 @@ export async function openReusableCheckout(
       const isKept = (path: string) =>
         !(path.startsWith(join(workspace.checkout, '/')) && BUILD_FOLDER.test(path));
       return async () => {
-        await this.switchTo(commit);
+        await switchTo(commit);
         return (await untracked.restore(isKept)).length === 0 && (await restoreData());
       };
     },
@@ -79,14 +88,6 @@ export async function openReusableCheckout(
           !tracked.prepared.includes(change.path),
       );
       return isFree && !(await hasProcesses()) && !(await usesLfs(repository, commit));
-    },
-    async switchTo(commit) {
-      if (commit === tracked.commit) return;
-      await sleep(Math.max(0, writtenMs - (writtenMs % 1_000) + SAME_TIME_MS - Date.now()), undefined, {
-        signal,
-      });
-      await tracked.restore(commit);
-      writtenMs = Date.now();
     },
   };
 }

@@ -32,6 +32,8 @@ export class RoundFolder {
   /** Every coding agent may write here. Unlike TMPDIR, this folder outlives a restart of the host. */
   readonly screenshots: string;
   readonly checkout: string;
+  /** This folder holds the checkout in which a council's tests are tried. */
+  readonly checks: string;
   /** This folder holds what the environment keeps during the round. */
   readonly environment: string;
   readonly #progress: string;
@@ -43,6 +45,7 @@ export class RoundFolder {
     this.attachments = join(this.home, 'attachments');
     this.screenshots = join(this.home, 'tmp/screenshots');
     this.checkout = join(this.agent, 'checkout');
+    this.checks = join(folder, 'checks');
     this.environment = join(folder, 'environment');
     this.#progress = join(folder, isConfined ? 'sandbox-progress.json' : 'progress.json');
   }

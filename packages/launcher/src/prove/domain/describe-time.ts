@@ -8,6 +8,10 @@ const PURPOSES: Partial<Record<RunReason, string>> = {
   confirmation: 'proof',
   control: 'proof',
   old_tests: 'old tests',
+  no_single_tests: 'proof',
+  changed_test_support: 'old tests',
+  empty_build_cache: 'build cache',
+  untested: 'untested changes',
 };
 
 /** Says where the time went, in one line. */

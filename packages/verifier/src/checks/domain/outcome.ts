@@ -23,7 +23,7 @@ import { comparableDigest, findErrors } from './comparable.ts';
 import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 
 /** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 6;
+export const OUTCOME_VERSION = 7;
 const ERROR_CHARACTERS_MAX = 200;
 
 const Tests = z.object({
@@ -87,6 +87,8 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const { exitCode, isCut, checkout, home } = check;
   const local = (text: string): string =>
     text
+      .replaceAll(encodeURI(checkout), checkout)
+      .replaceAll(encodeURI(home), home)
       .replaceAll(`file://${checkout}/`, '')
       .replaceAll(`${checkout}/`, '')
       .replaceAll(checkout, '.')
