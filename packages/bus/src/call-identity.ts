@@ -2,7 +2,7 @@ import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import { CallError, HEADERS, Principal } from '@whoosh/contracts';
 
 /** Masked when printed; a `Secret` of `@whoosh/lifecycle/config`. */
-interface Revealed {
+export interface Revealed {
   reveal(): string;
 }
 

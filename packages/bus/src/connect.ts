@@ -9,11 +9,7 @@ import {
   type ReadinessChecks,
 } from '@whoosh/nats-connect';
 import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
-
-/** A value that is masked when printed: a `Secret` of `@whoosh/lifecycle/config`. */
-interface Revealed {
-  reveal(): string;
-}
+import { type Revealed } from './call-identity.ts';
 
 export interface BusOptions {
   /** One or more addresses, separated by commas. */

@@ -44,9 +44,7 @@ export interface ParsedDelivery {
   readonly name: string;
   /** Undefined when WHOOSH has no use for the delivery, or cannot read it. */
   readonly event: ForgeEvent | undefined;
-  /** It reports a commit status of WHOOSH itself. */
-  readonly isOwnStatus?: true;
-  /** The commit of that status. */
+  /** The commit, when the delivery reports a status of WHOOSH itself. */
   readonly ownStatusOn?: { readonly repositoryId: number; readonly commit: string };
 }
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startNatsServer, type NatsServer } from '@whoosh/devkit';
+import { startNatsServer, type NatsServer, type NatsServerOptions } from '@whoosh/devkit';
 import { timed } from './time-use.ts';
 
 export interface TestNats extends AsyncDisposable {
@@ -15,15 +15,7 @@ export interface TestNats extends AsyncDisposable {
   restart(options?: { readonly losesStore: boolean }): Promise<void>;
 }
 
-export interface TestNatsOptions {
-  readonly jetstream?: boolean;
-  /** Further configuration lines: accounts, permissions, limits. */
-  readonly config?: string;
-  /** Variables that the configuration reads, such as passwords. */
-  readonly env?: Readonly<Record<string, string>>;
-  /** Gets what the server logs. */
-  readonly onOutput?: (chunk: Buffer) => void;
-}
+type TestNatsOptions = Pick<NatsServerOptions, 'jetstream' | 'config' | 'env' | 'onOutput'>;
 
 /** Starts a nats-server on a free port for one test. Dispose stops it and deletes its data. */
 export async function startNats(options: TestNatsOptions = {}): Promise<TestNats> {

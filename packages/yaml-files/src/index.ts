@@ -1,2 +1,2 @@
 export { code, type Path, type Problem, problemText, type YamlProblem } from './problem.ts';
-export { readYaml, type YamlOptions, type YamlReading } from './read-yaml.ts';
+export { readYaml, type YamlReading } from './read-yaml.ts';

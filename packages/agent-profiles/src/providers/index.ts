@@ -3,6 +3,5 @@ export { AnswerReader } from './answers/answer-reader.ts';
 export { classifyAgentError, type Failure } from './answers/classify.ts';
 export { classifyConnectionError } from './answers/connection-error.ts';
 export { at, isObject, type Json } from './answers/json.ts';
-export { type ReportedUsage } from './answers/reported-usage.ts';
 export { RELAY_HEADERS } from './relay-headers.ts';
 export { findModelRoute, type ModelRoute } from './routes.ts';

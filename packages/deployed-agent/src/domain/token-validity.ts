@@ -1,3 +1,5 @@
+import { parseJson } from '@whoosh/stdx';
+
 /** For a token that does not say how long it is valid. */
 const UNKNOWN_MS = 10 * 60_000;
 
@@ -8,10 +10,6 @@ export function tokenValidityMs(token: string): number {
 }
 
 function claimsOf(token: string): { readonly exp?: unknown; readonly iat?: unknown } {
-  try {
-    const claims: unknown = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString());
-    return typeof claims === 'object' && claims !== null ? claims : {};
-  } catch {
-    return {};
-  }
+  const claims = parseJson(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString());
+  return typeof claims === 'object' && claims !== null ? claims : {};
 }

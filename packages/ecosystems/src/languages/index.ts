@@ -10,9 +10,9 @@ export {
 } from './files.ts';
 export { IMPORTER_ENDINGS, importsFile, modulePath, quotesFile, withoutFailedImports } from './imports.ts';
 export { SCRIPT_FILE } from './javascript/index.ts';
-export { type DocExamples, type Language, type Messages } from './language.ts';
+export { type DocExamples, type Messages } from './language.ts';
 export { LANGUAGES } from './list.ts';
 export { findNames, findRejectedLines, messagePattern, namesStaticTool } from './messages.ts';
-export { anyOf, type Patterns } from './patterns.ts';
+export { type Patterns } from './patterns.ts';
 export { type Reference } from './references.ts';
 export { findSyntax, type Syntax } from './syntax.ts';

@@ -16,13 +16,7 @@ export {
   withoutParentTests,
 } from './names.ts';
 export { numbering, splitLines, type TestReport } from './report.ts';
-export {
-  runnerFiles,
-  runnerRequest,
-  runnerVariables,
-  type WantedTests,
-  withRunnerOptions,
-} from './request.ts';
+export { runnerFiles, runnerRequest, runnerVariables, withRunnerOptions } from './request.ts';
 export {
   countNonTests,
   hasExitedEarly,

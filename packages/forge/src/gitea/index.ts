@@ -1,7 +1,6 @@
 export { giteaAddress } from './domain/address.ts';
 export { giteaContent } from './content.ts';
 export { giteaWebhooks } from './domain/deliveries.ts';
-export { type GiteaOptions } from './http/requests.ts';
 export { openGitea } from './gitea.ts';
 export { signatureOf } from './domain/signatures.ts';
 export { openGiteaSignIn } from './sign-in/open-sign-in.ts';

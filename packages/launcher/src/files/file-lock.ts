@@ -3,10 +3,11 @@
  * build the broker). It saves time and guards nothing: what is done under it must also be right
  * when done twice, because a lock whose holder is gone is taken over.
  */
-import { mkdir, open, readFile, rm } from 'node:fs/promises';
+import { mkdir, open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { identityOf, isRunning, type ProcessIdentity } from '../system/process-identity.ts';
+import { tryReadJson } from './read-if-exists.ts';
 
 const pollEveryMs = 100;
 const unreadableForMsMax = 2_000;
@@ -15,7 +16,7 @@ export async function withFileLock<T>(path: string, work: () => Promise<T>): Pro
   await mkdir(dirname(path), { recursive: true });
   let unreadableMs = 0;
   while (!(await tryCreate(path))) {
-    const holder = await readHolder(path);
+    const holder = await tryReadJson<ProcessIdentity>(path);
     // Between creating and writing the file is empty: that is a holder too, but not for long.
     unreadableMs = holder === undefined ? unreadableMs + pollEveryMs : 0;
     const gone = holder === undefined ? unreadableMs > unreadableForMsMax : !(await isRunning(holder));
@@ -39,13 +40,5 @@ async function tryCreate(path: string): Promise<boolean> {
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'EEXIST') return false;
     throw cause;
-  }
-}
-
-async function readHolder(path: string): Promise<ProcessIdentity | undefined> {
-  try {
-    return JSON.parse(await readFile(path, 'utf8')) as ProcessIdentity;
-  } catch {
-    return undefined;
   }
 }

@@ -10,3 +10,12 @@ export async function readIfExists(file: string): Promise<string | undefined> {
     throw new Error(`Cannot read ${file}, so it is left unchanged: ${message}`, { cause });
   }
 }
+
+/** Returns undefined when the file cannot be read, or is not JSON. */
+export async function tryReadJson<Content>(file: string): Promise<Content | undefined> {
+  try {
+    return JSON.parse(await readFile(file, 'utf8')) as Content;
+  } catch {
+    return undefined;
+  }
+}

@@ -3,10 +3,11 @@
  * At the end of the whole run nothing adopts them. Each agent has a file `{pid, started_at, nonce}`. The command line
  * shows whether the pid still belongs to that agent.
  */
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stopProcessGroup } from './stop-process-group.ts';
 import { commandLineOf, identityOf } from '../system/process-identity.ts';
+import { tryReadJson } from '../files/read-if-exists.ts';
 
 const agentProgram = /agent-(sim|host)/;
 
@@ -29,10 +30,6 @@ async function endAgent(file: string): Promise<boolean> {
 }
 
 async function notedPid(file: string): Promise<number | undefined> {
-  try {
-    const { pid } = JSON.parse(await readFile(file, 'utf8')) as { pid?: unknown };
-    return typeof pid === 'number' && pid > 1 ? pid : undefined;
-  } catch {
-    return undefined;
-  }
+  const pid = (await tryReadJson<{ pid?: unknown }>(file))?.pid;
+  return typeof pid === 'number' && pid > 1 ? pid : undefined;
 }

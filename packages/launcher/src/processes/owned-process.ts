@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { type ProcessIdentity } from '../system/process-identity.ts';
 import { stopWhenOrphaned } from './stop-when-orphaned.ts';
+import { signalGroup } from './stop-process-group.ts';
 
 const killAfterMs = 10_000;
 
@@ -93,14 +94,5 @@ export class OwnedProcess {
     await this.exited;
     clearTimeout(kill);
     return polite;
-  }
-}
-
-function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, signal);
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code !== 'ESRCH') throw cause;
   }
 }

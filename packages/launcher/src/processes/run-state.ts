@@ -2,10 +2,11 @@
  * The file with the running processes of a state directory. The supervisor writes it; the next start, `whoosh ps` and
  * `whoosh down` read it. It identifies each process by pid and start time.
  */
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stopProcessGroup } from './stop-process-group.ts';
 import { identityOf, isRunning, type ProcessIdentity } from '../system/process-identity.ts';
+import { tryReadJson } from '../files/read-if-exists.ts';
 
 export interface RunState {
   readonly supervisor: ProcessIdentity;
@@ -22,11 +23,7 @@ export function runStateFile(directory: string): string {
 }
 
 export async function readRunState(file: string): Promise<RunState | undefined> {
-  try {
-    return JSON.parse(await readFile(file, 'utf8')) as RunState;
-  } catch {
-    return undefined;
-  }
+  return await tryReadJson(file);
 }
 
 /** The running supervisor of this state directory, or undefined. */

@@ -17,7 +17,8 @@ export async function stopProcessGroup(identity: ProcessIdentity, signal: NodeJS
   return true;
 }
 
-function signalGroup(pid: number, signal: NodeJS.Signals): void {
+export function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
+  if (pid === undefined) return;
   try {
     process.kill(-pid, signal);
   } catch (cause) {

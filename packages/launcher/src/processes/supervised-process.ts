@@ -30,7 +30,6 @@ export interface ProcessSpec {
   readonly graceMs?: number;
   /** Returns true when the process is ready, otherwise the reason. Called again until it returns true. */
   readonly ready?: (pid: number) => Promise<true | string>;
-  readonly readyTimeoutMs?: number;
   /** Set for the orchestrator: its agents survive it, so they are stopped after it. */
   readonly startsAgents?: boolean;
 }
@@ -80,7 +79,7 @@ export class SupervisedProcess {
 
   /** Resolves when the process is ready. Rejects with its last output when it does not become ready. */
   async start(): Promise<void> {
-    const { name, readyTimeoutMs = STEP_MS_MAX } = this.spec;
+    const { name } = this.spec;
     this.#process = await this.#spawn();
     this.#kept = this.#keep(this.#process).catch((cause: unknown) => {
       this.state = 'failed';
@@ -88,7 +87,7 @@ export class SupervisedProcess {
         `  ! ${name} cannot be started again: ${cause instanceof Error ? cause.message : String(cause)}`,
       );
     });
-    const deadlineMs = performance.now() + readyTimeoutMs;
+    const deadlineMs = performance.now() + STEP_MS_MAX;
     await withProgress(`waiting for ${name}`, () => this.#untilReady(deadlineMs), {
       print: this.#print,
       detail: () => this.#missing,

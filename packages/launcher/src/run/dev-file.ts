@@ -1,8 +1,8 @@
 /** `.whoosh/dev.json`: the addresses and tokens of the current run, for scripts. */
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '../files/private-file.ts';
 import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
+import { tryReadJson } from '../files/read-if-exists.ts';
 
 export interface DevFile {
   readonly gateway: string;
@@ -43,11 +43,7 @@ export function devFilePath(directory: string): string {
 }
 
 export async function readDevFile(directory: string): Promise<DevFile | undefined> {
-  try {
-    return JSON.parse(await readFile(devFilePath(directory), 'utf8')) as DevFile;
-  } catch {
-    return undefined;
-  }
+  return await tryReadJson(devFilePath(directory));
 }
 
 /** Undefined while the run starts, and for the file that a killed run has left. */

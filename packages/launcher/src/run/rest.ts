@@ -1,4 +1,5 @@
 /** The REST API of the gateway, as a script uses it. */
+import { parseJson } from '@whoosh/stdx';
 
 /** The gateway itself waits twice for 5 s before it calls a service late. */
 const timeoutMs = 15_000;
@@ -59,7 +60,7 @@ export class Rest {
       signal: AbortSignal.timeout(timeoutMs),
     });
     const text = await reply.text();
-    const answer = parse(text);
+    const answer = parseJson(text) as Answer | undefined;
     if (!reply.ok) {
       throw new RestFailure(
         `${method} ${path}`,
@@ -76,12 +77,4 @@ interface Answer {
   readonly data?: unknown;
   readonly error?: string;
   readonly details?: { readonly code?: string };
-}
-
-function parse(text: string): Answer | undefined {
-  try {
-    return JSON.parse(text) as Answer;
-  } catch {
-    return undefined;
-  }
 }

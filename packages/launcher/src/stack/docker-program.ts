@@ -1,9 +1,8 @@
 /** Finds the Docker client. Some machines have several, and not every one can build with BuildKit. */
 import { execFile } from 'node:child_process';
-import { access, constants } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { ANSWER_MS_MAX } from '../limits.ts';
+import { findExecutables, pathFolders } from '../servers/executables.ts';
 
 const run = promisify(execFile);
 /** Since this version, BuildKit needs the plugin buildx. */
@@ -16,9 +15,7 @@ class DockerMissing extends Error {
 /** The path of a Docker client that builds with BuildKit when `DOCKER_BUILDKIT=1` is set. */
 export async function dockerProgram(path = process.env['PATH'] ?? ''): Promise<string> {
   const rejected: string[] = [];
-  for (const directory of path.split(delimiter).filter((each) => each !== '')) {
-    const file = join(directory, 'docker');
-    if (!(await isExecutable(file))) continue;
+  for (const file of await findExecutables('docker', pathFolders(path))) {
     if (await hasBuildKit(file)) return file;
     rejected.push(file);
   }
@@ -26,13 +23,6 @@ export async function dockerProgram(path = process.env['PATH'] ?? ''): Promise<s
     rejected.length === 0
       ? 'No Docker client was found on the PATH: https://docs.docker.com/engine/install'
       : `${rejected.join(', ')} cannot build with BuildKit. Install the package docker-buildx-plugin (or docker-buildx).`,
-  );
-}
-
-async function isExecutable(file: string): Promise<boolean> {
-  return await access(file, constants.X_OK).then(
-    () => true,
-    () => false,
   );
 }
 

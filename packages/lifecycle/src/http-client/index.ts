@@ -1,3 +1,3 @@
-export { fetchThroughProxy, type ProxiedFetch } from './fetch-through-proxy.ts';
-export { callModel, type ModelCall, readErrorBody, Unreachable } from './model-client.ts';
+export { fetchThroughProxy } from './fetch-through-proxy.ts';
+export { callModel, readErrorBody, Unreachable } from './model-client.ts';
 export { type OutgoingRequest, REQUEST_IDLE_MS, sendRequest } from './send-request.ts';

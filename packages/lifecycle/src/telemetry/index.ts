@@ -1,4 +1,4 @@
-export { openLog, type Log, type LogOptions } from './log.ts';
+export { openLog, type Log } from './log.ts';
 export { MetricGroup } from './metric-group.ts';
 export { newRegistry } from './metrics.ts';
 export {

@@ -5,5 +5,4 @@ export {
   openTestEnvironment,
   openTestDatabase,
   type TestEnvironment,
-  type TestEnvironmentOptions,
 } from './test-environment.ts';

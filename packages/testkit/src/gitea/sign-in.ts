@@ -50,31 +50,3 @@ export async function authorizeInGitea(
   };
   return new URL((await visit(authorizationUrl)) ?? (await visit('grant', fields)) ?? '');
 }
-
-/**
- * Returns the token of a new session.
- * @param digest of the token of `whoosh login`, which then gets the session. The result is empty then
- */
-export async function signInWithGitea(
-  gatewayUrl: string,
-  account: GiteaAccount,
-  digest?: string,
-): Promise<string> {
-  const post = async (step: string, body: object) => {
-    const init = {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-    };
-    const response = await fetch(`${gatewayUrl}/api/v1/sign-in/${step}`, init);
-    const { data, error } = (await response.json()) as {
-      data?: Record<string, string | null>;
-      error?: string;
-    };
-    if (data === undefined) throw new Error(error);
-    return (name: string) => data[name] ?? '';
-  };
-  const started = await post('start', {});
-  const { search: response } = await authorizeInGitea(started('authorization_url'), account);
-  return (await post('finish', { attempt: started('attempt'), response, token_sha256: digest }))('token');
-}

@@ -1,5 +1,5 @@
-export { type FailureOptions, providerFailure } from './replies.ts';
-export { startTestProvider, type TestProvider, type TestProviderOptions } from './start-test-provider.ts';
+export { providerFailure } from './replies.ts';
+export { startTestProvider, type TestProvider } from './start-test-provider.ts';
 export {
   type Answer,
   FAILURE_KINDS,

@@ -1,5 +1,5 @@
 export { type OwnFiles, type SandboxBackend } from './backend.ts';
-export { type Files, type FileStatus, staysInside } from './files.ts';
+export { type Files, staysInside } from './files.ts';
 export { type Isolation, noSandbox } from './isolation.ts';
 export { landlock, landlockProblem } from './landlock/landlock.ts';
 export { sandboxIsolation } from './sandbox-isolation.ts';

@@ -17,7 +17,7 @@ export interface ArchiveSession {
   readonly token: string;
 }
 
-interface TransferOptions {
+export interface TransferOptions {
   readonly session: ArchiveSession;
   readonly signal: AbortSignal;
   readonly log: Log;

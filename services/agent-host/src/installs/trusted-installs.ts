@@ -1,16 +1,9 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type environments } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type TrustedInstall, type TrustedInstalls } from '@whoosh/workspace';
-import { type ArchiveSession, downloadArchive } from './archive-transfer.ts';
+import { downloadArchive, type TransferOptions } from './archive-transfer.ts';
 import { withRetry } from '../with-retry.ts';
-
-export interface TrustedInstallsOptions {
-  readonly session: ArchiveSession;
-  readonly signal: AbortSignal;
-  readonly log: Log;
-}
 
 /** The longer pause leaves most of the agent's rate limit to its other requests. */
 const POLL = { firstMs: 300, laterMs: 2_000, firstPolls: 15 };
@@ -20,7 +13,7 @@ const ATTEMPTS_MAX = 25;
 const RUNS_MAX = 2;
 
 /** Asks the monitor for installs on the default branch. The monitor ends each run in time, so the wait has no limit of its own. */
-export function trustedInstalls(options: TrustedInstallsOptions): TrustedInstalls {
+export function trustedInstalls(options: TransferOptions): TrustedInstalls {
   return {
     request: (key, archive) =>
       install(options, key, archive).catch((cause: unknown) => {
@@ -32,7 +25,7 @@ export function trustedInstalls(options: TrustedInstallsOptions): TrustedInstall
 }
 
 async function install(
-  options: TrustedInstallsOptions,
+  options: TransferOptions,
   key: string,
   archive: string | undefined,
 ): Promise<TrustedInstall> {
@@ -49,7 +42,7 @@ async function install(
 }
 
 async function awaitRun(
-  { session, signal, log }: TrustedInstallsOptions,
+  { session, signal, log }: TransferOptions,
   key: string,
   needsArchive: boolean,
 ): Promise<environments.InstallState> {

@@ -1,6 +1,7 @@
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AgentProfile } from '@whoosh/agent-profiles';
+import { parseJson } from '@whoosh/stdx';
 import { type Isolation } from '@whoosh/workspace/isolation';
 import * as z from 'zod';
 import { loginOf } from '../machine/open-isolation.ts';
@@ -61,12 +62,8 @@ export class RoundFolder {
   /** Undefined when this round has not begun, or its file is damaged. Then the round begins again. */
   async readProgress(round: number): Promise<Progress | undefined> {
     const text = await readFile(this.#progress, 'utf8').catch(() => '{}');
-    try {
-      const read = Progress.safeParse(JSON.parse(text));
-      return read.success && read.data.round === round ? read.data : undefined;
-    } catch {
-      return undefined;
-    }
+    const read = Progress.safeParse(parseJson(text));
+    return read.success && read.data.round === round ? read.data : undefined;
   }
 
   async saveProgress(progress: Progress): Promise<void> {

@@ -11,12 +11,11 @@ import { seatEnvironment } from './domain/agent-environment.ts';
 import { type AssignmentRequest } from '../assignments/domain/assignment.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';
 import {
-  councilOwner,
   councilSeats,
   hasRoundDeployment,
   type Owner,
   type Seat,
-  teamOwner,
+  toOwner,
   teamSeats,
 } from './domain/seats.ts';
 import { changeDeployment, type DeploymentEntity } from '../deployments/entity.ts';
@@ -70,11 +69,11 @@ interface OwnerState {
 function readOwnerState({ type, data }: CloudEvent): OwnerState | undefined {
   if (type.startsWith('whoosh.council.')) {
     const view = data as councils.CouncilView;
-    return { owner: councilOwner(view), seats: councilSeats(view) };
+    return { owner: toOwner('council', view), seats: councilSeats(view) };
   }
   if (type.startsWith('whoosh.team.')) {
     const view = data as teams.TeamView;
-    return { owner: teamOwner(view), seats: teamSeats(view), team: view };
+    return { owner: toOwner('team', view), seats: teamSeats(view), team: view };
   }
   return undefined;
 }

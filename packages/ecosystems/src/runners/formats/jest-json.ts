@@ -1,4 +1,5 @@
 /** The JSON report of Jest, which Vitest writes too. */
+import { parseJson } from '@whoosh/stdx';
 import * as z from 'zod';
 import { type Failure, numbering, type TestReport } from '../report.ts';
 
@@ -21,7 +22,8 @@ const Report = z.object({
 
 export function readJestJson(text: string): TestReport {
   const [names, failures, numbered]: [string[], Failure[], (name: string) => string] = [[], [], numbering()];
-  const files = parse(text)?.testResults;
+  // A runner that crashes leaves half a file.
+  const files = Report.safeParse(parseJson(text)).data?.testResults;
   for (const { name: file, assertionResults: results, ...whole } of files ?? []) {
     for (const { ancestorTitles, title, status, failureMessages } of results) {
       const name = numbered([file, ...ancestorTitles, title].filter(Boolean).join(' › '));
@@ -32,13 +34,4 @@ export function readJestJson(text: string): TestReport {
       failures.push({ name: file, detail: whole.message ?? '' });
   }
   return { passed: names.length, names, failures, isComplete: files !== undefined, isStopped: false };
-}
-
-/** A runner that crashes leaves half a file. */
-function parse(text: string): z.infer<typeof Report> | undefined {
-  try {
-    return Report.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }

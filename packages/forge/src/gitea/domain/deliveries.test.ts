@@ -107,7 +107,7 @@ test.each([
     event: 'status',
     json: '{"repository":{"id":1},"sha":"ab","context":"whoosh/checks"}',
     label: 'status',
-    own: { isOwnStatus: true, ownStatusOn: { repositoryId: 1, commit: 'ab' } },
+    own: { ownStatusOn: { repositoryId: 1, commit: 'ab' } },
   },
   { name: 'a body that is no JSON', event: 'push', json: '{', label: 'push' },
   { name: 'an unknown event', event: 'wiki', json: '{"repository":{"id":1}}', label: 'other' },

@@ -114,7 +114,6 @@ function parse({ headers, body }: StoredDelivery): ParsedDelivery {
     ...(type === 'checks' &&
       payload &&
       isOwnCheck(payload.context) && {
-        isOwnStatus: true,
         ownStatusOn: { repositoryId: payload.repository.id, commit: payload.sha },
       }),
   };

@@ -1,1 +1,1 @@
-export { problemsOf, settingsReader, type SettingsReader } from './settings-reader.ts';
+export { problemsOf, settingsReader } from './settings-reader.ts';

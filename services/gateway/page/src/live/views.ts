@@ -22,8 +22,6 @@ export type Task = tasks.TaskView;
 
 export type Brief = briefs.BriefView;
 
-export type BriefSummary = NonNullable<Task['brief']>;
-
 export type Agent = agents.AgentView;
 
 export type Deployment = deployments.DeploymentView;

@@ -1,3 +1,5 @@
+import { parseJson } from '@whoosh/stdx';
+
 interface Line {
   readonly level?: unknown;
   readonly msg?: unknown;
@@ -24,10 +26,6 @@ export function reasonInLog(lines: readonly string[]): string | undefined {
 }
 
 function parse(line: string): Line {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? value : {};
-  } catch {
-    return {};
-  }
+  const value = parseJson(line);
+  return typeof value === 'object' && value !== null ? value : {};
 }

@@ -25,22 +25,9 @@ export interface Seat {
   readonly profileAgentId: string | null;
 }
 
-export function councilOwner(view: councils.CouncilView): Owner {
+export function toOwner(kind: 'council' | 'team', view: councils.CouncilView | teams.TeamView): Owner {
   return {
-    kind: 'council',
-    id: view.id,
-    taskId: view.task_id,
-    project: view.project_name,
-    status: view.status,
-    reason: view.reason,
-    revision: view.revision,
-    attempt: view.attempt,
-  };
-}
-
-export function teamOwner(view: teams.TeamView): Owner {
-  return {
-    kind: 'team',
+    kind,
     id: view.id,
     taskId: view.task_id,
     project: view.project_name,
