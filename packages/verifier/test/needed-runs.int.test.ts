@@ -1,5 +1,5 @@
 /** Which runs a change costs, and that no saved run or reused checkout changes its verdict. */
-import { mkdtempDisposable } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { type RunRecord } from '@whoosh/contracts/verification';
 import { checksOf, declared, TestRepository } from '@whoosh/workspace/testing';
@@ -95,6 +95,18 @@ describe('the runs', () => {
       setups: 2,
       verdict: 'unknown',
     });
+  });
+
+  test('an install that fails on every commit runs once for each side', async () => {
+    await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+    const install = { ...declared(`printf x >> ${folder.path}/runs; false`), key: [] };
+    await using origin = await TestRepository.create({ checks: checksOf([CHECK]), install }, BASE);
+    const { checks } = await verifyChange(verifierOf(origin), {
+      base: origin.main,
+      head: origin.commit(FIX),
+      proof: { title: 'Fix it' },
+    });
+    expect([checks[0]?.cause, await readFile(`${folder.path}/runs`, 'utf8')]).toEqual(['preparation', 'xx']);
   });
 
   test('a runner that cannot choose tests runs once on a red base', async () => {

@@ -1,4 +1,6 @@
 /** Plans, reproductions, and the work that follows them, with real git and a real test runner. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { playRound } from './play-round.ts';
@@ -65,7 +67,8 @@ test('a regression is reproduced without the fix of the agent, and its commit is
 
 test('a test that uses a missing name, and then one that fails by chance, reproduce nothing', async () => {
   await using gateway = await TestGateway.start({ ...BUG, ...asking('reproduction') }, FILES);
-  const everySecond = `const fs = require('fs'); fs.appendFileSync('runs', 'x'); assert(fs.statSync('runs').size % 2 === 0)`;
+  await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+  const everySecond = `const fs = require('fs'); fs.appendFileSync('${folder.path}/runs', 'x'); assert(fs.statSync('${folder.path}/runs').size % 2 === 0)`;
   const { reproduction, prompts } = await playRound(gateway, [
     { files: testOf('assert.equal(lib.absolute(-1), 1)'), says },
     { files: testOf(everySecond), says },

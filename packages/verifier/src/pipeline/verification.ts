@@ -8,7 +8,6 @@ import {
 import { type OpenAnswer } from '@whoosh/contracts/verification';
 import { type Check } from '@whoosh/repository-rules';
 import { hasNoCode } from '@whoosh/workspace/domain';
-import { runGuards } from '../checks/acceptance/run-guards.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
@@ -26,6 +25,7 @@ import { proveRepair } from '../reproduction/prove-repair.ts';
 import { planUntested } from '../untested/domain/parts.ts';
 import { changeNotices, describeProof, resultSoFar, unfinished, unrunTests } from './domain/evidence.ts';
 import { type Answers, withoutRuns } from './domain/next-runs.ts';
+import { runGuards } from './run-guards.ts';
 import { RunLoop } from './run-loop.ts';
 
 const NOT_ENDED = 'The run has ended before the tests ran on the base.';

@@ -1,4 +1,5 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { mkdir, writeFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256Hex } from '@whoosh/stdx';
 import { type Commit, type NewCommit, readCommits } from './domain/commit-object.ts';
@@ -98,13 +99,15 @@ export class Repository {
     return await this.known.ask(`apply ${sha256Hex(JSON.stringify(input))}`, [tree], async () => {
       const env = await this.index(tree);
       await this.run(['update-index', '-z', '--index-info'], { env, input });
-      return this.known.addTree(await this.line(['write-tree', '--missing-ok'], { env }));
+      const written = await this.line(['write-tree', '--missing-ok'], { env });
+      await rm(env.GIT_INDEX_FILE);
+      return this.known.addTree(written);
     });
   }
 
-  /** The variables for a command that needs an index with this tree. */
-  async index(tree: string): Promise<Readonly<Record<string, string>>> {
-    const env = { GIT_INDEX_FILE: join(this.folder, 'apply-index') };
+  /** The variables for a command that needs an index with this tree. Each call has its own, because calls can overlap. */
+  async index(tree: string): Promise<{ readonly GIT_INDEX_FILE: string }> {
+    const env = { GIT_INDEX_FILE: join(this.folder, `index-${randomUUID()}`) };
     await this.run(['read-tree', tree], { env });
     return env;
   }

@@ -67,9 +67,10 @@ export class RoundEvidence {
     if (this.#step !== undefined) this.#step = (await this.#round.readTask()).project ?? this.#step;
   }
 
-  /** Call it before anything runs in the agent's workspace, which can need the same ports. */
-  async makeWay(): Promise<void> {
-    await this.#last?.verifier.closeCheckouts();
+  /** Call it before anything runs in the agent's workspace, which can need the same ports. A proof that follows keeps what checkouts it can. */
+  async makeWay({ beforeProof = false } = {}): Promise<void> {
+    await this.#last?.verifier.closeCheckouts({ onlyWithPorts: beforeProof });
+    this.#prepared.workspace.resume();
   }
 
   /** Uses a turn of the agent to fill an empty build cache. Dispose it after the turn. */

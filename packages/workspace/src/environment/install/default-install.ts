@@ -15,6 +15,8 @@ type Branch = NonNullable<EnvironmentOptions['defaultBranch']>;
 
 /** Gets the entry of the default branch, once for all workspaces of an environment. It stays in the cache until dispose. */
 export class DefaultInstall implements Disposable {
+  /** The keys whose install has also failed in a workspace. */
+  readonly failedAgain: Set<string> = new Set();
   readonly #options: EnvironmentOptions;
   readonly #tools: Tools;
   readonly #used = new DisposableStack();

@@ -8,7 +8,7 @@ import { type TooledCheckout } from '../tooled-checkout.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
 import { type DefaultInstall, type MissingInstall } from './default-install.ts';
 import { type Entry, isDamaged } from './entry.ts';
-import { installsLike, keyOfCheckout, keyOfCommit } from './install-key.ts';
+import { git, installsLike, keyOfCheckout, keyOfCommit } from './install-key.ts';
 import { restoreDownloads, restoreEntry } from './restore-entry.ts';
 
 const WITHOUT_SECRETS =
@@ -53,7 +53,10 @@ export class Installer {
       : await this.#install(described, key);
     const after = step.status === 'cached' ? key : await this.#key();
     this.#last = { keys: [key, after], step };
-    if (step.status === 'failed') return step;
+    if (step.status === 'failed') {
+      this.#defaultInstall?.failedAgain.add(key);
+      return step;
+    }
     await files.write(this.#keyFile, after);
     return step;
   }
@@ -72,6 +75,10 @@ export class Installer {
       // With other files, the branch may repair the install or no longer need the secrets.
       if (needsSecrets && (found.key ?? key) === key) return await show(() => failureOf(found));
       if (needsSecrets) notes.push(failureOf(found).output);
+      // After a detected install has failed, the checks still run, and need what it has installed so far.
+      const isKnown = !described.isGuessed && this.#defaultInstall?.failedAgain.has(key);
+      if (isKnown && found.state === 'failed' && (await this.#hasDefaultCommit()))
+        return await show(() => resultOf(found.exitCode, found.output));
     }
     const entry = found && 'manifest' in found ? found : undefined;
     let isRestored = false;
@@ -92,6 +99,10 @@ export class Installer {
     });
     // An entry that was made for this workspace has passed just now.
     return cached && isRestored ? { ...step, status: 'cached' } : step;
+  }
+
+  async #hasDefaultCommit(): Promise<boolean> {
+    return (await git(this.#tooled, ['rev-parse', 'HEAD'])).trim() === this.#options.defaultBranch?.commit;
   }
 
   async #fits({ manifest }: Entry, key: string): Promise<boolean> {

@@ -174,9 +174,9 @@ class Executor {
   }
 
   /** Returns the steps that have failed, for the prompt. */
-  async #setUpAgain(): Promise<readonly string[]> {
+  async #setUpAgain(when = { beforeProof: false }): Promise<readonly string[]> {
     const { branch, checkout, workspace } = this.#prepared;
-    await this.#evidence.makeWay();
+    await this.#evidence.makeWay(when);
     if (!this.#needsSetup && !workspace.hasLostBackground) return [];
     this.#needsSetup = false;
     const before = await checkout.snapshot();
@@ -238,7 +238,7 @@ class Executor {
       await this.#take(followUp(request));
       return true;
     }
-    if (await this.#hooks.watchPushes()) await this.#setUpAgain();
+    if (await this.#hooks.watchPushes()) await this.#setUpAgain({ beforeProof: true });
     this.#refusals.push = await this.#hooks.beforePush(
       this.#task.branch,
       branch.head,

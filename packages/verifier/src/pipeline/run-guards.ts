@@ -1,8 +1,8 @@
 /** Runs the acceptance tests of finished projects on a change. Each commit runs its own version of them, so people can edit and delete them. */
 import { type acceptance, type work } from '@whoosh/contracts';
 import { FILE_NAMES, readGateTests } from '@whoosh/repository-rules/plans';
-import { type Verifier } from '../verifier.ts';
-import { criteriaWith, guardCheck, guardName } from './domain/guard-check.ts';
+import { type Verifier } from '../checks/verifier.ts';
+import { criteriaWith, guardCheck, guardName } from '../checks/acceptance/domain/guard-check.ts';
 
 /** Returns one result for each project that has tests. */
 export async function runGuards(
