@@ -37,7 +37,8 @@ async function open(changed: (backend: SandboxBackend) => Partial<SandboxBackend
   const origin = resources.use(await TestRepository.create(plan, { 'go.mod': '' }, isolation));
   const run = async (line: string, commit = origin.main) => {
     await using verifier = verifierOf(origin);
-    const { outcomes } = await verifier.run({ reason: 'checks', commit, checks: checksOf([line]) });
+    const checks = checksOf([line]);
+    const { outcomes } = await verifier.run({ reason: 'checks', among: checks, commit, checks });
     return [...outcomes.values()][0]?.output.trim().split('\n');
   };
   // Some machines refuse overlayfs. There, the same must hold for a copy.
