@@ -68,7 +68,7 @@ describe('the runs', () => {
   });
 
   test('the old form of a changed test runs alone, in the same checkouts', async () => {
-    expect(await verify(NEW_TAX)).toMatchObject({
+    expect(await verify(NEW_TAX, {}, { setup: 'git describe --always --dirty' })).toMatchObject({
       ...ONCE,
       verdict: 'proven',
       weakened: [expect.stringContaining('"taxes" fails with the change')],
@@ -95,6 +95,15 @@ describe('the runs', () => {
       setups: 2,
       verdict: 'unknown',
     });
+  });
+
+  test('a linter that fails after the tests costs no further suite', async () => {
+    const found = await verify(
+      code(5),
+      { 'lint.sh': 'grep -q 0 fee.mjs\n' },
+      { checks: [CHECK, 'sh lint.sh'] },
+    );
+    expect([found.status, found.count(NODE)]).toEqual(['failed', 1]);
   });
 
   test('an install that fails on every commit runs once for each side', async () => {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keyMatcher } from '../environment/install/install-key.ts';
-import { type EnvironmentOptions } from '../environment/types.ts';
+import { type EnvironmentOptions, type Workspace } from '../environment/types.ts';
 import { isGitLink } from '../git/domain/diff.ts';
 import { usesLfs } from '../git/lfs.ts';
 import { type Repository } from '../git/repository.ts';
@@ -37,14 +37,13 @@ export async function openReusableCheckout(
   request: CheckoutRequest,
   replaceable: readonly string[],
 ): Promise<ReusableCheckout> {
-  const { plan, repository, isolation, source, signal } = options;
+  const { plan, repository, source, signal } = options;
   await using resources = new AsyncDisposableStack();
   let findUnread = (): Promise<IsUnread> => Promise.resolve(({ path }) => replaceable.includes(path));
   let writtenMs = Date.now();
-  const beforeSetup = async (checkout: string): Promise<void> => {
+  const beforeSetup = async (unprepared: Workspace): Promise<void> => {
     writtenMs = Date.now();
-    if (plan.setup || plan.services.length > 0)
-      findUnread = await watchReads(isolation.files, checkout, replaceable);
+    if (plan.setup || plan.services.length > 0) findUnread = await watchReads(unprepared, replaceable);
   };
   const opened = resources.use(await openCheckout(options, { ...request, beforeSetup }));
   const { workspace, home } = opened;

@@ -1,16 +1,22 @@
 /** A setup can compile or copy the tests. Access times tell which files it has not read, and only those can be replaced afterwards. */
 import { dirname, join } from 'node:path';
+import { type Workspace } from '../environment/types.ts';
 import { type FileChange, isGone } from '../git/domain/diff.ts';
-import { type Files } from '../isolation/files.ts';
+import { readGit } from './tracked-files.ts';
+
+/** More paths could exceed the limit of a command. */
+const PATHS_MAX = 200;
 
 export type IsUnread = (change: FileChange) => boolean;
 
 /** Call this function before the setup, and its result afterwards. Where the file system records no access, every file counts as read. */
 export async function watchReads(
-  files: Files,
-  checkout: string,
+  workspace: Workspace,
   paths: readonly string[],
 ): Promise<() => Promise<IsUnread>> {
+  if (paths.length > PATHS_MAX) return () => Promise.resolve(() => false);
+  const { checkout } = workspace;
+  const { files } = workspace.isolation;
   // A program finds a new file by listing the nearest folder that exists.
   const folders = new Map<string, string>();
   for (const path of paths) {
@@ -19,6 +25,15 @@ export async function watchReads(
     folders.set(path, folder);
   }
   const status = (path: string) => files.status(join(checkout, path));
+  // Builds ask git for their version, and git would read the files to see whether they have changed.
+  const found = await Promise.all(paths.map(status));
+  const present = paths.filter((_, index) => found[index]);
+  const flag = async (option: string) =>
+    present.length > 0 && (await readGit(workspace, ['update-index', option, '--', ...present]));
+  const isFlagged = await flag('--assume-unchanged').then(
+    () => true,
+    () => false,
+  );
   const before = new Map<string, number | undefined>();
   for (const path of new Set([...paths, ...folders.values()])) {
     const stats = await status(path);
@@ -34,6 +49,7 @@ export async function watchReads(
       await files[stats?.kind === 'folder' ? 'list' : 'readText'](join(checkout, path));
       if (stats === undefined || (await status(path))?.atimeMs !== atimeMs) unread.add(path);
     }
+    if (isFlagged) await flag('--no-assume-unchanged');
     return ({ path, ...sides }) =>
       unread.has(path) && (unread.has(folders.get(path)) || ![sides.before, sides.after].some(isGone));
   };

@@ -168,7 +168,7 @@ export interface WorkspaceRequest {
   readonly skipsInstallCache?: boolean | undefined;
   readonly builds?: BuildUse;
   /** Is called between the install and the services. */
-  readonly beforeSetup?: (checkout: string) => Promise<void>;
+  readonly beforeSetup?: (workspace: Workspace) => Promise<void>;
   /** Ends the commands of this workspace alone. */
   readonly signal?: AbortSignal;
 }

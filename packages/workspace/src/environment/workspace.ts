@@ -52,7 +52,7 @@ export class PreparedWorkspace implements Workspace {
     this.readableFolders = parts.tooled.readableFolders;
   }
 
-  async prepare(isResumed: boolean, beforeSetup?: (checkout: string) => Promise<void>): Promise<void> {
+  async prepare(isResumed: boolean, beforeSetup?: (workspace: Workspace) => Promise<void>): Promise<void> {
     const { install, setup, tools, env } = this.#options.plan;
     const { tooled, installer, services } = this.#parts;
     const steps = [...tooled.toolSteps];
@@ -60,7 +60,7 @@ export class PreparedWorkspace implements Workspace {
     if (install !== undefined && mayContinue()) steps.push(await installer.install(install, isResumed));
     for (const build of this.#hasBuilds ? [] : this.#parts.builds) await build.restore();
     this.#hasBuilds = true;
-    await beforeSetup?.(this.checkout);
+    await beforeSetup?.(this);
     if (mayContinue()) steps.push(...(await services.start(tooled)));
     if (setup !== undefined && mayContinue()) steps.push(await this.#setUp(setup));
     if ((install ?? setup) && mayContinue())

@@ -29,8 +29,10 @@ export function isStaticCheck({ name, run, isLinter }: Pick<Check, 'name' | 'run
 export function neededFor(all: readonly Check[], wanted: readonly Check[]): Check[] {
   // The tests of main projects build nothing for a nested project that stands apart from them.
   const areApart = wanted.every(({ nestedIn, paths }) => nestedIn !== undefined && paths !== undefined);
+  // A linter that fails must not cost further runs of the suite.
+  const hasTests = !wanted.every(isStaticCheck);
   const isNeeded = (check: Check): boolean =>
-    isStaticCheck(check) ? mayBuild(check.run) : !areApart || check.nestedIn !== undefined;
+    isStaticCheck(check) ? mayBuild(check.run) : hasTests && (!areApart || check.nestedIn !== undefined);
   return all.filter(
     (check, index) =>
       wanted.includes(check) || (isNeeded(check) && all.slice(index).some((later) => wanted.includes(later))),
