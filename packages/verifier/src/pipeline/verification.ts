@@ -28,7 +28,7 @@ import { type Answers, withoutRuns } from './domain/next-runs.ts';
 import { runGuards } from './run-guards.ts';
 import { RunLoop } from './run-loop.ts';
 
-const NOT_ENDED = 'The run has ended before the tests ran on the base.';
+const NOT_ENDED = 'The runs of the proof have not come to their end.';
 
 /** A purpose lets the verifier decide the kind of the change. */
 export type ProofRequest = ((Purpose & { readonly claims?: readonly Claim[] }) | Kind) & {

@@ -23,6 +23,8 @@ export function describeTime(runs: readonly RunRecord[], totalMs: number): strin
   const parts = [...Map.groupBy(runs, ({ reason }) => PURPOSES[reason] ?? 'checks')].map(
     ([purpose, some]) => `${purpose} ${sum(some, 'duration_ms')}`,
   );
+  const restMs = runs.reduce((ms, run) => ms - run.preparation_ms - run.duration_ms, totalMs);
+  if (restMs > 0) parts.push(`start and clean-up ${seconds(restMs)}`);
   const count = runs.length === 1 ? '1 run' : `${runs.length} runs, which can overlap`;
   return `Time: ${seconds(totalMs)} (preparation ${sum(runs, 'preparation_ms')}, ${parts.join(', ')}; ${count})`;
 }

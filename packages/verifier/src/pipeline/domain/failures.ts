@@ -93,7 +93,8 @@ function* repeatFailure(known: Known, first: CommitRun, check: Check, base: Side
   const onBase = new Set(failedTests(base.outcomes.get(check)));
   const names = failedTests(first.outcomes.get(check)).filter((name) => !onBase.has(name));
   if (!fitsCommand(names)) return runOf(yield* need(known, { ...request, start: 'new' }), check);
-  const again = (yield* need(known, { ...request, ...alone(names, first) })).outcomes.get(check);
+  const label = `with only the failed tests, ${AGAIN}`;
+  const again = (yield* need(known, { ...request, ...alone(names, first), label })).outcomes.get(check);
   if (failedTests(again).some((name) => names.includes(name))) return undefined;
   return runOf(yield* need(known, { ...request, reason: 'passed_alone', start: 'new' }), check);
 }

@@ -11,7 +11,7 @@ import { alone, type FinishedRun, type Known, need, type NeededRun, type Rule } 
 
 /** Each removal of what does not load can show further errors: an unused import, or the next missing name. */
 const REDUCTIONS_MAX = 3;
-const AGAIN = { base: 'again on the base with the new tests', change: 'again with the change' };
+const AGAIN = { base: 'again on the base (a failure is the proof)', change: 'again with the change' };
 
 /** Its `checks` are those that run tests. */
 export interface Proving extends Known {
@@ -89,12 +89,13 @@ export function* repeatTests(
 ): Rule<Repeats> {
   const { side, only } = request;
   const reason = request.start ? 'confirmation' : 'proof_repeat';
+  const label = only ? `with only the new tests, ${AGAIN[side]}` : AGAIN[side];
   const runs: Run[] = [];
   for (let repeat = 1; repeat < RUNS_OF_A_PROOF; repeat += 1) {
     // A test that needs the leftovers of the suite would pass here, and fail on the base without showing anything.
     const start = request.start ?? (only && (side === 'base' || repeat > 1) ? 'used' : 'reset');
     const run = runOf(
-      yield* need(known, { ...request, checks: [check], reason, start, repeat, label: AGAIN[side] }),
+      yield* need(known, { ...request, checks: [check], reason, start, repeat, label }),
       check,
     );
     if (run === undefined) return { runs: [] };
