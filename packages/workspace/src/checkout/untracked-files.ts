@@ -7,6 +7,8 @@ import { listTrackedFiles } from './tracked-files.ts';
 
 /** Dependencies, caches and builds are too large to search after each run, and too slow to make again. So runs share them. */
 const SHARED = new Set(['.git', '.whoosh', ...CACHE_FOLDERS]);
+/** A package manager can keep its whole store beside the programs that it installs. */
+const PROGRAMS = '/home/.local/bin';
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Known {
@@ -76,7 +78,7 @@ async function walk(
   for (const folder of folders) {
     for (const entry of await files.list(folder)) {
       const path = join(folder, entry.name);
-      const isShared = entry.kind === 'folder' && SHARED.has(entry.name);
+      const isShared = entry.kind === 'folder' && (SHARED.has(entry.name) || path.endsWith(PROGRAMS));
       if ((await visit(path, isShared)) && entry.kind === 'folder' && !isShared)
         await walk(files, [path], visit);
     }

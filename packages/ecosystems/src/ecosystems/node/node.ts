@@ -31,6 +31,7 @@ export const node: PartialEcosystem = {
       '.parcel-cache/',
     ],
     packageFolders: ['node_modules'],
+    cacheFolders: ['node-compile-cache'],
   },
   buildFormat,
   installInput,

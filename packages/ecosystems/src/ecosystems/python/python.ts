@@ -47,7 +47,7 @@ export const python: PartialEcosystem = {
       '.ipynb_checkpoints/',
     ],
     packageFolders: ['.venv', 'site-packages'],
-    cacheFolders: ['__pycache__'],
+    cacheFolders: ['__pycache__', '.tox', '.nox'],
   },
   commands: {
     launcher: /(pipx|pdm|pipenv|hatch) run|python[\d.]* -m/,
