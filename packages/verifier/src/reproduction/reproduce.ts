@@ -61,9 +61,8 @@ export async function reproduce(
   const head = await commitEdits(repository, commits, change.edits);
   const patch = await toPatch(head);
   if (typeof patch !== 'object') return { commit: base, ...unknown(patch ?? 'No test was written.') };
-  const { note, ...finding } = await runNewTests({ verifier, repository, base, head, change, since }).finally(
-    verifier.closeCheckouts,
-  );
+  const { note, ...finding } = await runNewTests({ verifier, repository, base, head, change, since });
+  await verifier.closeCheckouts();
   const product = change.product.map(({ path }) => path);
   const leftOut =
     product.length === 0

@@ -3,6 +3,7 @@ import { type project, type proof as proofs, type untested, type work } from '@w
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { withoutAllowed } from '@whoosh/contracts/consent';
 import { workRules } from '@whoosh/contracts/work-kinds';
+import { settleAll } from '@whoosh/lifecycle';
 import { type ProofRequest, type Verification } from '@whoosh/verifier';
 import { unmet } from '@whoosh/verifier/domain';
 import { criteriaPrompt, environmentPrompt } from '../prompts/acceptance.ts';
@@ -186,10 +187,7 @@ export class RoundEvidence {
     const beside = (this.#last.hasNewTests ? meanwhile(ended.signal) : Promise.resolve()).catch(
       (err: unknown) => this.#round.log.info({ err }, 'early review not started'),
     );
-    await this.#last.check().finally(() => {
-      ended.abort();
-      return beside;
-    });
+    await settleAll([this.#last.check().finally(() => ended.abort()), beside]);
     return this.#last;
   }
 
