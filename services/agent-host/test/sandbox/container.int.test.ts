@@ -28,7 +28,7 @@ describe.skipIf(problem !== undefined && process.env['CI'] !== 'true')('in a con
         mirror: `touch "$(ls -d ${work}/cache/repository-*/)planted"`,
         cache: `echo | dd conv=nocreat of="$(ls ${work}/cache/repository-*.used)"`,
         host_repository: `touch "$(ls -d ${work}/*/executor/repository.git)/planted"`,
-        checks: `mkdir -p "$(ls -d ${work}/*/executor)/checks/planted"`,
+        checks: `mkdir -p "$(ls -d ${work}/*/executor)/environment/checks/planted"`,
       };
       const { files, turn, reached } = trying(attempts);
       await using gateway = await TestGateway.start(TASK, files);
