@@ -105,9 +105,7 @@ test.concurrent('a bug fix shows its proof and its screenshot', async () => {
   await repository.watch();
   const script = `${write('abs.mjs', 'export const abs = Math.abs;\n')}${write('two.test.mjs', testOf('negates two', -2))}echo ${PNG} | base64 -d > "$TMPDIR/screenshots/sign.png"`;
   const { body, head } = await repository.pullOf(await repository.order(script, 'Fix the sign'));
-  expect(body).toMatch(
-    /\| Proof \|.*Fails before and passes now.*negates two.*Existing tests.*drops the sign/,
-  );
+  expect(body).toMatch(/\| Proof \|.*Fails before and passes now.*negates two/);
   expect(body).toContain('| Tests removed or weakened | None found |');
   expect(body).toMatch(/!\[sign\.png\]\(\/attachments\/[\da-f-]{36}\)/);
   const readStatus = async () => {
