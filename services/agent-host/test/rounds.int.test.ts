@@ -194,6 +194,9 @@ test('people can read what the agent said, changed and checked, although the gat
     { kind: 'message', text: expect.stringContaining('I wrote a greeting.') },
     { kind: 'diff', title: 'greeting +1 −0', text: expect.stringContaining('+hello') },
     { kind: 'check', title: 'test -e greeting', status: 'done' },
+    { title: 'Checks', status: 'done' },
+    { title: 'Proof' },
+    { title: 'Tests removed or weakened', status: 'done' },
   ]);
 });
 
