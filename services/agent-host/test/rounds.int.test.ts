@@ -186,8 +186,9 @@ test('people can read what the agent said, changed and checked, although the gat
   gateway.canStoreTranscripts = true;
   host.child.kill('SIGTERM');
   await host.exited;
-  // A check that runs while the host sends the transcript has two entries.
-  const entries = gateway.transcript.filter(({ status }) => status !== 'running');
+  // An entry replaces the earlier one with its id, which the host can have sent already.
+  const ended = gateway.transcript.filter(({ status }) => status !== 'running');
+  const entries = [...new Map(ended.map((entry) => [entry.id, entry])).values()];
   expect(entries).toMatchObject([
     { kind: 'message', text: expect.stringContaining('cannot make this coding agent ask') },
     { kind: 'prompt', text: expect.stringContaining('Greet the reader.') },
