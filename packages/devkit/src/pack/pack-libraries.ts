@@ -12,6 +12,8 @@ import {
   type SourceManifest,
 } from './packed-manifest.ts';
 
+/** The client contains this package, which has no tarball and no public surface of its own. */
+const ONLY_BUNDLED = 'pull-request-text';
 /** In the order of their dependencies. */
 const PACKAGES = [
   'hlc-ts',
@@ -22,6 +24,7 @@ const PACKAGES = [
   'beat-rules',
   'beat-signatures',
   'backbeat-sdk',
+  ONLY_BUNDLED,
   'cli',
 ] as const;
 /** These install alone: they contain our other packages that they need. Released programs import those from their own tarballs. */
@@ -57,7 +60,7 @@ export async function packLibraries(out: string): Promise<string[]> {
     await cp(join(repositoryRoot, 'LICENSE'), join(folder, 'LICENSE'));
     const isAlone = SELF_CONTAINED.includes(name);
     await writeManifest(folder, isAlone ? await bundleParts({ folder, manifest }, libraries) : manifest);
-    tarballs.push(await npmPack(folder, out));
+    if (name !== ONLY_BUNDLED) tarballs.push(await npmPack(folder, out));
     libraries.push({ folder, manifest });
   }
   return tarballs;
