@@ -58,7 +58,7 @@ function packedEntryPoints(checkout: Checkout): Map<string, string> {
   const list = /const (?:PACKAGES|LIBRARIES) = \[(.*?)\]/s.exec(checkout.read(file))?.[1];
   if (list === undefined) throw new Error(`${file} has no list PACKAGES.`);
   return new Map(
-    (list.match(/[\w-]+/g) ?? []).flatMap((folder) => {
+    (list.match(/(?<=')[\w-]+(?=')/g) ?? []).flatMap((folder) => {
       const { name, exports = {} } = JSON.parse(checkout.read(`packages/${folder}/package.json`)) as {
         name: string;
         exports?: Record<string, string>;
