@@ -11,6 +11,7 @@ const FLOORS: Floors = {
     'pipeline',
     'reproduction',
     'untested',
+    'coverage',
     'preview',
     'choice',
     'proof',

@@ -72,6 +72,8 @@ export interface FileFacts {
   readonly rewritten?: readonly string[];
   /** These files decide how the project is built and tested. */
   readonly build?: readonly string[];
+  /** The settings of tools whose names do not show that they are settings. */
+  readonly settings?: readonly string[];
   /** Matches the paths that the usual check runs as tests without being asked. */
   readonly collected?: RegExp;
   readonly generated?: readonly string[];

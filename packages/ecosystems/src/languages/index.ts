@@ -1,4 +1,3 @@
-export { findCodeSyntax, type JoinedCodeSyntax } from './code-syntax.ts';
 export { TITLE } from './conventions.ts';
 export {
   findLanguage,

@@ -14,8 +14,6 @@ export interface Language {
   readonly literals?: RegExp;
   /** Without this field, a file is read with the patterns of all languages. */
   readonly tests?: TestSyntax;
-  /** Without this field, a change has only hunks, and the branches of languages with braces. */
-  readonly code?: CodeSyntax;
   readonly inlineTests?: InlineTests;
   readonly docExamples?: DocExamples;
   readonly modules?: Modules;
@@ -98,35 +96,6 @@ export interface TestSyntax {
   readonly importStatements?: Patterns;
   /** A line of the compiler's output that names the position of an error. The match can begin in the line before. */
   readonly compileErrors?: Patterns;
-}
-
-/**
- * How the code of a product is divided into parts, beside `COMMON_CODE`. The patterns see no comments and no contents of strings. A header is
- * what stands before the brace or colon of a block, in one line.
- */
-export interface CodeSyntax {
-  /** Indentation makes the blocks, and a string at the beginning of a statement is documentation. */
-  readonly isIndented?: boolean;
-  /** Further literals, beside comments and strings of one line. The language's own `literals` replace all of them. */
-  readonly literals?: Patterns;
-  /** Headers, with the group `name` if the block has one. */
-  readonly functions?: Patterns;
-  readonly classes?: Patterns;
-  readonly branches?: Patterns;
-  /** The first line of a statement that needs no test, such as an import or a type. */
-  readonly inert?: Patterns;
-  /** A whole block that needs no test, in one line and without its closing brace. */
-  readonly inertBodies?: Patterns;
-  /** The types in a line of code. */
-  readonly annotations?: Patterns;
-  /** Returns bodies that do nothing. The next one is tried when one does not compile. */
-  readonly empty?: (block: {
-    readonly isFunction: boolean;
-    readonly isCase: boolean;
-    readonly body: string;
-  }) => string[];
-  /** Turns type checks off for a file from which a part was taken. */
-  readonly relax?: (text: string) => string;
 }
 
 /** Tests inside of source files. */

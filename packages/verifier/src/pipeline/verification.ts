@@ -213,9 +213,7 @@ export class Verification {
 
   /** Whether a search for untested changes has anything to do. */
   planUntested(proof: proofs.Proof | undefined): ReturnType<typeof planUntested> {
-    const { proof: wanted } = this.request;
-    const title = wanted && 'title' in wanted ? wanted.title : '';
-    return proof && this.#change && this.#answers.weakened && planUntested(this.#change, proof, title);
+    return proof && this.#change && this.#answers.weakened && planUntested(this.#change, proof);
   }
 
   /** Returns the tests of the first check that the change breaks. */

@@ -8,8 +8,8 @@ import { chooseNewTests } from '../proof/domain/change/choose-tests.ts';
 import { findLikelyCheck } from '../proof/domain/change/likely-check.ts';
 import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
 import { ANY_TEST } from './domain/judge-removal.ts';
-import { type Edit, findParts, type Part } from './domain/parts.ts';
-import { chooseNext, summarise, type Verdict } from './domain/search.ts';
+import { findParts, type Part } from './domain/parts.ts';
+import { summarise, type Verdict } from './domain/search.ts';
 import { TestSet } from './test-set.ts';
 
 const SUITE_RUNS_MAX = 3;
@@ -99,7 +99,7 @@ interface Judging {
   /** The tests whose failure has been repeated, in the proof or for another part. */
   readonly stable: Set<string>;
   /** Returns the commit with this edit. */
-  readonly write: (edit: Edit) => Promise<string>;
+  readonly write: (edit: ReadonlyMap<string, string>) => Promise<string>;
   /** The last one is the whole suite. */
   readonly sets: () => readonly TestSet[];
 }
@@ -108,11 +108,8 @@ interface Judging {
 async function judgeAll(parts: readonly Part[], judging: Judging): Promise<Map<Part, Verdict>> {
   const verdicts = new Map<Part, Verdict>();
   const repeats = new Map<Part, () => Promise<Verdict>>();
-  for (
-    let part = chooseNext(parts, verdicts);
-    part && judging.sets()[0]?.fits;
-    part = chooseNext(parts, verdicts)
-  ) {
+  for (const part of parts) {
+    if (!judging.sets()[0]?.fits) break;
     const found = await judgePart(part, judging);
     verdicts.set(part, typeof found === 'string' ? found : 'needed');
     if (typeof found !== 'string') repeats.set(part, found);
@@ -131,25 +128,23 @@ async function judgePart(
   part: Part,
   { stable, write, sets }: Judging,
 ): Promise<Verdict | (() => Promise<Verdict>)> {
-  for (const edit of part.edits()) {
-    const commit = await write(edit);
-    const all = sets();
-    for (const set of all) {
-      const effect = await set.observe(commit, part);
-      if (effect === 'broken') break;
-      if (effect === 'none' && set !== all.at(-1)) continue;
-      if (typeof effect === 'string') return effect === 'none' ? 'not_needed' : effect;
-      const failed = new Set(effect);
+  const commit = await write(part.revert());
+  const all = sets();
+  for (const set of all) {
+    const effect = await set.observe(commit, part);
+    if (effect === 'broken') break;
+    if (effect === 'none' && set !== all.at(-1)) continue;
+    if (typeof effect === 'string') return effect === 'none' ? 'not_needed' : effect;
+    const failed = new Set(effect);
+    if (!failed.isDisjointFrom(stable)) return 'needed';
+    return async () => {
       if (!failed.isDisjointFrom(stable)) return 'needed';
-      return async () => {
-        if (!failed.isDisjointFrom(stable)) return 'needed';
-        const again = await set.observe(commit, part);
-        if (typeof again === 'string') return again === 'not_tried' ? again : 'unknown';
-        const repeated = again.filter((name) => failed.has(name));
-        for (const name of repeated) if (name !== ANY_TEST) stable.add(name);
-        return repeated.length > 0 ? 'needed' : 'unknown';
-      };
-    }
+      const again = await set.observe(commit, part);
+      if (typeof again === 'string') return again === 'not_tried' ? again : 'unknown';
+      const repeated = again.filter((name) => failed.has(name));
+      for (const name of repeated) if (name !== ANY_TEST) stable.add(name);
+      return repeated.length > 0 ? 'needed' : 'unknown';
+    };
   }
   return 'unknown';
 }

@@ -18,6 +18,8 @@ export const general: PartialEcosystem = {
   ],
   buildFormat: { names: ['*.xml', '*.toml', '*.cfg', '*.ini'], isDeclarative: true },
   files: {
+    settings: ['renovate.json*', '*.nix', 'flake.lock', 'Procfile', 'CITATION.cff'],
+
     locks: ['*.lock', '*-lock.json', '*-lock.yaml', '*.lock.hcl'],
     build: ['BUILD', 'BUILD.bazel', 'justfile', 'Justfile', 'Taskfile.yml', 'Taskfile.yaml'],
     ignored: ['.DS_Store'],

@@ -16,6 +16,7 @@ export const node: PartialEcosystem = {
   programs: [NODEJS, BUN],
   source: { ending: /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/, isEmbedded: true },
   files: {
+    settings: ['biome.json*', 'turbo.json', 'nx.json', 'lerna.json', 'knip.*', 'jsr.json', 'typedoc.json'],
     manifests: ['package.json'],
     collected: anyPattern([testNamePattern('[cm]?[jt]sx?'), /(^|\/)(test|__tests__)\/.*\.[cm]?[jt]sx?$/]),
     dependencies: /package\.json/,

@@ -26,6 +26,7 @@ export const python: PartialEcosystem = {
   programs: [PYTHON],
   source: { searchPath: 'sys.path', ending: /\.py$/ },
   files: {
+    settings: ['MANIFEST.in', 'py.typed'],
     manifests: ['pyproject.toml', 'setup.py', 'setup.cfg', 'Pipfile'],
     collected: anyPattern([testNamePattern('py'), /(^|\/)(test_[^/]*|conftest)\.py$/]),
     dependencies: /Pipfile|pyproject\.toml|setup\.(?:py|cfg)/,

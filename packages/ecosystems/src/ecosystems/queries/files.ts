@@ -6,6 +6,7 @@ const LOCK_NAMES = collectFacts((it) => it.files?.locks);
 const LOCK = namePattern(LOCK_NAMES);
 const DEPENDENCIES = new RegExp(`(?:^|/)${anyPattern(collectFacts((it) => it.files?.dependencies)).source}$`);
 const BUILD = namePattern(collectFacts((it) => it.files?.build));
+const SETTINGS = namePattern(collectFacts((it) => it.files?.settings));
 const GENERATED = namePattern(collectFacts((it) => it.files?.generated));
 
 /** Patterns in the syntax of `.gitignore` for the caches and installed packages that a developer has in a global ignore file. */
@@ -45,6 +46,10 @@ export function listsDependencies(path: string): boolean {
 
 export function isBuildFile(path: string): boolean {
   return BUILD.test(path);
+}
+
+export function isToolSettings(path: string): boolean {
+  return SETTINGS.test(path);
 }
 
 export function isOwnModule(name: string, before: ReadonlyMap<string, string>): boolean {

@@ -20,13 +20,6 @@ export const rust: Language = {
   literals,
   modules,
   tests,
-  code: {
-    inert: [
-      [/^#\[(?:cfg\((?:all\()?test\b|(?:\w+::)?test\b)/, '#[cfg(test)]'],
-      [/^(?:pub(?:\(\w+\))? )?(?:(?:struct|enum|type) |mod \w+;)|^#\[derive/, 'pub struct Cart {'],
-    ],
-    annotations: [[/<'\w+(?:, '\w+)*>|(?<=&)'\w+ /, "impl<'a> Cart<'a> {"]],
-  },
   staticTools: [[/clippy|rustfmt|cargo (?:check|build|doc)/, 'cargo clippy']],
   messages: {
     cannotLoad: [[/^error\[E\d+\]|^error: cannot find/, 'error[E0425]: cannot find function `total`']],

@@ -1,18 +1,11 @@
 /** Decides whether the author of a change could have given it proof. If not, the lack of proof is no failure. */
 import { type proof as proofs, type work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
-import { listsDependencies } from '@whoosh/ecosystems';
 import { type Check } from '@whoosh/repository-rules';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { isStaticCheck } from '../../checks/domain/static-checks.ts';
 import { type Change } from './change/change.ts';
-
-/** Examples: `cart.css`, `logo.svg` and `locales/de.json`. */
-export const PRESENTATION =
-  /\.(?:css|pcss|s[ac]ss|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|[ot]tf|eot|mp[34]|webm|pot?|xlf|xliff)$|(?:^|\/)(?:locales?|i18n|translations)\/.*\.(?:json|ya?ml|properties)$/i;
-/** Examples: `.gitignore`, `.ci/run`, `Dockerfile` and `compose.yaml`. */
-export const CONFIGURATION =
-  /^\.|(?:^|\/)(?:\.[^/]+|(?:Docker|Container)file[^/]*|(?:docker-)?compose[^/]*\.ya?ml|CODEOWNERS|renovate\.json5?)$/;
+import { isConfiguration, PRESENTATION } from './change/product-files.ts';
 
 export interface ProofFacts {
   readonly change: Pick<Change, 'product'>;
@@ -40,7 +33,7 @@ export function findProofCause(
   if (verdict === 'no_test' && product.length > 0) {
     const rest = product.filter(({ path }) => !PRESENTATION.test(path));
     if (rest.length === 0) return 'presentation';
-    if (rest.every(({ path }) => CONFIGURATION.test(path) || listsDependencies(path))) return 'configuration';
+    if (rest.every(({ path }) => isConfiguration(path))) return 'configuration';
   }
   const testChecks = findTestChecks(checks, outcomes);
   if (testChecks.length === 0) return 'no_test_check';
