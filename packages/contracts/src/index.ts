@@ -57,6 +57,7 @@ export * as needs from './needs.ts';
 export * as organisations from './organisations.ts';
 export * as settings from './settings.ts';
 export * as tokens from './tokens.ts';
+export * as coverage from './coverage.ts';
 export * as untested from './untested.ts';
 export * as upkeep from './upkeep.ts';
 export * as usage from './usage.ts';

@@ -1,6 +1,7 @@
 /** What the agent host finds out about a change by running its tests without the rest of it. No model is involved. */
 import * as z from 'zod';
 import { Id } from './common.ts';
+import { ChangedLines, PATH_CHARACTERS_MAX } from './coverage.ts';
 import { call } from './define.ts';
 import { text } from './text.ts';
 import { Consent, ConsentFiles } from './work-context.ts';
@@ -9,6 +10,7 @@ export const PROOF_ITEMS_MAX = 50;
 export const PROOF_ITEM_CHARACTERS_MAX = 300;
 export const PROOF_NOTE_CHARACTERS_MAX = 1_000;
 export const PROOF_FAILURE_CHARACTERS_MAX = 200;
+export const EXPECTED_CHARACTERS_MAX = 120;
 export const SCREENSHOTS_MAX = 10;
 export const SCREENSHOTS_PER_ATTEMPT_MAX = 200;
 /** In Base64, it must fit into one message of NATS. */
@@ -17,6 +19,18 @@ export const SCREENSHOT_BYTES_MAX = 2 * 1024 * 1024;
 const Items = z.array(text(PROOF_ITEM_CHARACTERS_MAX)).max(PROOF_ITEMS_MAX);
 
 export const CHANGE_KINDS = ['fix', 'feature', 'refactoring', 'documentation', 'tests', 'other'] as const;
+
+const Expected = text(EXPECTED_CHARACTERS_MAX).optional();
+
+export const ChangedExpectation = z.object({
+  test: text(PROOF_ITEM_CHARACTERS_MAX).optional().describe('Missing for snapshots, data and shared code'),
+  path: text(PATH_CHARACTERS_MAX),
+  line: z.int().min(1),
+  was: Expected.describe('Missing when the expectation has only gained `now`'),
+  now: Expected.describe('Missing when it has only lost `was`. Without both, the edit is too long to quote'),
+  count: z.int().min(1).describe('How many places have the same edit. The other fields name the first'),
+});
+export type ChangedExpectation = z.infer<typeof ChangedExpectation>;
 
 export const Proof = z.object({
   verdict: z
@@ -48,6 +62,12 @@ export const Proof = z.object({
   failure: text(PROOF_FAILURE_CHARACTERS_MAX)
     .optional()
     .describe('The error of the first of `tests` on the base, as one line of plain text'),
+  expectations: z
+    .object({ count: z.int().min(1), items: z.array(ChangedExpectation).max(PROOF_ITEMS_MAX) })
+    .optional()
+    .describe('What old tests now expect differently. Those that need consent are also in `weakened`'),
+  removed: Items.optional().describe('The tests and test files that went with the code that they tested'),
+  coverage: ChangedLines.optional().describe('Missing when it is turned off, or no code changes'),
   weakened: Items.describe('One line of plain text for each test that is removed, skipped or loosened'),
   weakened_files: ConsentFiles.optional().describe(
     'Once maintainers have allowed all these files, `weakened` is no failure',

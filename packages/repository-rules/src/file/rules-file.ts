@@ -217,6 +217,14 @@ export const RulesFile = z
       .enum(work.REVIEW_RULES)
       .optional()
       .describe('Which changes get a review by a second agent. The default is `always`'),
+    strict_tests: z
+      .boolean()
+      .optional()
+      .describe('With `true`, each changed expectation and each removed test counts as a weakened test'),
+    coverage: z
+      .boolean()
+      .optional()
+      .describe('With `false`, WHOOSH does not measure which changed lines the tests run'),
     untested_changes: z
       .enum(untested.MODES)
       .default('off')

@@ -58,6 +58,8 @@ export interface RunRequest {
   readonly order?: acceptance.AcceptanceOrder | undefined;
   /** The names of the tests to run. A runner that cannot choose them runs all. */
   readonly only?: readonly string[] | undefined;
+  /** The checks also measure which lines of these files run. */
+  readonly measured?: readonly string[] | undefined;
   /** A repeat takes no result from the cache of its runner. */
   readonly isRepeat?: boolean;
   /** Lowers the time limit of each check. */

@@ -37,6 +37,10 @@ export type ProofRequest = ((Purpose & { readonly claims?: readonly Claim[] }) |
   /** The commit on which `failing` fail, when that is not the base. The repository must have it. */
   readonly update?: { readonly commit: string } | undefined;
   readonly reproduction?: reproduction.Reproduction | undefined;
+  /** Whether changed expectations need consent for a reason that only the caller knows, such as a missing reviewer. */
+  readonly keepsExpectations?: boolean | undefined;
+  /** Replaces `strict_tests` of the rules. */
+  readonly isStrict?: boolean | undefined;
 };
 
 export interface VerifyRequest extends Commits {

@@ -38,6 +38,10 @@ const Tests = z.object({
 });
 export type Tests = z.infer<typeof Tests>;
 
+/** The numbers of executable lines. A statement of several lines can have only its first one here. */
+const Lines = z.object({ run: z.array(z.int()), missed: z.array(z.int()) });
+export type Lines = z.infer<typeof Lines>;
+
 export const Outcome = z.object({
   exitCode: z.int().nullable(),
   output: z.string(),
@@ -58,6 +62,8 @@ export const Outcome = z.object({
   /** Whether only the tests have run that fail with the change. Such an outcome is never stored. */
   isPartial: z.boolean().optional(),
   obstacle: Obstacle.optional(),
+  /** For each file that was to be measured. `unloaded`: a collector would have seen it, and nothing has loaded it. `unseen`: nobody can tell. */
+  coverage: z.record(z.string(), z.union([Lines, z.enum(['unloaded', 'unseen'])])).optional(),
   /** The beginning of the error of the first failed test. */
   firstError: z.string().optional(),
 });

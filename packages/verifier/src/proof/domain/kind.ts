@@ -22,6 +22,8 @@ export type Kind = Pick<proofs.Proof, 'kind' | 'is_kind_claimed'>;
 export interface Purpose {
   readonly title: string;
   readonly labels?: readonly string[] | undefined;
+  /** What a person says that it is. */
+  readonly statedKind?: 'fix' | 'feature' | 'refactoring' | 'other' | undefined;
   /** Whether the change must repair tests that fail. */
   readonly isRepair?: boolean;
 }
