@@ -42,11 +42,18 @@ function createCheckout() {
     GIT_CONFIG_GLOBAL: '/dev/null',
     WHOOSH_AGENT_EGRESS: 'none',
   };
-  execFileSync(
-    'sh',
-    ['-c', 'git init -qb main && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a'],
-    { cwd, env },
-  );
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@localhost', ...args], {
+      cwd,
+      env,
+    }).toString();
+  const commit = (title: string, files: Record<string, string> = {}) => {
+    write(files);
+    git('add', '.');
+    git('commit', '-qm', title);
+  };
+  git('init', '-qb', 'main');
+  commit('Begin');
   const start = (args: string[], more = {}) =>
     spawn(process.execPath, [WHOOSH, 'prove', ...args], { cwd, env: { ...env, ...more } });
   const prove = async (args: string[] = [], more = {}) => {
@@ -59,7 +66,7 @@ function createCheckout() {
     return { code: child.exitCode, output, errors };
   };
   const runs = () => readdirSync(join(root.path, 'whoosh/prove')).filter((name) => name.startsWith('run-'));
-  return { cwd, write, start, prove, runs };
+  return { cwd, write, git, commit, start, prove, runs };
 }
 
 test.runIf(bubblewrap)('a test fails without its fix, and proves the fix in the sandbox', async () => {
@@ -138,13 +145,47 @@ test('Ctrl-C ends the checks, and leaves no files', async () => {
   expect([child.exitCode, runs(), await processes()]).toEqual([130, [], []]);
 });
 
-test('--plan prints the steps as a file with their sources, and runs nothing', async () => {
-  const { cwd, write, prove } = createCheckout();
-  write({ '.whoosh.yaml': '', Makefile: `test:\n\ttouch ${cwd}/ran\n` });
-  execFileSync('sh', ['-c', 'git add . && git -c user.name=a -c user.email=a@localhost commit -qm b'], {
-    cwd,
-    env: { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null' },
+test('--last judges a merge as one change, goes on after a bad commit, and reuses the results of the change before', async () => {
+  const { cwd, write, git, commit, prove } = createCheckout();
+  const rules = readFileSync(join(cwd, '.whoosh.yaml'), 'utf8');
+  commit('Break the rules', { '.whoosh.yaml': 'checks: 3' });
+  commit('Add a test', { '.whoosh.yaml': rules, ...TEST });
+  git('switch', '-qc', 'notes');
+  commit('Draft', { 'README.md': 'Ads.' });
+  commit('Correct', { 'README.md': 'Adds.' });
+  git('switch', '-q', 'main');
+  git('merge', '-q', '--no-ff', 'notes', '-m', 'Merge pull request #1 from ann/notes\n\nExplain a | b');
+  const { code, output, errors } = await prove(['--last', '9', '--json', '--no-sandbox']);
+  expect(JSON.parse(output)).toMatchObject({
+    summary: { passed: 2, failed: 1, unknown: 1, not_judged: 0 },
+    changes: [
+      { title: 'Begin', result: 'passed', report: { proof: null } },
+      {
+        result: 'unknown',
+        reason: expect.stringContaining('.whoosh.yaml is invalid') as string,
+        report: null,
+      },
+      { result: 'failed', reason: 'Failed: tests (1 passed, 1 failed)' },
+      {
+        title: 'Explain a | b',
+        report: { checks: [{ status: 'failed_before' }], runs: [{ side: 'change' }] },
+      },
+    ],
   });
+  expect([code, errors]).toEqual([
+    1,
+    expect.stringMatching(/only 4 of the 9[^]*^\w{10} {2}✗ failed +Failed: .* Add a test$/m),
+  ]);
+
+  write({ '.git/shallow': git('rev-parse', 'HEAD~') });
+  expect((await prove(['--last', '3', 'main', '--markdown', '--no-sandbox'])).output).toMatch(
+    /\| Explain a \\\| b \|\n\n1 change: 1 passed[^]*git fetch --deepen=2/,
+  );
+});
+
+test('--plan prints the steps as a file with their sources, and runs nothing', async () => {
+  const { cwd, commit, prove } = createCheckout();
+  commit('Use make', { '.whoosh.yaml': '', Makefile: `test:\n\ttouch ${cwd}/ran\n` });
   const { code, output } = await prove(['--plan']);
   expect(output).toContain('# From Makefile\nchecks:\n  - name: make test');
   expect([code, existsSync(join(cwd, 'ran'))]).toEqual([0, false]);

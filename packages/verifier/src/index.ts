@@ -1,6 +1,7 @@
 export { RunSlots } from './checks/run-slots.ts';
 export { listUncovered } from './checks/uncovered-code.ts';
 export { recallPlan } from './choice/choose-plan.ts';
+export { listChanges, type PastChange } from './local/history.ts';
 export {
   type CheckoutEvidence,
   type CheckoutOptions,

@@ -22,7 +22,8 @@ Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 unknown.
 
 Examples:
   whoosh prove
-  whoosh prove 3f2a9c1 --markdown`;
+  whoosh prove 3f2a9c1 --markdown
+  whoosh prove --last 20 main`;
 
 const composeOption = (): Option =>
   new Option('--compose', 'use the WHOOSH of `whoosh compose up`').conflicts(['stack', 'sample']);
@@ -137,10 +138,13 @@ function addProve(program: Command): void {
     .argument('[commit]', 'default: the working tree, with its untracked files')
     .option('--base <branch>', 'compare with this branch, tag or commit')
     .option('--json', 'print JSON')
+    .option('--kind <kind>', 'say what the change is: fix, feature, refactoring or other')
+    .option('--last <number>', 'judge the last changes of the current or the named branch, one line each')
     .option('--markdown', 'print the table as a pull request has it')
     .option('--plan', 'print the steps as a .whoosh.yaml with their sources, and run nothing')
     .option('--sandbox', 'run nothing unless the sandbox works')
     .option('--no-sandbox', 'run the code of the repository as your user')
+    .option('--strict', 'count each changed expectation and each removed test as a weakened test')
     .option('--untested', 'name the changed places that no test needs, whatever .whoosh.yaml says')
     .option('--no-untested', 'leave that search out')
     .addHelpText('after', PROVE_HELP);

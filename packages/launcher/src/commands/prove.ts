@@ -4,31 +4,32 @@ import { CliError, EXIT } from '@whoosh/cli/error';
 import { plainText } from '@whoosh/cli/plain-text';
 import { ConfigError } from '@whoosh/lifecycle/config';
 import { maskSecrets } from '@whoosh/stdx';
-import { type CheckoutEvidence, proposeForCheckout, verifyCheckout } from '@whoosh/verifier';
+import { type CheckoutEvidence, listChanges, proposeForCheckout, verifyCheckout } from '@whoosh/verifier';
 import { InvalidInput, UserCheckout } from '@whoosh/workspace';
 import { printOnStderr, printOnStdout } from '../progress.ts';
 import { showCommands } from '../prove/command-progress.ts';
 import { describeTime } from '../prove/domain/describe-time.ts';
+import {
+  historyResult,
+  historySummary,
+  jsonHistory,
+  markdownHistory,
+} from '../prove/domain/history-report.ts';
 import {
   describeSubject,
   earlyAnswers,
   jsonReport,
   markdownReport,
   overallResult,
+  type Result,
   terminalReport,
 } from '../prove/domain/report.ts';
+import { judgeHistory } from '../prove/judge-history.ts';
 import { openMachine } from '../prove/machine.ts';
+import { checkOptions, type Options, proofOptions } from '../prove/options.ts';
 import { messageOf } from '../run/print-error.ts';
 
-interface Options {
-  readonly args: readonly string[];
-  readonly base?: string;
-  readonly json?: boolean;
-  readonly markdown?: boolean;
-  readonly plan?: boolean;
-  readonly sandbox?: boolean;
-  readonly untested?: boolean;
-}
+type Reported = Pick<CheckoutEvidence, 'runs'> & { readonly result: Result };
 
 const EXIT_UNKNOWN = EXIT.unavailable;
 /** A shell reports a signal as this number plus the number of the signal. */
@@ -36,9 +37,7 @@ const EXIT_SIGNAL = 128;
 const STOPPED = 'This run was stopped, so the report has only what was known by then.';
 
 export async function prove(options: Options): Promise<void> {
-  if (options.json && options.markdown) throw new CliError(EXIT.usage, 'Choose either --json or --markdown.');
-  if (options.plan && (options.json || options.markdown))
-    throw new CliError(EXIT.usage, '--plan prints YAML, so leave out --json and --markdown.');
+  checkOptions(options);
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(name, () => stop.abort(new CliError(EXIT_SIGNAL + constants.signals[name], 'Stopped.')));
@@ -51,18 +50,56 @@ export async function prove(options: Options): Promise<void> {
     );
   };
   if (options.plan) return await printPlan(options, stop.signal).catch(fail);
-  const { evidence: found, isConfined } = await verify(options, stop.signal).catch(fail);
+  const report = options.last === undefined ? reportChange : reportHistory;
+  const { result, runs } = await report(options, stop.signal).catch(fail);
   const stopped = stop.signal.reason as CliError | undefined;
-  const evidence = stopped ? { ...found, notices: [STOPPED, ...found.notices] } : found;
-  const result = overallResult(evidence, stop.signal.aborted);
-  const format = options.markdown ? markdownReport : terminalReport;
-  printOnStdout(
-    options.json ? jsonReport(evidence, result, isConfined) : plainText(maskSecrets(format(evidence))),
-  );
-  const end = `\nResult: ${result}\n${describeTime(evidence.runs, performance.now())}`;
+  const end = `\nResult: ${result}\n${describeTime(runs, performance.now())}`;
   if (stopped) throw new CliError(stopped.exitCode, `\n${stopped.message}${end}`);
   if (result !== 'passed') throw new CliError(result === 'failed' ? EXIT.failed : EXIT_UNKNOWN, end);
   printOnStderr(end);
+}
+
+async function reportChange(options: Options, signal: AbortSignal): Promise<Reported> {
+  const { evidence: found, isConfined } = await verify(options, signal);
+  const evidence = signal.aborted ? { ...found, notices: [STOPPED, ...found.notices] } : found;
+  const result = overallResult(evidence, signal.aborted);
+  const format = options.markdown ? markdownReport : terminalReport;
+  printReport(options.json ? jsonReport(evidence, result, isConfined) : format(evidence));
+  return { result, runs: evidence.runs };
+}
+
+async function reportHistory(options: Options, signal: AbortSignal): Promise<Reported> {
+  const { args, last, sandbox, json, markdown } = options;
+  const checkout = await UserCheckout.open(process.cwd(), signal);
+  const { changes: wanted, notices } = await listChanges(checkout, args[0], Number(last));
+  await using resources = new AsyncDisposableStack();
+  const machine = await openMachine({ checkout: checkout.folder, sandbox, say }, resources);
+  say(
+    [
+      ...notices,
+      'The oldest change comes first. `whoosh prove COMMIT --base COMMIT~` shows the details of one.\n',
+    ].join('\n'),
+  );
+  // Only JSON has room for the result of that search.
+  const all = { ...machine, ...proofOptions(options), ...(!json && { untested: false }), signal };
+  const changes = await judgeHistory(checkout, wanted, all, json || markdown ? printOnStderr : printOnStdout);
+  const history = { changes, left: wanted.length - changes.length, notices };
+  if (json) printReport(jsonHistory(history, machine.isolation.isConfined));
+  else printReport(markdown ? markdownHistory(history) : `\n${historySummary(history)}`);
+  const runs = changes.flatMap(({ found }) => (typeof found === 'string' ? [] : found.runs));
+  return { result: historyResult(history), runs };
+}
+
+function printReport(report: string | object): void {
+  const mask = (_: string, value: unknown): unknown =>
+    typeof value === 'string' ? maskSecrets(value) : value;
+  printOnStdout(
+    typeof report === 'string' ? plainText(maskSecrets(report)) : JSON.stringify(report, mask, 2),
+  );
+}
+
+function say(text: string): void {
+  printOnStderr(plainText(text));
 }
 
 async function printPlan({ args: [commit], base }: Options, signal: AbortSignal): Promise<void> {
@@ -81,19 +118,19 @@ async function printPlan({ args: [commit], base }: Options, signal: AbortSignal)
 }
 
 async function verify(
-  { args: [commit], base, sandbox, untested }: Options,
+  options: Options,
   signal: AbortSignal,
 ): Promise<{ evidence: CheckoutEvidence; isConfined: boolean }> {
-  const say = (text: string): void => printOnStderr(plainText(text));
+  const { args, base, sandbox } = options;
   const checkout = await UserCheckout.open(process.cwd(), signal);
   await using resources = new AsyncDisposableStack();
   const machine = await openMachine({ checkout: checkout.folder, sandbox, say }, resources);
   let shown: readonly string[] = [];
   const evidence = await verifyCheckout(checkout, {
     ...machine,
-    commit,
+    ...proofOptions(options),
+    commit: args[0],
     base,
-    untested,
     signal,
     transcript: resources.use(showCommands(say, machine.isolation)),
     onStart: (subject) => say(`${describeSubject(subject)}\n`),

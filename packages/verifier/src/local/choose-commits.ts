@@ -78,14 +78,19 @@ async function findBase(
     );
   if (wanted.base !== undefined || wanted.commit === undefined || base.commit !== tip) return base;
   const parent = await checkout.findCommit(`${tip}^`);
-  if (parent === undefined && /^tree \w+\nparent /.test(await checkout.run(['cat-file', 'commit', tip])))
+  if (parent === undefined && (await lacksParent(checkout, tip)))
     throw new InvalidInput(
       `This shallow clone lacks the parent of ${wanted.commit}. Run \`git fetch --deepen=1\`.`,
     );
   return parent === undefined ? undefined : { commit: parent, name: 'its parent' };
 }
 
-async function requireCommit(checkout: UserCheckout, name: string): Promise<string> {
+/** For a commit that git shows without a parent: whether that is only the end of a shallow clone. */
+export async function lacksParent(checkout: UserCheckout, commit: string): Promise<boolean> {
+  return /^tree \w+\nparent /.test(await checkout.run(['cat-file', 'commit', commit]));
+}
+
+export async function requireCommit(checkout: UserCheckout, name: string): Promise<string> {
   if (name.includes('..'))
     throw new InvalidInput(`"${name}" is a range. Name its end as the commit, and its start as the base.`);
   let commit = await checkout.findCommit(name);

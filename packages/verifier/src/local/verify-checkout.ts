@@ -28,9 +28,11 @@ import { type VerifierOptions } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
 import { unfinished } from '../pipeline/domain/evidence.ts';
 import { Pipeline } from '../pipeline/pipeline.ts';
-import { type Verification } from '../pipeline/verification.ts';
+import { type ProofRequest, type Verification } from '../pipeline/verification.ts';
+import { type Purpose } from '../proof/domain/kind.ts';
 import { findUntested } from '../untested/find-untested.ts';
 import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
+import { readTitle } from './history.ts';
 import { localStores } from './local-stores.ts';
 
 /** What is about to be verified. Without a change, `base` is undefined. */
@@ -48,12 +50,16 @@ export interface CheckoutEvidence extends Subject {
 export interface CheckoutOptions
   extends
     WantedCommits,
+    Pick<Purpose, 'statedKind'>,
+    Pick<ProofRequest, 'isStrict'>,
     Pick<
       VerifierOptions,
       'isolation' | 'cache' | 'slots' | 'folder' | 'run' | 'timeoutMs' | 'transcript' | 'signal' | 'log'
     > {
   /** Whether to search for changes that no test needs. The default is in `.whoosh.yaml`. */
   readonly untested?: boolean | undefined;
+  /** Whether a stored choice of the plan also counts for a run without a change. */
+  readonly keepsChoice?: boolean;
   /** Is called when the plan is chosen. */
   readonly onStart: (subject: Subject) => void;
   readonly onAnswer?: (evidence: CheckoutEvidence) => void;
@@ -99,13 +105,13 @@ export async function verifyCheckout(
     return { ...commits, candidates, choice, plan, ...(found ?? nothing), notices, runs };
   };
   try {
-    await pipeline.choose({ anew: base === undefined });
+    await pipeline.choose({ anew: base === undefined && !options.keepsChoice });
     if (base) {
       const title = await readTitle(local.repository, base.commit, head);
       verification = await pipeline.open({
         base: base.commit,
         head,
-        proof: { title },
+        proof: { title, statedKind: options.statedKind, isStrict: options.isStrict },
         onAnswer: (found) => options.onAnswer?.(describe(found)),
       });
     }
@@ -184,6 +190,9 @@ async function checkChange(
   isAsked: boolean | undefined,
 ): Promise<Found> {
   const { run, ...found } = await verification.finish();
+  // This change is often the base of the next one, which then need not repeat its failures.
+  if (run?.missing.length === 0)
+    await verification.verifier.stored.store(verification.request.head, run.outcomes, false);
   if (!(isAsked ?? mode !== 'off') || found.open.length > 0) return found;
   const planned = verification.planUntested(found.proof);
   const without = (reason: string) =>
@@ -201,14 +210,6 @@ async function checkChange(
   return result
     ? { ...found, untested: result }
     : without('it needs tests that run, and changed code that is no refactoring');
-}
-
-/** The subject of the first commit stands for the title of a pull request. It tells whether the change is a bug fix. */
-async function readTitle(repository: Repository, base: string, head: string): Promise<string> {
-  return (
-    (await repository.line(['log', '--no-merges', '--format=%s', `${base}..${head}`])).split('\n').at(-1) ??
-    ''
-  );
 }
 
 function ruleNotices({ plan: { secrets, image }, notices }: CommitRules, hasChanged: boolean): string[] {

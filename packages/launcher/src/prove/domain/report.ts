@@ -17,11 +17,10 @@ import {
   worstOf,
 } from '@whoosh/pull-request-text';
 import { planView } from '@whoosh/repository-rules';
-import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutEvidence, type Subject } from '@whoosh/verifier';
 
-const MARKS = { passed: '✓', failed: '✗', unknown: '?' } as const;
-type Result = keyof typeof MARKS;
+export const MARKS = { passed: '✓', failed: '✗', unknown: '?' } as const;
+export type Result = keyof typeof MARKS;
 
 export function overallResult(evidence: RowEvidence, isStopped: boolean): Result {
   const { result } = STATES[worstOf(...listRows(evidence)).state];
@@ -100,9 +99,9 @@ export function markdownReport(evidence: CheckoutEvidence): string {
 }
 
 /** `checks` and `proof` have the form of the REST API. */
-export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfined: boolean): string {
+export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfined: boolean): object {
   const { head, isUncommitted, base, plan, checks, proof, notices } = evidence;
-  const report = {
+  return {
     result,
     commit: isUncommitted ? null : head,
     base: base?.commit ?? null,
@@ -123,9 +122,4 @@ export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfine
     runs: evidence.runs,
     open: evidence.open ?? [],
   };
-  return JSON.stringify(
-    report,
-    (_, value: unknown) => (typeof value === 'string' ? maskSecrets(value) : value),
-    2,
-  );
 }
