@@ -1,7 +1,13 @@
 /** What the agent host finds out about a change by running its tests without the rest of it. No model is involved. */
 import * as z from 'zod';
 import { Id } from './common.ts';
-import { ChangedLines, PATH_CHARACTERS_MAX } from './coverage.ts';
+import {
+  ChangedLines,
+  CODE_CHARACTERS_MAX,
+  NOTE_CHARACTERS_MAX,
+  PLACES_MAX,
+  PATH_CHARACTERS_MAX,
+} from './coverage.ts';
 import { call } from './define.ts';
 import { text } from './text.ts';
 import { Consent, ConsentFiles } from './work-context.ts';
@@ -81,6 +87,44 @@ export const Proof = z.object({
 export type Proof = z.infer<typeof Proof>;
 /** `finding`, or else `verdict`. */
 export type ProofResult = NonNullable<Proof['finding']> | Proof['verdict'];
+
+/** Returns the proof with each quotation of code or output cleaned, and with no more places than the schema allows. */
+export function cleanQuotations(
+  found: Proof,
+  clean: (quoted: string, charactersMax: number) => string,
+): Proof {
+  const { failure, expectations, removed, coverage } = found;
+  const cleanPath = (path: string): string => clean(path, PATH_CHARACTERS_MAX);
+  return {
+    ...found,
+    ...(failure && { failure: clean(failure, PROOF_FAILURE_CHARACTERS_MAX) }),
+    ...(removed && { removed: removed.map((test) => clean(test, PROOF_ITEM_CHARACTERS_MAX)) }),
+    ...(expectations && {
+      expectations: {
+        ...expectations,
+        items: expectations.items.slice(0, PROOF_ITEMS_MAX).map((edit) => ({
+          ...edit,
+          path: cleanPath(edit.path),
+          ...(edit.test && { test: clean(edit.test, PROOF_ITEM_CHARACTERS_MAX) }),
+          ...(edit.was && { was: clean(edit.was, EXPECTED_CHARACTERS_MAX) }),
+          ...(edit.now && { now: clean(edit.now, EXPECTED_CHARACTERS_MAX) }),
+        })),
+      },
+    }),
+    ...(coverage && {
+      coverage: {
+        ...coverage,
+        blocks: coverage.blocks.slice(0, PLACES_MAX).map((block) => ({
+          ...block,
+          path: cleanPath(block.path),
+          code: clean(block.code, CODE_CHARACTERS_MAX),
+        })),
+        unknown: coverage.unknown.slice(0, PLACES_MAX).map(cleanPath),
+        ...(coverage.note && { note: clean(coverage.note, NOTE_CHARACTERS_MAX) }),
+      },
+    }),
+  };
+}
 
 export const Screenshot = z.object({
   name: text(PROOF_ITEM_CHARACTERS_MAX).min(1),

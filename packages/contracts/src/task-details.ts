@@ -85,6 +85,7 @@ export const TaskEvidence = z.object({
     .nullable(),
   proof: Proof.extend({
     commit: z.string().nullable(),
+    files_url: z.string().optional().describe('The address of the files of this commit in Gitea'),
     is_passed: z
       .boolean()
       .optional()

@@ -16,6 +16,7 @@ export const CELL: Style = {
     splitCodeSpans(sanitizeLine(text, TEXT_CHARACTERS_MAX))
       .map((part) => escapePipes(part.kind === 'prose' ? part.text.replaceAll(MARKUP, '\\$&') : part.text))
       .join(''),
+  link: (styled, url) => `[${styled}](${url})`,
 };
 
 /** A table ends a cell at `|` also in code. */

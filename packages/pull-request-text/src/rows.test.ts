@@ -2,7 +2,8 @@ import type { proof, work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { checkDetails } from './checks-text.ts';
 import { CELL } from './inline-text.ts';
-import { evidenceRows, listRows, taskRows } from './rows/index.ts';
+import { evidenceRows, listRows, taskRows, worstOf } from './rows/index.ts';
+import { runReport } from './run-report.ts';
 
 test('a check that is not needed is named so, and leaves no gap', () => {
   const checks = [
@@ -68,4 +69,57 @@ test('a task whose fix has no test fails, and a check without a verdict only blo
     proof: { ...PROVEN, verdict: 'no_test', commit: null },
   });
   expect(rows.map(({ state }) => state)).toEqual(['blocked', 'failure', 'success']);
+});
+
+const EDIT = { path: 'a b.py', line: 7, count: 1 };
+const DETAILED: proof.Proof = {
+  ...PROVEN,
+  expectations: {
+    count: 19,
+    items: [
+      { ...EDIT, test: 'test_avatar', was: 'identicon', now: 'retro' },
+      { ...EDIT, was: 'a|b', now: '<b>', count: 12 },
+      { ...EDIT, now: 'id' },
+      { ...EDIT, was: 'age' },
+      EDIT,
+      { ...EDIT, test: 'sixth', count: 3 },
+    ],
+  },
+  removed: ['test_export'],
+  coverage: {
+    lines: 14,
+    run: 11,
+    blocks: [{ path: 'app.py', line: 3, end_line: 6, lines: 3, code: 'retry()' }],
+    unknown: ['run.sh'],
+  },
+};
+
+test('changed expectations, removed tests and changed lines get rows that neither pass nor fail', () => {
+  const rows = listRows({ checks: [PASSED], proof: DETAILED });
+  expect(worstOf(...rows).state).toBe('success');
+  expect(rows.filter(({ state }) => state === 'info').flatMap(({ name, lines }) => [name, ...lines])).toEqual(
+    [
+      'Changed expectations',
+      'test_avatar expects retro, was identicon (a b.py:7)',
+      'a b.py:7 expects <b>, was a|b. 12 places have this edit',
+      'a b.py:7 also expects id',
+      'a b.py:7 no longer expects age',
+      'a b.py:7 has an edit that is too long to quote',
+      'and 3 more',
+      'Removed with their code',
+      '1: test_export',
+      'Changed lines',
+      'The tests run 11 of 14 changed lines',
+      'No test runs 3 lines at app.py:3: retry()',
+      'Unknown: run.sh',
+    ],
+  );
+});
+
+test('a table counts changed expectations in its heading, links their places, and folds the rest', () => {
+  const report = runReport('Commit', { proof: DETAILED, notices: [], filesUrl: '/f' });
+  expect(report).toContain('| Commit | 19 changed expectations. ');
+  expect(report).toContain('[`a b.py:7`](/f/a%20b.py#L7) expects `<b>`, was `a\\|b`');
+  expect(report).toContain('[`app.py:3`](/f/app.py#L3-L6)');
+  expect(report).toContain('Changed expectations, continued</summary>\n\n- `sixth`');
 });

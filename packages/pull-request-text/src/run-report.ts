@@ -1,9 +1,16 @@
 import { type untested } from '@whoosh/contracts';
 import { checkDetails } from './checks-text.ts';
-import { CELL } from './inline-text.ts';
+import { CELL, foldedSection } from './inline-text.ts';
 import { sanitizeLine } from './sanitize.ts';
 import { describeSearch, describeUntested, UNTESTED_ROW } from './untested-text.ts';
-import { finishedChecks, listRows, type Row, type RowEvidence } from './rows/index.ts';
+import {
+  countExpectations,
+  finishedChecks,
+  listRows,
+  NAMES_MAX,
+  type Row,
+  type RowEvidence,
+} from './rows/index.ts';
 
 const NOTICES_SHOWN_MAX = 10;
 
@@ -11,8 +18,6 @@ export interface RunResults extends RowEvidence {
   readonly untested?: untested.UntestedChanges | undefined;
   /** Replaces `untested` where the search is a run of its own, which can fail. */
   readonly search?: untested.Search | undefined;
-  /** See `describeUntested`. */
-  readonly filesUrl?: string | undefined;
   readonly notices: readonly string[];
 }
 
@@ -31,13 +36,23 @@ export function runReport(subject: string, results: RunResults): string {
   const places = search
     ? describeSearch(search, CELL, filesUrl)
     : found && describeUntested(found, CELL, filesUrl);
-  const table = rowTable(subject, 'Found by running the tests, without a model', [
-    ...listRows(results, CELL),
+  const rows = listRows(results, CELL);
+  const heading = [...countExpectations(results.proof), 'Found by running the tests, without a model'];
+  const table = rowTable(subject, heading.join('. '), [
+    ...rows,
     ...(places ? [{ name: UNTESTED_ROW, lines: places }] : []),
   ]);
-  return [table, warningList(results.notices), checkDetails(finishedChecks(results))]
+  return [table, warningList(results.notices), ...furtherItems(rows), checkDetails(finishedChecks(results))]
     .filter(Boolean)
     .join('\n\n');
+}
+
+/** Returns a folded list for each row that has no room for all its items. */
+export function furtherItems(rows: readonly Pick<Row, 'name' | 'items'>[]): string[] {
+  return rows.flatMap(({ name, items = [] }) => {
+    const rest = items.slice(NAMES_MAX).map(({ text }) => `- ${text}`);
+    return rest.length === 0 ? [] : foldedSection(`${name}, continued`, rest.join('\n'));
+  });
 }
 
 /** What a person must know first. */

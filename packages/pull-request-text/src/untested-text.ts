@@ -1,5 +1,5 @@
 import { type untested } from '@whoosh/contracts';
-import { NAMES_MAX, someOf, type Style } from './rows/index.ts';
+import { NAMES_MAX, placeUrl, someOf, type Style } from './rows/index.ts';
 
 export const UNTESTED_ROW = 'Untested changes';
 
@@ -71,11 +71,4 @@ function linkTo(place: untested.Place, style: Style, filesUrl: string | undefine
 function describePlace(place: untested.Place, style: Style, filesUrl: string | undefined): string {
   const { kind, code } = place;
   return `${linkTo(place, style, filesUrl)} ${kind === 'deletion' ? 'the removal of ' : ''}${style.name(code)}`;
-}
-
-export function placeUrl({ path, line, end_line: end }: untested.Place, filesUrl: string): string {
-  const encoded = path
-    .split('/')
-    .map((part) => encodeURIComponent(part.toWellFormed()).replaceAll('(', '%28').replaceAll(')', '%29'));
-  return `${filesUrl}/${encoded.join('/')}#L${line}${end > line ? `-L${end}` : ''}`;
 }

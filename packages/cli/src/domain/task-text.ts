@@ -70,9 +70,13 @@ function evidenceFields({ head, checks, proof, untested, review, notices }: task
   const older = ({ commit }: { readonly commit: string | null }): string =>
     commit === null || commit === head ? '' : `, on the earlier commit ${commit.slice(0, 7)}`;
   return [
-    ...taskRows({ checks, proof }).map(
-      (row) => [row.answer, `${STATES[row.state].result} (${row.lines.join('. ')})${older(row)}`] as const,
-    ),
+    ...taskRows({ checks, proof }).map((row) => {
+      const text = row.lines.join('. ');
+      return [
+        row.answer,
+        (row.state === 'info' ? text : `${STATES[row.state].result} (${text})`) + older(row),
+      ] as const;
+    }),
     ['untested', untested && untested.summary + older(untested)],
     ...(untested?.places ?? []).map(
       ({ path, line, kind, code }) =>

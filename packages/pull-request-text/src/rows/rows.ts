@@ -4,6 +4,7 @@ import { causeOf, CHECK_CAUSES, isBlocking, lacksCheck } from '@whoosh/contracts
 import { lacksConsent } from '@whoosh/contracts/consent';
 import type { OpenAnswer } from '@whoosh/contracts/verification';
 import { checkGroups } from './check-groups.ts';
+import { type DetailRow, detailRows, type RowItem } from './detail-rows.ts';
 import { judgeProof } from './proof-row.ts';
 import { countOf, names, PLAIN, someOf, type Style } from './style.ts';
 import { type Verdict, verdict } from './verdict.ts';
@@ -19,10 +20,13 @@ export interface RowEvidence {
   readonly hasPassedCi?: boolean | undefined;
   /** An agent owes a reason for weakened tests, and a maintainer can allow them. */
   readonly isByAgent?: boolean;
+  /** The address of the commit's files, without a final slash. With it, each place is a link. */
+  readonly filesUrl?: string | undefined;
 }
 
 export interface Row extends Verdict {
-  readonly answer: OpenAnswer;
+  readonly answer: OpenAnswer | DetailRow['answer'];
+  readonly items?: readonly RowItem[];
   readonly name: string;
   readonly isOpen: boolean;
 }
@@ -47,19 +51,23 @@ export function evidenceRows(evidence: RowEvidence, style = PLAIN): Record<OpenA
 /** The rows in the order of a table. Without a change, it has only the checks. */
 export function listRows(evidence: RowEvidence, style = PLAIN): Row[] {
   const rows = evidenceRows(evidence, style);
-  return evidence.proof === null ? [rows.checks] : Object.values(rows);
+  if (evidence.proof === null) return [rows.checks];
+  // A run can still show that a changed or removed test is weakened.
+  const details = detailRows(evidence.proof, style, evidence.filesUrl).map((row) => ({
+    ...row,
+    isOpen: rows[row.answer === 'coverage' ? 'checks' : 'weakened'].isOpen,
+  }));
+  return [...Object.values(rows), ...details];
 }
 
 /** The rows for which a task has results, each with the commit and the checks that it is about. */
 export function taskRows({ checks, proof }: Pick<taskDetails.TaskEvidence, 'checks' | 'proof'>) {
   const hasChecks = checks?.verdict !== 'none';
-  const rows = evidenceRows({ checks: checks?.items, hasChecks, proof, isByAgent: true });
-  return [
-    ...(checks ? [{ ...rows.checks, commit: checks.commit, checks: checks.items }] : []),
-    ...(proof
-      ? [rows.proof, rows.weakened].map((row) => ({ ...row, commit: proof.commit, checks: [] }))
-      : []),
-  ];
+  const filesUrl = proof?.files_url;
+  return listRows({ checks: checks?.items, hasChecks, proof, filesUrl, isByAgent: true }).flatMap((row) => {
+    const part = row.answer === 'checks' ? checks : proof;
+    return part ? [{ ...row, commit: part.commit, checks: 'items' in part ? part.items : [] }] : [];
+  });
 }
 
 /** While the checks are open, those without a result have the cause `run_failed`. */

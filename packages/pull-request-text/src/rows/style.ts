@@ -3,6 +3,7 @@ export interface Style {
   name(text: string): string;
   /** Words in backticks stay code. All else is literal. */
   text(text: string): string;
+  link(styled: string, url: string): string;
 }
 
 export const NAMES_MAX = 5;
@@ -13,6 +14,7 @@ export const PLAIN: Style = {
   strong: (own) => own,
   name: (text) => text,
   text: (text) => text.replaceAll('`', ''),
+  link: (styled) => styled,
 };
 
 export function names(all: readonly string[], style: Style): string {

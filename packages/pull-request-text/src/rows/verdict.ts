@@ -5,6 +5,8 @@ export const STATES = {
   blocked: { status: 'failure', result: 'unknown' },
   pending: { status: 'pending', result: 'unknown' },
   success: { status: 'success', result: 'passed' },
+  /** For people to read. It neither passes nor fails. */
+  info: { status: 'success', result: 'info' },
 } as const;
 
 export interface Verdict {
@@ -20,9 +22,11 @@ export const REVIEWS = {
   changes_requested: { state: 'failure', label: 'Changes needed' },
 } as const;
 
-export function worstOf(...all: readonly Verdict[]): Verdict {
+export function worstOf(
+  ...all: readonly Verdict[]
+): Verdict & { readonly state: Exclude<Verdict['state'], 'info'> } {
   const worst = (['failure', 'blocked', 'pending'] as const).find((state) =>
     all.some((each) => each.state === state),
   );
-  return verdict(worst ?? 'success', ...all.flatMap(({ lines }) => lines));
+  return { state: worst ?? 'success', lines: all.flatMap(({ lines }) => lines) };
 }

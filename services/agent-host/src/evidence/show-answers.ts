@@ -16,6 +16,8 @@ export function showAnswers(
     const proof = found ? withConsents(found, consents) : open?.includes('proof') ? undefined : null;
     const rows = listRows({ checks, proof, open, isByAgent: consents.length > 0 });
     for (const { answer, name, state, lines, isOpen } of rows) {
+      // Such a row can still disappear, and a transcript cannot remove an entry.
+      if (state === 'info' && isOpen) continue;
       const status = state === 'failure' ? 'failed' : isOpen ? 'running' : state === 'success' && 'done';
       const text = truncateText(lines.join('\n'), transcripts.TRANSCRIPT_CHARACTERS_MAX);
       transcript.add({ id: `${id}:${answer}`, kind: 'check', title: name, text, ...(status && { status }) });

@@ -90,13 +90,15 @@ export function withKnownCause<Result extends Pick<ExecutorResult, 'cause'>>(
 export function fitProof({
   tests,
   weakened,
+  removed,
   note,
   weakened_reason: reason,
   weakened_files: files,
   ...proof
 }: proofs.Proof): proofs.Proof {
-  return {
+  const fitted = {
     ...proof,
+    ...(removed && { removed: fitList(removed, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX) }),
     tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
     weakened: fitList(weakened, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
     // With a shortened list, consent for some files would cover all.
@@ -104,6 +106,7 @@ export function fitProof({
     ...(reason !== undefined && { weakened_reason: truncateText(reason, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
   };
+  return proofs.cleanQuotations(fitted, truncateLine);
 }
 
 function fitPlan({ approach, files, test, questions, ...plan }: taskPlans.TaskPlan): taskPlans.TaskPlan {

@@ -1,6 +1,7 @@
 /** What `whoosh prove --last` prints. */
 import {
   CELL,
+  countExpectations,
   listRows,
   PLAIN,
   shortCommit,
@@ -78,8 +79,8 @@ function findReason(found: JudgedChange['found'], style: Style): string {
   const row = rows.find((each) => (state === 'success' ? each.answer === 'proof' : each.state === state));
   const { answer, name, lines: [line = ''] = [] } = row ?? rows[0] ?? {};
   if (found.proof === null) return `No change to prove. ${line}`;
-  const count = state === 'success' && found.proof?.expectations?.count;
-  if (count) return `${count} changed ${count === 1 ? 'expectation' : 'expectations'}. ${line}`;
+  const count = state === 'success' && countExpectations(found.proof)[0];
+  if (count) return `${count}. ${line}`;
   return answer === 'proof' || answer === 'checks' ? line : `${name}: ${line}`;
 }
 

@@ -3,6 +3,7 @@ import { type work } from '@whoosh/contracts';
 import { planText } from '@whoosh/contracts/plan-words';
 import { CHECK_CAUSES, isBlocking } from '@whoosh/contracts/check-verdicts';
 import {
+  countExpectations,
   describeUntested,
   finishedChecks,
   listRows,
@@ -28,7 +29,7 @@ export function overallResult(evidence: RowEvidence, isStopped: boolean): Result
 }
 
 function drawRow({ name, state, lines }: Row) {
-  return [`${MARKS[STATES[state].result]} ${name}`, lines] as const;
+  return [`${state === 'info' ? ' ' : MARKS[STATES[state].result]} ${name}`, lines] as const;
 }
 
 /** The final rows while others are open. When none is open, the report follows. */
@@ -66,8 +67,9 @@ export function terminalReport(evidence: CheckoutEvidence): string {
       : []),
   ]);
   const warnings = evidence.notices.map((notice) => `Warning: ${notice}`);
+  const headline = countExpectations(evidence.proof).map((count) => `${heading(evidence)} has ${count}.`);
   const outputs = finishedChecks(evidence).filter(isBlocking).map(describeCheck);
-  return [...outputs, ...warnings, table.join('\n')].join('\n\n');
+  return [...outputs, ...warnings, ...headline, table.join('\n')].join('\n\n');
 }
 
 function describeCheck({ name, output, note, cause, new_failures: added = [] }: work.CheckResult): string {

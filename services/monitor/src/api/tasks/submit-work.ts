@@ -12,6 +12,7 @@ import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
+import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { readConsents } from '../../tasks/consent-store.ts';
 import { isAnswer, isQuiet } from '../../tasks/domain/request.ts';
 import {
@@ -155,6 +156,7 @@ async function submit(
     const shown = {
       ...submitted,
       proof: submitted.proof && withConsents(submitted.proof, consents),
+      filesUrl: submitted.head === null || submitted.suggestion ? undefined : filesUrl(task, submitted.head),
       is_answer: reproduction
         ? submitted.is_answer
         : hasNothingToShow || isAnswer(submitted, task.work, task.title),

@@ -1,6 +1,15 @@
 /** The commit statuses that a branch protection can require. */
 import { type CommitStatus } from '@whoosh/forge';
-import { countOf, PLAIN, sanitizeLine, STATES, type Verdict, worstOf } from '@whoosh/pull-request-text';
+import {
+  countExpectations,
+  verdict,
+  countOf,
+  PLAIN,
+  sanitizeLine,
+  STATES,
+  type Verdict,
+  worstOf,
+} from '@whoosh/pull-request-text';
 import { type Evidence } from './evidence.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { headRows, reviewVerdict } from './verdicts.ts';
@@ -14,6 +23,7 @@ export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] 
   const count = countOf(evidence.proof?.weakened ?? []);
   const consent = lacksConsent(evidence.proof) ? '' : ', with consent';
   const removal = { state: weakened.state, lines: [`Tests removed or weakened: ${count}${consent}`] };
+  const changed = verdict('info', ...countExpectations(evidence.proof));
   // Only the run on a merge commit proves that it has no change of its own.
   const isGuess = evidence.head !== evidence.change && evidence.checks === undefined;
   const unconfirmed = isGuess
@@ -23,7 +33,7 @@ export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] 
   const verdicts = {
     'whoosh/checks': checks,
     ...(criteria && { 'whoosh/criteria': criteria }),
-    'whoosh/proof': worstOf(...unconfirmed, ...(count === 0 ? [] : [removal]), proof),
+    'whoosh/proof': worstOf(...unconfirmed, ...(count === 0 ? [] : [removal]), changed, proof),
     'whoosh/review': worstOf(...unconfirmed, reviewVerdict(evidence, PLAIN)),
   };
   return toStatuses(verdicts, url);

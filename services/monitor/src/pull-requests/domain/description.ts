@@ -4,7 +4,9 @@ import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
   checkDetails,
+  countExpectations,
   foldedSection,
+  furtherItems,
   names,
   NAMES_MAX,
   notCheckedLead,
@@ -16,6 +18,7 @@ import {
   rowTable,
 } from '@whoosh/pull-request-text';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
+import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { criteriaDetails } from './criteria-text.ts';
@@ -25,7 +28,7 @@ import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
 import { figures, screenshotList } from './screenshots.ts';
-import { caveatOf, headRows, reviewVerdict } from './verdicts.ts';
+import { caveatOf, headDetails, headRows, reviewVerdict } from './verdicts.ts';
 import { setupOffer, setupText } from './setup-text.ts';
 import { untestedLines } from './untested.ts';
 import { consentOffer } from './consent-offer.ts';
@@ -77,7 +80,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
     laterHeadNote(evidence),
     preview(done, evidence),
     screenshots(done, evidence),
-    ...details(evidence),
+    ...details(parts),
     recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
     issue.requester?.role === undefined ? '' : `Requested by ${mention(issue.requester)} in WHOOSH.`,
     `Written by ${CELL.name(newest.agent)} for ${workRules(issue.work).reusesIssue ? 'the schedule in' : 'this issue: closes'} #${issue.number}`,
@@ -91,7 +94,7 @@ export function tableComment(parts: DescriptionParts): string {
     ...summary(parts),
     preview(parts.results.filter(isDone), parts.evidence),
     screenshots(parts.results.filter(isDone), parts.evidence),
-    ...details(parts.evidence),
+    ...details(parts),
     'A person has edited the text of this pull request, so WHOOSH keeps this table current instead of the one there.',
   );
 }
@@ -109,6 +112,7 @@ function summary({ issue, evidence, readiness, warnings, cost, results }: Descri
     ...(differences === undefined ? [] : [{ name: 'Plan', lines: differenceLines(differences) }]),
     ...(criteria === undefined ? [] : [{ name: 'Criteria', ...criteria }]),
     ...Object.values(headRows(evidence, CELL)),
+    ...headDetails(evidence, CELL, filesUrl(issue, evidence.submitted)),
     ...(places.length === 0 ? [] : [{ name: UNTESTED_ROW, lines: places }]),
     { name: 'Review', ...reviewVerdict(evidence, CELL) },
     { name: 'Cost', lines: [cost] },
@@ -138,7 +142,8 @@ function differenceLines({ unplanned, unchanged }: taskPlans.PlanDifferences): s
 
 function heading(readiness: Readiness, evidence: Evidence): string {
   if (readiness.state === 'ready') return `Ready for review${caveatOf(evidence)}`;
-  return `Not ready${readiness.state === 'waiting' ? ' while' : ', because'} ${readiness.reason}`;
+  const state = `Not ready${readiness.state === 'waiting' ? ' while' : ', because'} ${readiness.reason}`;
+  return [state, ...countExpectations(evidence.proof)].join('. ');
 }
 
 /** The newest account of the whole change, and what later rounds have changed since. */
@@ -182,7 +187,8 @@ function screenshots(done: readonly DescribedResult[], { change }: Evidence): st
 }
 
 /** What the table has no room for. */
-function details({ checks = [], criteria, proof: found }: Evidence): string[] {
+function details({ issue, evidence }: DescriptionParts): string[] {
+  const { checks = [], criteria, proof: found } = evidence;
   const rest = (title: string, all: readonly string[], show: (item: string) => string): string => {
     const rows = all.slice(NAMES_MAX).map((item) => `- ${show(item)}`);
     return rows.length === 0 ? '' : foldedSection(title, rows.join('\n'));
@@ -192,6 +198,7 @@ function details({ checks = [], criteria, proof: found }: Evidence): string[] {
     checkDetails(checks),
     rest('Further tests that are removed or weakened', found?.weakened ?? [], (line) => CELL.text(line)),
     rest('Further tests that fail before and pass now', found?.tests ?? [], (name) => CELL.name(name)),
+    ...furtherItems(headDetails(evidence, CELL, filesUrl(issue, evidence.submitted))),
   ];
 }
 

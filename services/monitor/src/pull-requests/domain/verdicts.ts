@@ -1,6 +1,9 @@
 /** Adds to the rows what only a pull request has: CI, later commits and the review. */
 import { lacksCheck } from '@whoosh/contracts/check-verdicts';
 import {
+  countExpectations,
+  type DetailRow,
+  detailRows,
   evidenceRows,
   names,
   REVIEWS,
@@ -38,6 +41,17 @@ export function headRows(evidence: Partial<Evidence>, style: Style): ReturnType<
   };
 }
 
+/** @param filesUrl of the submitted commit */
+export function headDetails(
+  { proof, change, submitted }: Evidence,
+  style: Style,
+  filesUrl?: string,
+): DetailRow[] {
+  return detailRows(proof, style, filesUrl).map((row) =>
+    change === submitted ? row : { ...row, lines: earlier(row, submitted, style).lines },
+  );
+}
+
 /** CI can stand in for a missing check only with a job that has passed. A job that fails on the base too can be the one with the tests. */
 function hasPassedCi(ci: CiState | undefined): boolean {
   return ci?.state === 'success' && ci.reported.length > 0 && ci.failingOnBase.length === 0;
@@ -72,7 +86,8 @@ export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 
       : []),
     ...(lacksConsent(found) ? ['tests are removed or weakened'] : []),
   ];
-  return caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`;
+  const changed = countExpectations(found).map((count) => `, with ${count}`);
+  return [...changed, caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`].join('');
 }
 
 function earlier({ lines }: Verdict, commit: string, style: Style): Verdict {

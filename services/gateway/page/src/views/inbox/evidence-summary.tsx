@@ -31,7 +31,8 @@ export function EvidenceSummary({ details: { evidence, task } }: { details: task
   const items = [
     ...taskRows(evidence).map(({ name, state, lines, commit, checks }) => {
       const output = checks.find(({ status }) => status === 'failed')?.output.trimEnd();
-      return line(`${name}: ${STATES[state].result}`, state, commit, lines.join('. '), output);
+      const title = state === 'info' ? name : `${name}: ${STATES[state].result}`;
+      return line(title, state, commit, lines.join('. '), output);
     }),
     said && line(`Review: ${said.label}`, said.state, said.commit, said.summary + findings),
     ...notices.map((notice) => line(notice, 'pending')),

@@ -1,7 +1,15 @@
 /** The checks, the proof and the review. Only a pass on the newest commit is green. */
 import type { taskDetails, work } from '@whoosh/contracts';
 import { causeOf, CHECK_CAUSES, isNeeded } from '@whoosh/contracts/check-verdicts';
-import { NAMES_MAX, REVIEWS, shortCommit, STATES, taskRows } from '@whoosh/pull-request-text/rows';
+import {
+  DETAIL_ROWS,
+  NAMES_MAX,
+  REVIEWS,
+  type RowItem,
+  shortCommit,
+  STATES,
+  taskRows,
+} from '@whoosh/pull-request-text/rows';
 import type { ComponentChildren } from 'preact';
 import { capitalized } from '../../live/format.ts';
 import type { LiveData } from '../../live/live-data.ts';
@@ -88,28 +96,26 @@ interface RowsProps {
 /** While an agent verifies, the rows of its transcript replace the stored ones. */
 function Rows({ live, details: { evidence, task }, agentId, since }: RowsProps) {
   const current = currentRows([...useTranscript(live, agentId).entries.values()], since);
-  const stored = taskRows(evidence).filter(({ name }) => !current.some(({ title }) => title === name));
+  const isReplaced = (name: string): boolean => current.some(({ title }) => title === name);
+  const rows = taskRows(evidence);
+  const hasNewProof = rows.some(({ answer, name }) => answer === 'proof' && isReplaced(name));
+  const stored = rows.filter(({ name, state }) => !(state === 'info' ? hasNewProof : isReplaced(name)));
   const chip = (result: string): Verdict => [capitalized(result), toneOf(result)];
-  const paragraphs = (lines: readonly string[]) => lines.map((line) => <p key={line}>{line}</p>);
+  const withoutStatus = (title: string): string =>
+    Object.values<string>(DETAIL_ROWS).includes(title) ? 'info' : 'unknown';
   const { head, proof } = evidence;
-  const lists = { checks: [], proof: proof?.tests ?? [], weakened: proof?.weakened ?? [] };
+  const lists: Record<string, string[] | undefined> = { proof: proof?.tests, weakened: proof?.weakened };
   return (
     <>
-      {current.map(({ title = '', status = 'unknown', text }) => (
+      {current.map(({ title = '', status = withoutStatus(title), text }) => (
         <Part key={title} name={title} verdict={chip(status === 'done' ? 'passed' : status)}>
           <p class="hint">From the verification in progress</p>
-          {paragraphs(text.split('\n'))}
+          <Lines lines={text.split('\n')} />
         </Part>
       ))}
-      {stored.map(({ answer, name, state, lines, checks, commit }) => (
+      {stored.map(({ answer, name, state, lines, items, checks, commit }) => (
         <Part key={name} name={name} head={head} commit={commit} verdict={chip(STATES[state].result)}>
-          {paragraphs(lines)}
-          {lists[answer].length > NAMES_MAX && (
-            <details>
-              <summary>The whole list</summary>
-              {paragraphs(lists[answer])}
-            </details>
-          )}
+          <Lines lines={lines} items={items ?? lists[answer]?.map((text) => ({ text }))} />
           {checks.filter(isNeeded).map((check, index) => (
             <Check key={index} check={check} />
           ))}
@@ -118,6 +124,23 @@ function Rows({ live, details: { evidence, task }, agentId, since }: RowsProps) 
           )}
         </Part>
       ))}
+    </>
+  );
+}
+
+function Lines({ lines, items = [] }: { lines: readonly string[]; items?: readonly RowItem[] | undefined }) {
+  const paragraph = ({ text, url }: RowItem) => (
+    <p key={text}>{url ? <GiteaLink url={url}>{text}</GiteaLink> : text}</p>
+  );
+  return (
+    <>
+      {lines.map((text) => paragraph(items.find((item) => item.text === text) ?? { text }))}
+      {items.length > NAMES_MAX && (
+        <details>
+          <summary>The whole list</summary>
+          {items.map(paragraph)}
+        </details>
+      )}
     </>
   );
 }

@@ -9,6 +9,7 @@ import {
   type SubmittedResult,
 } from '../../../pull-requests/domain/evidence.ts';
 import { type LaterHead } from '../../../pull-requests/domain/later-head.ts';
+import { filesUrl } from '../../../tasks/domain/forge-urls.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type CheckOutcome } from './record.ts';
 import { withConsents } from '@whoosh/contracts/consent';
@@ -34,7 +35,7 @@ export function checksVerdict(
  * @param pushed the newest commit that a run has checked
  */
 export function evidenceOf(
-  { team }: Pick<Task, 'team'>,
+  { team, url = null }: Pick<Task, 'team'> & Partial<Pick<Task, 'url'>>,
   results: readonly Result[],
   pushed: Pick<LaterHead, 'commit' | 'at' | 'checks' | 'renewal'> | undefined,
 ): Evidence {
@@ -63,6 +64,7 @@ export function evidenceOf(
       : same.findLast(({ proof }) => proof !== undefined);
   const rows = evidenceRows({ proof: proven?.proof, isByAgent: true });
   const isPassed = worstOf(rows.proof, rows.weakened).state === 'success';
+  const files = proven?.head ? filesUrl({ url }, proven.head) : undefined;
   const review = results.findLast(isReview);
   const reviewed =
     review?.head ?? own.findLast(({ at, head }) => head !== null && at <= (review?.at ?? 0))?.head;
@@ -75,7 +77,9 @@ export function evidenceOf(
           items: [...checked.checks],
         }
       : null,
-    proof: proven?.proof ? { ...proven.proof, commit: proven.head, is_passed: isPassed } : null,
+    proof: proven?.proof
+      ? { ...proven.proof, commit: proven.head, is_passed: isPassed, ...(files && { files_url: files }) }
+      : null,
     review: review
       ? {
           commit: reviewed ?? null,

@@ -5,6 +5,8 @@ import {
   CELL,
   checkDetails,
   codeBlock,
+  countExpectations,
+  furtherItems,
   notCheckedLead,
   sanitizeMarkdown,
   warningList,
@@ -27,6 +29,8 @@ const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
 
 export interface RequestResult extends DescribedResult {
   readonly proof?: proof.Proof | undefined;
+  /** Undefined unless the change is pushed. */
+  readonly filesUrl?: string | undefined;
   readonly hasChecks: boolean;
   readonly trial?: acceptance.TrialReport | undefined;
   readonly is_answer?: boolean | undefined;
@@ -115,9 +119,11 @@ function tryAgain(request: Work['request']): string {
 
 /** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
 function evidence(result: RequestResult): string[] {
+  const rows = listRows({ ...result, isByAgent: true }, CELL);
   return [
     notCheckedLead(result.checks),
-    rowTable("The agent's change", '', listRows({ ...result, isByAgent: true }, CELL)),
+    rowTable("The agent's change", countExpectations(result.proof).join(''), rows),
+    ...furtherItems(rows),
     previewText(result.preview),
     screenshotList(result.screenshots ?? []),
     checkDetails(result.checks),

@@ -33,9 +33,7 @@ export function maskedResult({ reason, report }: Result, secrets: readonly strin
           failure: mask(report.breakage.failure, reproduction.FAILURE_CHARACTERS_MAX),
         },
       }),
-      ...(report.proof?.failure && {
-        proof: { ...report.proof, failure: mask(report.proof.failure, proof.PROOF_FAILURE_CHARACTERS_MAX) },
-      }),
+      ...(report.proof && { proof: proof.cleanQuotations(report.proof, mask) }),
       ...(report.plan && {
         plan: { ...report.plan, summary: mask(report.plan.summary, planChoices.PLAN_SUMMARY_CHARACTERS_MAX) },
       }),

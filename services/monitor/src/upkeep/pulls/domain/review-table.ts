@@ -1,6 +1,14 @@
 /** What the host has found out about a person's pull request. The rows have the same verdicts as those of an agent's. */
 import { type environments } from '@whoosh/contracts';
-import { CELL, evidenceRows, runReport, shortCommit, worstOf } from '@whoosh/pull-request-text';
+import {
+  CELL,
+  countExpectations,
+  evidenceRows,
+  runReport,
+  shortCommit,
+  verdict,
+  worstOf,
+} from '@whoosh/pull-request-text';
 import { toStatus } from '../../../pull-requests/domain/commit-statuses.ts';
 import { type RunFacts } from '../../domain/run.ts';
 import { type ChangedInput } from './inputs.ts';
@@ -18,9 +26,10 @@ export function reviewResults(
   const brief = { ...report, proof: report.proof && { ...report.proof, failure: undefined } };
   const { checks, proof, weakened } = evidenceRows(brief);
   const removal = { ...weakened, lines: weakened.lines.map((line) => `${weakened.name}: ${line}`) };
+  const changed = verdict('info', ...countExpectations(report.proof));
   return {
     report: runReport(`Commit ${shortCommit(commit)}`, { ...report, search, filesUrl }),
-    statuses: [toStatus('whoosh/checks', checks), toStatus('whoosh/proof', worstOf(proof, removal))],
+    statuses: [toStatus('whoosh/checks', checks), toStatus('whoosh/proof', worstOf(changed, proof, removal))],
   };
 }
 

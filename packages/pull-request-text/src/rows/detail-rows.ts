@@ -1,0 +1,114 @@
+/** The rows that show people where to look. None of them decides a status. */
+import type { coverage, proof } from '@whoosh/contracts';
+import { type Place, placeUrl } from './place.ts';
+import { countOf, names, NAMES_MAX, type Style } from './style.ts';
+
+export const DETAIL_ROWS = {
+  expectations: 'Changed expectations',
+  removed: 'Removed with their code',
+  coverage: 'Changed lines',
+} as const;
+
+export interface RowItem {
+  readonly text: string;
+  readonly url?: string | undefined;
+}
+
+interface Detail {
+  readonly lines: readonly string[];
+  /** The whole list, of which `lines` has the first {@link NAMES_MAX}. */
+  readonly items: readonly RowItem[];
+}
+
+export interface DetailRow extends Detail {
+  readonly answer: keyof typeof DETAIL_ROWS;
+  readonly name: string;
+  readonly state: 'info';
+}
+
+export type ProofDetails = Pick<proof.Proof, DetailRow['answer']>;
+
+/** @param filesUrl see {@link placeUrl}. With it, each place is a link */
+export function detailRows(
+  found: ProofDetails | null | undefined,
+  style: Style,
+  filesUrl?: string,
+): DetailRow[] {
+  const { expectations, removed = [], coverage: changed } = found ?? {};
+  const row = (answer: DetailRow['answer'], detail: Detail | undefined): DetailRow[] =>
+    detail?.lines.length ? [{ answer, name: DETAIL_ROWS[answer], state: 'info', ...detail }] : [];
+  return [
+    ...row('expectations', expectations && describeExpectations(expectations, style, filesUrl)),
+    ...row('removed', describeRemoved(removed, style)),
+    ...row('coverage', changed && describeLines(changed, style, filesUrl)),
+  ];
+}
+
+/** Returns "2 changed expectations" for a headline, or nothing. */
+export function countExpectations(found: ProofDetails | null | undefined): string[] {
+  return found?.expectations ? [counted(found.expectations.count, 'changed expectation')] : [];
+}
+
+function describeExpectations(
+  { count, items: edits }: NonNullable<ProofDetails['expectations']>,
+  style: Style,
+  filesUrl: string | undefined,
+): Detail {
+  const items = edits.map((edit) => {
+    const { text: place, url } = linkTo(edit, style, filesUrl);
+    const change = describeEdit(edit, style);
+    const first = edit.test ? `${style.name(edit.test)} ${change} (${place})` : `${place} ${change}`;
+    return { text: edit.count > 1 ? `${first}. ${edit.count} places have this edit` : first, url };
+  });
+  const shown = edits.slice(0, NAMES_MAX).reduce((sum, edit) => sum + edit.count, 0);
+  return { items, lines: firstLines(items, count - shown) };
+}
+
+function describeEdit({ was, now }: proof.ChangedExpectation, style: Style): string {
+  if (was && now) return `expects ${style.name(now)}, was ${style.name(was)}`;
+  if (now) return `also expects ${style.name(now)}`;
+  return was ? `no longer expects ${style.name(was)}` : 'has an edit that is too long to quote';
+}
+
+function describeRemoved(tests: readonly string[], style: Style): Detail {
+  return {
+    items: tests.map((test) => ({ text: style.name(test) })),
+    lines: tests.length === 0 ? [] : [`${style.strong(`${countOf(tests)}:`)} ${names(tests, style)}`],
+  };
+}
+
+function describeLines(
+  { lines, run, blocks, unknown, note }: coverage.ChangedLines,
+  style: Style,
+  filesUrl: string | undefined,
+): Detail {
+  const items = blocks.map((block) => {
+    const { text: place, url } = linkTo(block, style, filesUrl);
+    const size = counted(block.lines, block.is_moved ? 'moved line' : 'line');
+    return { text: `No test runs ${size} at ${place}: ${style.name(block.code)}`, url };
+  });
+  const measured = `The tests run ${run} of ${counted(lines, 'changed line')}`;
+  return {
+    items,
+    lines: [
+      ...(lines === 0 ? [] : [measured]),
+      ...firstLines(items, items.length - NAMES_MAX),
+      ...(unknown.length === 0 ? [] : [`${style.strong('Unknown:')} ${names(unknown, style)}`]),
+      ...(note ? [style.text(note.replace(/\.\s*$/, ''))] : []),
+    ],
+  };
+}
+
+function firstLines(items: readonly RowItem[], rest: number): string[] {
+  return [...items.slice(0, NAMES_MAX).map(({ text }) => text), ...(rest > 0 ? [`and ${rest} more`] : [])];
+}
+
+function linkTo(place: Place, style: Style, filesUrl: string | undefined): RowItem {
+  const name = style.name(`${place.path}:${place.line}`);
+  const url = filesUrl && placeUrl(place, filesUrl);
+  return { text: url ? style.link(name, url) : name, url };
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
