@@ -1,3 +1,4 @@
+export { findCodeSyntax, type JoinedCodeSyntax } from './code-syntax.ts';
 export { TITLE } from './conventions.ts';
 export {
   findLanguage,

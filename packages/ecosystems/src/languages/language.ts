@@ -14,6 +14,7 @@ export interface Language {
   readonly literals?: RegExp;
   /** Without this field, a file is read with the patterns of all languages. */
   readonly tests?: TestSyntax;
+  readonly code?: CodeSyntax;
   readonly inlineTests?: InlineTests;
   readonly docExamples?: DocExamples;
   readonly modules?: Modules;
@@ -96,6 +97,25 @@ export interface TestSyntax {
   readonly importStatements?: Patterns;
   /** A line of the compiler's output that names the position of an error. The match can begin in the line before. */
   readonly compileErrors?: Patterns;
+}
+
+/**
+ * Which changed statements count for coverage, beside `COMMON_CODE`. A pattern sees a whole statement without its body, with empty strings, and with
+ * spaces only between words.
+ */
+export interface CodeSyntax {
+  /** Indentation makes the bodies, and braces never do. */
+  readonly isIndented?: boolean;
+  /** Further kinds of strings, in the text as it is. The language's own `literals` replace them. */
+  readonly literals?: Patterns;
+  /** The beginning of a function or class. */
+  readonly headers?: Patterns;
+  /** What is not executable, with its body: an import, a type or a docstring. */
+  readonly declarations?: Patterns;
+  /** What makes no block, with its body, because nobody expects a test for it: a log message, or the passing on of an error. */
+  readonly minor?: Patterns;
+  /** The types inside of a statement. They are removed before the other patterns apply. */
+  readonly annotations?: Patterns;
 }
 
 /** Tests inside of source files. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { COMMON_CODE } from './code-syntax.ts';
 import { COMMON_SYNTAX } from './conventions.ts';
 import { findLanguage, findNames, findSyntax, LANGUAGES, type Patterns } from './index.ts';
 
@@ -8,7 +9,7 @@ function patternsIn(value: unknown): Patterns {
 }
 
 test('each pattern matches its example, and has no flag or back reference that a join would break', () => {
-  const patterns = patternsIn([COMMON_SYNTAX, LANGUAGES]);
+  const patterns = patternsIn([COMMON_CODE, COMMON_SYNTAX, LANGUAGES]);
   expect(patterns.length).toBeGreaterThan(150);
   expect(patterns.filter(([pattern, example]) => !pattern.test(example))).toEqual([]);
   expect(patterns.filter(([{ flags, source }]) => flags !== '' || /\\[1-9]/.test(source))).toEqual([]);

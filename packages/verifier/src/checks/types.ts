@@ -17,6 +17,8 @@ export interface VerifierOptions extends EnvironmentOptions {
   readonly slots?: RunSlots | undefined;
   /** A process that `setup` has left in the author's own workspace can hold a port that the checks need. */
   readonly author?: () => Pick<Workspace, 'countBackground' | 'stopBackground'> | undefined;
+  /** Whether a proof also measures which changed lines the tests run. */
+  readonly hasCoverage?: boolean;
   readonly onRun?: (record: RunRecord) => void;
 }
 

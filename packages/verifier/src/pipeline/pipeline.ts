@@ -92,7 +92,14 @@ export class Pipeline implements AsyncDisposable {
     defaultBranch: VerifierOptions['defaultBranch'],
   ): Verifier {
     return this.#verifiers.getOrInsertComputed(key, () =>
-      this.#resources.use(new Verifier({ ...this.options, plan, defaultBranch })),
+      this.#resources.use(
+        new Verifier({
+          ...this.options,
+          plan,
+          defaultBranch,
+          hasCoverage: this.rules.file.coverage !== false,
+        }),
+      ),
     );
   }
 

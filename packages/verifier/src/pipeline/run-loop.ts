@@ -20,17 +20,16 @@ const NO_RUN: CommitRun = {
   prepared: [],
 };
 
+type Subject = Commits & Pick<RunRequest, 'order' | 'replaceable' | 'measured' | 'onOutcome'>;
+
 /** Starts the runs that `nextRuns` asks for, and no others. */
 export class RunLoop {
   readonly #verifier: Verifier;
-  readonly #subject: Commits & Pick<RunRequest, 'order' | 'replaceable' | 'onOutcome'>;
+  readonly #subject: Subject;
   readonly #finished: FinishedRun[] = [];
   #stored: ReadonlyMap<Check, Outcome> | undefined;
 
-  constructor(
-    verifier: Verifier,
-    subject: Commits & Pick<RunRequest, 'order' | 'replaceable' | 'onOutcome'>,
-  ) {
+  constructor(verifier: Verifier, subject: Subject) {
     this.#verifier = verifier;
     this.#subject = subject;
   }
@@ -109,7 +108,9 @@ export class RunLoop {
     const { commit, checks, order } = request;
     const { stored } = this.#verifier;
     const outcomes = order ? undefined : await stored.findPassed(commit, checks);
-    if (outcomes)
+    const isMeasured = (path: string) =>
+      outcomes?.values().some(({ coverage }) => coverage?.[path] !== undefined);
+    if (outcomes && (this.#subject.measured ?? []).every(isMeasured))
       return {
         ...NO_RUN,
         outcomes,

@@ -13,6 +13,9 @@ import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
 import { judgeCoverage } from '../checks/uncovered-code.ts';
 import { type Verifier } from '../checks/verifier.ts';
+import { type ChangedCode, findChangedCode } from '../coverage/domain/changed-code.ts';
+import { summariseLines } from '../coverage/domain/changed-lines.ts';
+import { measureChange } from '../coverage/measure-change.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { findWeakened } from '../proof/domain/change/weakened.ts';
 import { findWeakeningFiles } from '../proof/domain/change/weakening-files.ts';
@@ -72,6 +75,8 @@ export class Verification {
   checked: CheckRun | undefined;
   guarded: readonly work.CheckResult[] | undefined;
   #change: Change | undefined;
+  #code: readonly ChangedCode[] | undefined;
+  #coverage: proofs.Proof['coverage'];
   #isFirst = false;
   #needed: readonly Check[] = [];
   #loop: RunLoop | undefined;
@@ -90,6 +95,7 @@ export class Verification {
     const opened = new Verification(verifier, request);
     if (request.proof === undefined) return opened;
     opened.#change = await opened.#read(request);
+    opened.#code = findChangedCode(opened.#change);
     opened.#isFirst = hasNoCode(await verifier.repository.paths(request.base));
     return opened;
   }
@@ -140,6 +146,7 @@ export class Verification {
     });
     const others = plan.checks.filter((check) => !needed.includes(check));
     this.checked = { ...judged, results: [...judged.results, ...others.map(notNeededResult)] };
+    await this.#measure();
     this.guarded = await runGuards(this.verifier, guards, { base, head });
     this.#publish();
     return this.checked;
@@ -150,7 +157,13 @@ export class Verification {
     if (this.#answers.weakened) return;
     const { verifier, request } = this;
     const { failing, update, reproduction } = request.proof ?? {};
+    const guessed = this.#change;
     const change = (this.#change = await this.#read(request));
+    // The run has shown that some files are tests.
+    if (change.product.length !== guessed?.product.length) {
+      this.#code = findChangedCode(change);
+      await this.#measure();
+    }
     if (earlier)
       return this.#publish({
         proof: { ...earlier, notes: earlier.note ? [earlier.note] : [] },
@@ -205,7 +218,7 @@ export class Verification {
         ...(guarded ?? (hasRest ? [unfinished('the acceptance tests')] : [])),
         ...unrunTests(proof),
       ],
-      proof,
+      proof: proof && { ...proof, ...(this.#coverage && { coverage: this.#coverage }) },
       open: [
         ...(guarded ? [] : ['checks' as const]),
         ...(['proof', 'weakened'] as const).filter((row) => wanted && !answers[row]),
@@ -217,7 +230,9 @@ export class Verification {
 
   /** Whether a search for untested changes has anything to do. */
   planUntested(proof: proofs.Proof | undefined): ReturnType<typeof planUntested> {
-    return proof && this.#change && this.#answers.weakened && planUntested(this.#change, proof);
+    return (
+      proof && this.#change && this.#answers.weakened && planUntested(this.#change, this.#code ?? [], proof)
+    );
   }
 
   /** Returns the tests of the first check that the change breaks. */
@@ -290,6 +305,14 @@ export class Verification {
     }
   }
 
+  async #measure(): Promise<void> {
+    const { repository, options } = this.verifier;
+    const [change, code, { head }] = [this.#change, this.#code, this.request];
+    if (options.hasCoverage && change)
+      this.#coverage =
+        code && summariseLines(await measureChange(repository, { head, change, code }, this.checked?.head));
+  }
+
   #openLoop(base: string): RunLoop {
     const { head, order } = this.request;
     const replaceable = [this.#change, this.#change?.undo].flatMap((change) => [
@@ -304,6 +327,10 @@ export class Verification {
       head,
       order,
       replaceable: [...new Set(replaceable)],
+      measured:
+        this.verifier.options.hasCoverage && this.#code?.length
+          ? this.#code.map(({ path }) => path)
+          : undefined,
       onOutcome,
     });
   }

@@ -1,14 +1,16 @@
-/** Takes each part of a change back, and sees whether a test notices. */
+/** Names the changed code that no test runs. Reverts each other hunk, and sees whether a test notices. */
 import { type acceptance, type untested } from '@whoosh/contracts';
 import { findNeeded } from '../checks/needed-checks.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
+import { findChangedCode } from '../coverage/domain/changed-code.ts';
+import { measureChange } from '../coverage/measure-change.ts';
 import { findTestChecks } from '../proof/domain/cause.ts';
 import { chooseNewTests } from '../proof/domain/change/choose-tests.ts';
 import { findLikelyCheck } from '../proof/domain/change/likely-check.ts';
 import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
 import { ANY_TEST } from './domain/judge-removal.ts';
-import { findParts, type Part } from './domain/parts.ts';
+import { findParts, findUnrun, type Part } from './domain/parts.ts';
 import { summarise, type Verdict } from './domain/search.ts';
 import { TestSet } from './test-set.ts';
 
@@ -48,7 +50,7 @@ export async function findUntested(
     areNew: false,
     head: run,
   });
-  const parts = findParts(change);
+  const code = findChangedCode(change) ?? [];
   const needed = await findNeeded(
     repository,
     all,
@@ -56,7 +58,7 @@ export async function findUntested(
     change.files.map(({ path }) => path),
   );
   const checks = findTestChecks(needed, run?.outcomes);
-  if (parts.length === 0 || checks.length === 0) return undefined;
+  if (findParts(code).length === 0 || checks.length === 0) return undefined;
 
   let limitMs = LIMIT_MS_MIN;
   const leftMs = (): number => {
@@ -70,12 +72,18 @@ export async function findUntested(
     checks,
     order,
     knownMs: suiteMs,
+    files: verifier.options.hasCoverage ? code.map(({ path }) => path) : undefined,
     whole: run,
     change,
   });
-  if ((suiteMs === undefined || run) && !(await suite.works())) return undefined;
+  if (!(await suite.works())) return undefined;
+  const unrun = (await measureChange(repository, { head, change, code }, await suite.runWhole())).flatMap(
+    findUnrun,
+  );
+  const parts = findParts(code, unrun);
 
-  const choice = (suite.testMs ?? 0) > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
+  const choice =
+    parts.length > 0 && (suite.testMs ?? 0) > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
   const likely =
     choice &&
     findLikelyCheck(
@@ -92,7 +100,7 @@ export async function findUntested(
         ? [own, suite]
         : [suite],
   });
-  return summarise(parts, verdicts, suite.missed);
+  return summarise(parts, verdicts, suite.missed, unrun);
 }
 
 interface Judging {

@@ -6,7 +6,7 @@ import { type CommitRun, type RunRequest } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { type Effect, joinChecks, judgeRemoval } from './domain/judge-removal.ts';
-import { findMissedTest } from './domain/missed-test.ts';
+import { findMissedTest } from '../coverage/domain/missed-test.ts';
 import { type Part } from './domain/parts.ts';
 
 /** Without a part, a loop can be endless. A run may take this many times its usual duration, and this much more. */
@@ -18,6 +18,8 @@ export interface TestSetOptions extends Pick<RunRequest, 'only' | 'order' | 'bas
   readonly checks: readonly Check[];
   readonly leftMs: () => number;
   readonly knownMs?: number | undefined;
+  /** The files that the run with the whole change measures. */
+  readonly files?: RunRequest['measured'];
   readonly whole?: CommitRun | undefined;
   /** Without it, `missed` stays empty. */
   readonly change?: Change;
@@ -42,7 +44,7 @@ export class TestSet {
 
   /** Whether any of these tests passes with the whole change. */
   async works(): Promise<boolean> {
-    const { outcomes } = await this.#runWhole();
+    const { outcomes } = await this.runWhole();
     return this.#options.checks.some((check) => {
       const outcome = outcomes.get(check);
       return outcome !== undefined && (isPass(outcome) || Boolean(countTests(outcome)?.passed));
@@ -65,15 +67,14 @@ export class TestSet {
     return effect;
   }
 
-  async #judge(run: CommitRun, part: Part): Promise<Effect | 'not_tried'> {
+  async #judge(run: CommitRun, part: Part): Promise<Effect> {
     const { checks } = this.#options;
     const unmet = run.acceptance?.filter(({ status }) => status !== 'passed') ?? [];
     const hasRunTests = checks.some((check) =>
       [run.outcomes.get(check)].some((each) => each && isPass(each)),
     );
     if (hasRunTests && hasPassed(run) && unmet.length === 0) return 'none';
-    if (this.#whole === undefined && !this.fits) return 'not_tried';
-    const whole = await this.#runWhole();
+    const whole = await this.runWhole();
     const breaksBuild = run.outcomes
       .entries()
       .some(
@@ -81,7 +82,6 @@ export class TestSet {
           !checks.includes(check) && exitCode !== whole.outcomes.get(check)?.exitCode,
       );
     if (breaksBuild || run.missing.length > whole.missing.length) return 'broken';
-    if (!(await this.works())) return 'unknown';
     const effect = joinChecks(
       checks.map((check) => {
         const [now, before] = [runOf(run, check), runOf(whole, check)];
@@ -107,15 +107,22 @@ export class TestSet {
     return this.#options.leftMs() > this.usualMs + 1;
   }
 
-  async #runWhole(): Promise<CommitRun> {
+  async runWhole(): Promise<CommitRun> {
     return (this.#whole ??= await this.#run(this.#options.head, 'with the whole change'));
   }
 
   async #run(commit: string, label: string): Promise<CommitRun> {
-    const { head, leftMs } = this.#options;
+    const { head, leftMs, files } = this.#options;
     const timeoutMs = Math.ceil(Math.min(leftMs(), SLOWDOWN_MAX * (this.testMs ?? Infinity) + EXTRA_MS));
     const startMs = performance.now();
-    const run = await this.#verifier.run({ ...this.#options, commit, label, timeoutMs, reason: 'untested' });
+    const run = await this.#verifier.run({
+      ...this.#options,
+      commit,
+      label,
+      timeoutMs,
+      measured: commit === head ? files : undefined,
+      reason: 'untested',
+    });
     const { durationMs = 0 } = run;
     this.#checkoutMs = Math.min(this.#checkoutMs ?? Infinity, performance.now() - startMs - durationMs);
     if (commit === head || hasPassed(run)) this.testMs = Math.min(this.testMs ?? Infinity, durationMs);

@@ -2,6 +2,7 @@ import { SLASH_COMMENTS } from '../conventions.ts';
 import { type Language } from '../language.ts';
 import { anyOf } from '../patterns.ts';
 import { quotedPaths } from '../references.ts';
+import { code } from './code.ts';
 import { tests } from './tests.ts';
 
 export const go: Language = {
@@ -27,6 +28,7 @@ export const go: Language = {
   importsFolders: true,
   hasBuildConstraints: true,
   tests,
+  code,
   staticTools: [[/vet|staticcheck|gofmt|go build/, 'go vet ./...']],
   messages: {
     cannotLoad: [[/\[(?:build|setup) failed\]/, 'FAIL shop/cart [build failed]']],

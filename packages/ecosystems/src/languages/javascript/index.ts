@@ -2,6 +2,7 @@ import { SLASH_COMMENTS } from '../conventions.ts';
 import { type Language } from '../language.ts';
 import { type Patterns } from '../patterns.ts';
 import { inlineTests } from './inline-tests.ts';
+import { code } from './code.ts';
 import { tests } from './tests.ts';
 
 const ENDINGS = ['js', 'jsx', 'cjs', 'mjs', 'ts', 'tsx', 'cts', 'mts'];
@@ -30,6 +31,7 @@ export const javascript: Language = {
   hasIndependentTestFiles: true,
   inlineTests,
   tests,
+  code,
   staticTools: [[/\w*(?:prettier|biome)\w*|tsc|standard|knip/, 'prettier --check .']],
   messages: {
     cannotLoad: [

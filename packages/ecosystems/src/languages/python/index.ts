@@ -4,6 +4,7 @@ import { type Patterns } from '../patterns.ts';
 import { docExamples } from './doc-examples.ts';
 import { imports } from './imports.ts';
 import { literals } from './literals.ts';
+import { code } from './code.ts';
 import { tests } from './tests.ts';
 
 const missingModule: Patterns = [[/No module named ['"]?([^\s'";]+)/, "No module named 'yaml'"]];
@@ -18,6 +19,7 @@ export const python: Language = {
   imports,
   literals,
   tests,
+  code,
   staticTools: [[/mypy|pyright|ruff|flake8|black|isort|compileall/, 'ruff check .']],
   messages: {
     cannotLoad: [[/\b(?:Import|ModuleNotFound)Error\b/, "ImportError: cannot import name 'total'"]],

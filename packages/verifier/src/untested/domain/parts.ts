@@ -1,11 +1,15 @@
-/** Divides a change into the hunks that are reverted one by one. */
-import { type proof as proofs, untested } from '@whoosh/contracts';
-import { beginningOf } from '@whoosh/stdx';
-import { findHunks, type Hunk } from '../../coverage/domain/hunks.ts';
+/** Divides a change into the code that no test runs, and the hunks that are reverted one by one. */
+import { type proof as proofs, type untested } from '@whoosh/contracts';
+import { structuredPatch } from 'diff';
+import { type ChangedCode } from '../../coverage/domain/changed-code.ts';
+import { findGaps, type MeasuredCode, placeOf } from '../../coverage/domain/changed-lines.ts';
+import { type Statement } from '../../coverage/domain/statements.ts';
 import { type Change } from '../../proof/domain/change/change.ts';
-import { type ChangedFile, linesOf } from '../../proof/domain/change/changed-file.ts';
-import { codeLines, tokensOf } from '../../proof/domain/change/code-lines.ts';
-import { isProductCode } from '../../proof/domain/change/product-files.ts';
+import { linesOf } from '../../proof/domain/change/changed-file.ts';
+import { tokensOf } from '../../proof/domain/change/code-lines.ts';
+
+/** A file with more changed lines is one hunk. */
+const CHANGED_LINES_MAX = 2_000;
 
 export interface Part {
   readonly place: untested.Place;
@@ -15,38 +19,82 @@ export interface Part {
   readonly names: ReadonlySet<string>;
 }
 
-type Files = Pick<Change, 'files' | 'product'>;
-
 /** Returns undefined when there is nothing to say, and a result when the proof has reverted the only part already. */
 export function planUntested(
-  change: Files,
-  { verdict, kind, cause, finding }: proofs.Proof,
+  { product }: Pick<Change, 'product'>,
+  code: readonly ChangedCode[],
+  { verdict, kind, cause, finding, coverage }: proofs.Proof,
 ): untested.UntestedChanges | 'needs_runs' | undefined {
   const hasNoRuns = cause === 'not_checked' || cause === 'no_test_check' || finding === 'not_run';
-  const { length } = hasNoRuns || kind === 'refactoring' ? [] : findParts(change);
+  const { length } = hasNoRuns || kind === 'refactoring' ? [] : findParts(code);
   if (length === 0) return undefined;
-  const isProven = verdict === 'proven' && length === 1 && change.product.length === 1;
+  const isProven =
+    verdict === 'proven' && length === 1 && product.length === 1 && coverage?.run === coverage?.lines;
   return isProven ? { needed: 1, not_needed: 0, unknown: 0, not_tried: 0, places: [] } : 'needs_runs';
 }
 
-/** The largest part comes first, because the time limit often allows only a few runs. */
-export function findParts({ files, product }: Files): Part[] {
-  return files
-    .filter((file) => file.after && !file.isOpaque && isProductCode(file))
-    .filter((file) => product.some(({ path }) => path === file.path))
-    .flatMap((file) => findHunks(file).flatMap((hunk) => partOf(file, hunk) ?? []))
-    .toSorted(({ place: one }, { place: other }) => other.end_line - other.line - (one.end_line - one.line));
+/** No test can need what no test runs. */
+export function findUnrun(file: MeasuredCode): untested.Place[] {
+  return (file.doubt ? [] : findGaps(file))
+    .filter((gap) => gap.some((statement) => needsTest(file, statement)))
+    .map((gap) => ({
+      ...placeOf(file, gap),
+      kind: gap[0]?.isHeader && gap[0].parents.every(({ isHeader }) => isHeader) ? 'function' : 'branch',
+    }));
 }
 
-function partOf({ path, after }: ChangedFile, { line, removed, added }: Hunk): Part | undefined {
-  const [old = [], now = []] = [removed, added].map((lines) => codeLines(path, lines.join('\n')));
-  if (tokensOf(old.join('\n')).join() === tokensOf(now.join('\n')).join()) return undefined;
-  const code = beginningOf((now[0] ?? old[0] ?? '').trim(), untested.CODE_CHARACTERS_MAX);
-  const kind = now.length > 0 ? 'hunk' : 'deletion';
-  const reverted = () => linesOf(after).toSpliced(line - 1, added.length, ...removed);
-  return {
-    place: { path, line, end_line: line + Math.max(0, added.length - 1), kind, code },
-    names: new Set([...old, ...now].flatMap(tokensOf)),
-    revert: () => new Map([[path, reverted().join('\n')]]),
-  };
+/** The largest part comes first, because the time limit often allows only a few runs. */
+export function findParts(code: readonly ChangedCode[], unrun: readonly untested.Place[] = []): Part[] {
+  return code
+    .flatMap((file) => (file.after && !file.isOpaque ? findHunks(file) : []))
+    .filter(({ place }) => !unrun.some((gap) => place.kind === 'hunk' && contains(gap, place)))
+    .toSorted((one, other) => largestFirst(one.place, other.place));
+}
+
+export function contains(outer: untested.Place, { path, line, end_line: end }: untested.Place): boolean {
+  return outer.path === path && outer.line <= line && end <= outer.end_line;
+}
+
+export function largestFirst(one: untested.Place, other: untested.Place): number {
+  return other.end_line - other.line - (one.end_line - one.line);
+}
+
+function needsTest({ moved }: ChangedCode, statement: Statement): boolean {
+  return !statement.isMinor && !moved.has(statement);
+}
+
+function findHunks(file: ChangedCode): Part[] {
+  const { path, before = '', after = '' } = file;
+  const [old, now] = [linesOf(before), linesOf(after)];
+  const options = { context: 0, stripTrailingCr: true, maxEditLength: CHANGED_LINES_MAX };
+  const whole = { oldStart: 1, oldLines: old.length, newStart: 1, newLines: now.length };
+  const within = (all: ReadonlySet<Statement>, start: number, count: number) =>
+    [...all]
+      .filter((statement) => needsTest(file, statement))
+      .map(({ lines }) => ({ lines: lines.filter((line) => line >= start && line < start + count) }))
+      .filter(({ lines }) => lines.length > 0);
+  const hunks = structuredPatch('', '', before, after, '', '', options)?.hunks ?? [whole];
+  return hunks.flatMap(({ oldStart, oldLines, newStart, newLines }): Part[] => {
+    const [added, removed] = [
+      within(file.added, newStart, newLines),
+      within(file.removed, oldStart, oldLines),
+    ];
+    if (added.length + removed.length === 0) return [];
+    const place: untested.Place =
+      added.length > 0
+        ? { ...placeOf(file, added), kind: 'hunk' }
+        : {
+            ...placeOf({ path, after: before }, removed),
+            line: newStart,
+            end_line: newStart,
+            kind: 'deletion',
+          };
+    const lost = old.slice(oldStart - 1, oldStart - 1 + oldLines);
+    const names = new Set([...lost, ...now.slice(newStart - 1, newStart - 1 + newLines)].flatMap(tokensOf));
+    const revert = () =>
+      new Map([
+        [path, now.toSpliced(newStart - 1, newLines, ...lost).join(after.includes('\r\n') ? '\r\n' : '\n')],
+      ]);
+    return [{ place, names, revert }];
+  });
 }

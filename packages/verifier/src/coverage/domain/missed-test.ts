@@ -1,13 +1,14 @@
-/** Finds a test that can need a part, but does not pass here: for example, because it is skipped without its database. */
+/** Finds a test that can run changed code, but does not pass here: for example, because it is skipped without its database. */
 import { mentionsSkips, type Run } from '../../checks/domain/outcome.ts';
 import { listsAllPassed, SOURCES } from '../../checks/domain/report-queries.ts';
 import { type Change } from '../../proof/domain/change/change.ts';
 import { mentions, stemOf } from '../../proof/domain/change/changed-file.ts';
-import { type TestCode } from '../../proof/domain/change/test-cases.ts';
+import { type FileTests, type TestCode } from '../../proof/domain/change/test-cases.ts';
 import { isInFile, isNameOf } from '../../proof/domain/runs/reported-tests.ts';
+import { type Statement } from './statements.ts';
 
 /**
- * Looks at the tests of the change, and at test files with the name of the part's file. Other tests were written for the old code, and most
+ * Looks at the tests of the change, and at test files with the name of the changed file. Other tests were written for the old code, and most
  * large suites have some that are skipped.
  *
  * @param runs the checks of the whole suite
@@ -40,4 +41,42 @@ export function findMissedTest(
       ? hasAllNames || test.skips > 0
       : hasAllNames && passed.length > 0 && passed.every((other) => other.path !== test.path);
   return tests.find((test) => test.name !== '' && !passed.includes(test) && isMissed(test))?.name;
+}
+
+/**
+ * Looks at the test files of a module. A test that does not pass counts when it names a function with a missed statement, or when nothing in its
+ * file passes.
+ */
+export function findMissedOldTest(
+  runs: readonly Run[],
+  files: readonly FileTests[],
+  missed: readonly Statement[],
+): string | undefined {
+  const reports = runs.flatMap((run) => SOURCES.flatMap((source) => run[source] ?? []));
+  const passed = reports.flatMap(({ names = [] }) => names);
+  const failed = reports.flatMap(({ failures }) => failures.map(({ name }) => name));
+  const hasAllNames = reports.some(listsAllPassed);
+  const headers = missed.flatMap((statement) =>
+    [statement, ...statement.parents].filter(({ isHeader }) => isHeader),
+  );
+  const functions = new Set(
+    headers.flatMap(
+      ({ shape }) =>
+        shape
+          .match(/\w+(?=\()|^[\w. ]+(?==)/g)
+          ?.at(-1)
+          ?.match(/\w+$/) ?? [],
+    ),
+  );
+  for (const { cases, rest } of files) {
+    const idle = cases.filter((test) => {
+      const isIn = (names: readonly string[]) => names.some((name) => isNameOf(name, test));
+      return !isIn(passed) && (hasAllNames || test.skips + rest.skips > 0 || isIn(failed));
+    });
+    const found = idle.find(
+      ({ tokens }) => idle.length === cases.length || tokens.some((token) => functions.has(token)),
+    );
+    if (found) return found.name;
+  }
+  return undefined;
 }

@@ -1,0 +1,114 @@
+/** Finds the executable statements that a change adds or edits, and which of them have only moved. */
+import { diffArrays } from 'diff';
+import { type Change } from '../../proof/domain/change/change.ts';
+import { baseName, type ChangedFile, subtract } from '../../proof/domain/change/changed-file.ts';
+import { isProductCode } from '../../proof/domain/change/product-files.ts';
+import { readStatements, type Statement } from './statements.ts';
+
+/** With more edits, the order of the statements is ignored. */
+const EDITS_MAX = 2_000;
+/** How many deleted files are compared with each new one, beside those with its name. */
+const RENAME_CANDIDATES_MAX = 100;
+const NAME = /\b(?!(?:true|false|null|nil|none|and|or)\b)[a-z_]\w*/gi;
+
+export interface ChangedCode extends ChangedFile {
+  /** All executable statements of the new version. */
+  readonly statements: readonly Statement[];
+  readonly added: ReadonlySet<Statement>;
+  readonly removed: ReadonlySet<Statement>;
+  /** The statements that the change removes in one place and adds in another, also with other names. */
+  readonly moved: ReadonlySet<Statement>;
+}
+
+type Sides = ChangedFile & Readonly<Record<'old' | 'now', readonly Statement[]>>;
+type Difference = Readonly<Record<'added' | 'removed', readonly Statement[]>>;
+
+/** Returns the files whose executable code changes, or undefined when the change has no file with code of the product. */
+export function findChangedCode({
+  files,
+  product,
+}: Pick<Change, 'files' | 'product'>): ChangedCode[] | undefined {
+  const whole = new Map(files.map((file) => [file.path, file]));
+  const sides = product.filter(isProductCode).map((code): Sides => {
+    const file = whole.get(code.path) ?? code;
+    const read = (side: 'before' | 'after'): Statement[] => {
+      const own = readStatements(code.path, code[side]);
+      // Only the text with the inline tests has the true line numbers.
+      return file[side] === code[side] ? own : among(readStatements(file.path, file[side]), own);
+    };
+    return { ...file, old: read('before'), now: read('after') };
+  });
+  if (sides.length === 0) return undefined;
+  const compared = joinRenamed(sides).map((file) => ({ ...file, ...compare(file) }));
+  const moved = findMoved({
+    added: compared.flatMap(({ added }) => added),
+    removed: compared.flatMap(({ removed }) => removed),
+  });
+  const executable = (all: readonly Statement[]) => all.filter(({ isDeclaration }) => !isDeclaration);
+  return compared
+    .filter(({ added, removed }) => executable([...added, ...removed]).length > 0)
+    .map((file) => ({
+      ...file,
+      statements: executable(file.now),
+      added: new Set(executable(file.added)),
+      removed: new Set(executable(file.removed)),
+      moved,
+    }));
+}
+
+/** The depth counts, because a statement that leaves its branch does something else. */
+function keyOf({ shape, strings, parents }: Statement): string {
+  return [parents.length, shape, ...strings].join('\0');
+}
+
+function among(all: readonly Statement[], others: readonly Statement[], key = keyOf): Statement[] {
+  const left = Map.groupBy(others, key);
+  return all.filter((statement) => left.get(key(statement))?.pop());
+}
+
+/** As in git, a new file continues a deleted one with which it shares half of its code. */
+function joinRenamed(files: readonly Sides[]): Sides[] {
+  const gone = new Set(files.filter(({ after }) => after === undefined));
+  const kept = files
+    .filter((file) => !gone.has(file))
+    .map((file) => {
+      if (file.before !== undefined) return file;
+      const [best] = [...gone]
+        .filter(({ path }, index) => index < RENAME_CANDIDATES_MAX || baseName(path) === baseName(file.path))
+        .map((source) => ({
+          source,
+          share: among(file.now, source.old).length / Math.max(1, file.now.length, source.old.length),
+        }))
+        .toSorted((one, other) => other.share - one.share);
+      if (best === undefined || best.share < 0.5) return file;
+      gone.delete(best.source);
+      return { ...file, before: best.source.before, old: best.source.old };
+    });
+  return [...kept, ...gone];
+}
+
+function compare({ old, now }: Sides): Difference {
+  const edits = diffArrays(old.map(keyOf), now.map(keyOf), { maxEditLength: EDITS_MAX });
+  if (edits === undefined)
+    return { added: [...new Set(now).difference(new Set(among(now, old)))], removed: old };
+  const pick = (all: readonly Statement[], own: keyof Difference, other: keyof Difference) => {
+    const isOwn = edits.flatMap((edit) => (edit[other] ? [] : edit.value.map(() => edit[own])));
+    return all.filter((_, index) => isOwn[index]);
+  };
+  return { added: pick(now, 'added', 'removed'), removed: pick(old, 'removed', 'added') };
+}
+
+/** A renamed name is on only one side, and there at least twice: where it is declared, and where it is used. */
+function findMoved({ added, removed }: Difference): Set<Statement> {
+  const [now = [], old = []] = [added, removed].map((all) =>
+    all.flatMap(({ shape }) => shape.match(NAME) ?? []),
+  );
+  const oneSided = new Set(now).symmetricDifference(new Set(old));
+  const renamed = oneSided.intersection(new Set(subtract([...now, ...old], [...oneSided])));
+  const looseKey = ({ shape, strings }: Statement): string =>
+    [shape, ...strings]
+      .join('\0')
+      .replaceAll(NAME, (name) => (renamed.has(name) ? '_' : name))
+      .replaceAll(/\b_\.|[(){} ]/g, '');
+  return new Set([...among(added, removed, looseKey), ...among(removed, added, looseKey)]);
+}
