@@ -187,11 +187,12 @@ export function joinIndependent(lines: readonly string[]): string {
 
 function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
   if (typeof check !== 'string') {
-    const { name, run, report = [], paths, linter } = check;
+    const { name, run, report = [], coverage, paths, linter } = check;
     return {
       name,
       run,
       reports: [report].flat(),
+      ...(coverage && { coverage: [coverage].flat() }),
       isGuessed: false,
       ...(paths && { paths: [paths].flat() }),
       ...(linter && { isLinter: true }),

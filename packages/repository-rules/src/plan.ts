@@ -44,6 +44,8 @@ export interface Check extends Command {
   readonly name: string;
   /** Glob patterns of the JUnit XML or TAP files that it writes, beyond the usual places. */
   readonly reports: readonly string[];
+  /** Glob patterns of the LCOV, Cobertura or JaCoCo files that it writes. */
+  readonly coverage?: readonly string[];
   /** True for a recognised lint or type check. It runs no test, so it proves nothing. */
   readonly isLinter?: boolean;
   /** Glob patterns from the root. A pattern with `!` excludes, and the last match counts. A change of other files does not need this check. */

@@ -100,10 +100,19 @@ function toolEntry({ spec, probe, homeVariable }: Tool): (string | object)[] {
   return [probe === undefined ? spec : { package: spec, unless: probe }];
 }
 
-function checkEntry({ name, run: line, prepare, reports, paths, isLinter }: Check): string | object {
+function checkEntry({
+  name,
+  run: line,
+  prepare,
+  reports,
+  coverage,
+  paths,
+  isLinter,
+}: Check): string | object {
   const run = prepare === undefined ? line : `${prepare} && ${line}`;
   const more = {
     ...(reports.length > 0 && { report: [...reports] }),
+    ...(coverage && { coverage: [...coverage] }),
     ...(paths && { paths: [...paths] }),
     ...(isLinter && { linter: true }),
   };

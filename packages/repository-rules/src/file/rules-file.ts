@@ -99,6 +99,9 @@ const Check = z.strictObject({
     .optional()
     .describe('It runs no test. Where it also fails on the base, only new findings count'),
   report: Files.optional().describe('The JUnit XML or TAP files that the command writes, as glob patterns'),
+  coverage: Files.optional().describe(
+    'The LCOV, Cobertura or JaCoCo files that the command writes, as glob patterns',
+  ),
   paths: z
     .union([Filter, z.array(Filter).min(1, 'name a pattern, or remove the key').max(PATTERNS_MAX)])
     .optional()

@@ -82,7 +82,7 @@ export class CheckoutRuns {
         prepareCheck(workspace, home, check),
       );
       if (side && !isStaticCheck(check)) this.#reset ??= await this.#save();
-      const { text, ...ended } = unprepared ?? (await runCheck(workspace, home, check, request));
+      const { text, ...ended } = unprepared ?? (await runCheck(this.#options, this.checkout, check, request));
       const outcome = { ...ended, rewritten: await tracked.readRewritten() };
       outcomes.set(check, outcome);
       texts.set(check, text);

@@ -11,12 +11,13 @@ export async function watchReports(
   files: Files,
   checkout: string,
   patterns: readonly string[],
+  usual: readonly string[] = REPORT_FILES.inCheckout,
 ): Promise<() => Promise<(string | undefined)[]>> {
-  const before = await listReports(files, checkout, patterns);
+  const before = await listReports(files, checkout, patterns, usual);
   return async () => {
     const texts: (string | undefined)[] = [];
     let bytes = 0;
-    for (const [path, { version, size }] of await listReports(files, checkout, patterns)) {
+    for (const [path, { version, size }] of await listReports(files, checkout, patterns, usual)) {
       if (before.get(path)?.version === version) continue;
       bytes += size;
       if (bytes > REPORT_BYTES_MAX || texts.length >= REPORT_FILES_MAX) return [...texts, undefined];
@@ -26,10 +27,15 @@ export async function watchReports(
   };
 }
 
-async function listReports(files: Files, checkout: string, patterns: readonly string[]) {
+async function listReports(
+  files: Files,
+  checkout: string,
+  patterns: readonly string[],
+  usual: readonly string[],
+) {
   const root = (await files.realPath(checkout)) ?? checkout;
   const paths = [
-    ...(await files.glob(root, REPORT_FILES.inCheckout, REPORT_FILES.excluded)),
+    ...(await files.glob(root, usual, REPORT_FILES.excluded)),
     ...(patterns.length === 0 ? [] : await files.glob(root, patterns)),
   ];
   const reports = new Map<string, { readonly version: string; readonly size: number }>();

@@ -1,6 +1,7 @@
 /** Runs one check in a prepared workspace, and asks its runners to name each test. */
 import { join } from 'node:path';
 import { isCollectedAsTest } from '@whoosh/ecosystems';
+import { isCoverageReport } from '@whoosh/ecosystems/coverage';
 import {
   REPORT_FILES,
   runnerFiles,
@@ -9,9 +10,16 @@ import {
   separateTasks,
 } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/repository-rules';
-import { readGit, withCause, type Workspace } from '@whoosh/workspace';
+import {
+  type EnvironmentOptions,
+  readGit,
+  type ReusableCheckout,
+  withCause,
+  type Workspace,
+} from '@whoosh/workspace';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
+import { measureCheck } from './measure/measure-check.ts';
 import { watchReports } from './report-files.ts';
 import { type RunRequest } from './types.ts';
 
@@ -19,14 +27,15 @@ import { type RunRequest } from './types.ts';
 const TEST_FILES_MAX = 200;
 
 export async function runCheck(
-  workspace: Workspace,
-  home: string,
+  options: EnvironmentOptions,
+  { workspace, home }: Pick<ReusableCheckout, 'workspace' | 'home'>,
   check: Check,
   {
     timeoutMs = Infinity,
     label = '',
+    measured = [],
     ...asked
-  }: Pick<RunRequest, 'only' | 'isRepeat' | 'timeoutMs' | 'label'>,
+  }: Pick<RunRequest, 'only' | 'isRepeat' | 'timeoutMs' | 'label' | 'measured'>,
 ): Promise<Run> {
   const { checkout } = workspace;
   const { files, temporary } = workspace.isolation;
@@ -40,21 +49,29 @@ export async function runCheck(
     await watchReports(files, checkout, check.reports),
     await watchReports(files, folder, REPORT_FILES.inRequestFolder),
   ];
-  const variables = runnerVariables(workspace.variables, request);
-  const result = await workspace.run(check.name, line.line, { variables, timeoutMs, label });
+  const plain = { line: line.line, variables: runnerVariables(workspace.variables, request) };
+  const measuring =
+    measured.length > 0
+      ? await measureCheck(options, { workspace, home }, check, measured, plain)
+      : undefined;
+  const { line: command, variables } = measuring ?? plain;
+  const clean = (output: string): string => measuring?.cleanOutput(output) ?? output;
+  const result = await workspace.run(check.name, command, { variables, timeoutMs, label });
   // The same tests can be in both.
-  const own = await readOwn();
+  const own = (await readOwn()).filter((text = '') => !isCoverageReport(text));
   const reports = own.length > 0 ? own : await readAsked();
   const finished = {
     isCut: false,
     ...line,
     ...result,
-    wholeOutput: separateTasks(result.wholeOutput),
+    output: clean(result.output),
+    wholeOutput: clean(separateTasks(result.wholeOutput)),
     ...printedFolders(workspace, home),
     temporary: temporary.find(home),
     reports,
   };
-  return { ...outcomeOf(finished), text: textOf(finished) };
+  const outcome = outcomeOf(finished);
+  return { ...outcome, ...(await measuring?.finish(outcome)), text: textOf(finished) };
 }
 
 /** Runs the `prepare` of a check. Returns undefined when it passes, and otherwise the run that stands for the check. */

@@ -39,7 +39,12 @@ const Tests = z.object({
 export type Tests = z.infer<typeof Tests>;
 
 /** The numbers of executable lines. A statement of several lines can have only its first one here. */
-const Lines = z.object({ run: z.array(z.int()), missed: z.array(z.int()) });
+const Lines = z.object({
+  run: z.array(z.int()),
+  missed: z.array(z.int()),
+  /** They can have run where the collector does not look, such as in a killed process. */
+  unseen: z.array(z.int()).optional(),
+});
 export type Lines = z.infer<typeof Lines>;
 
 export const Outcome = z.object({
@@ -64,6 +69,8 @@ export const Outcome = z.object({
   obstacle: Obstacle.optional(),
   /** For each file that was to be measured. `unloaded`: a collector would have seen it, and nothing has loaded it. `unseen`: nobody can tell. */
   coverage: z.record(z.string(), z.union([Lines, z.enum(['unloaded', 'unseen'])])).optional(),
+  /** Whether a collector of coverage has run inside of the check. */
+  isInstrumented: z.boolean().optional(),
   /** The beginning of the error of the first failed test. */
   firstError: z.string().optional(),
 });

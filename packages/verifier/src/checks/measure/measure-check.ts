@@ -1,0 +1,150 @@
+/** Measures which lines of some files one check runs. Whatever fails here only leaves files unseen. */
+import { join } from 'node:path';
+import {
+  type Collection,
+  COLLECTORS,
+  type FileCoverage,
+  isCoverageReport,
+  type Measurement,
+  readCoverageReports,
+  withoutMisses,
+} from '@whoosh/ecosystems/coverage';
+import { type Check } from '@whoosh/repository-rules';
+import { decodeFile } from '@whoosh/stdx';
+import { type EnvironmentOptions, findProgram, readGit, type Workspace } from '@whoosh/workspace';
+import { type Files, staysInside } from '@whoosh/workspace/isolation';
+import { type Outcome } from '../domain/outcome.ts';
+import { isStaticCheck } from '../domain/static-checks.ts';
+import { watchReports } from '../report-files.ts';
+import { provideDownload } from './download.ts';
+
+const SOURCES_MAX = 500;
+const SOURCE_BYTES_MAX = 1024 * 1024;
+const DATA_FILES_MAX = 10_000;
+const DATA_BYTES_MAX = 128 * 1024 * 1024;
+
+type Command = Pick<Measurement, 'line' | 'variables'>;
+
+interface Place {
+  readonly workspace: Workspace;
+  readonly home: string;
+}
+
+export interface MeasuredCommand extends Command {
+  readonly cleanOutput: (output: string) => string;
+  readonly finish: (outcome: Outcome) => Promise<Pick<Outcome, 'coverage' | 'isInstrumented'>>;
+}
+
+export async function measureCheck(
+  options: EnvironmentOptions,
+  place: Place,
+  check: Check,
+  paths: readonly string[],
+  { line, variables }: Command,
+): Promise<MeasuredCommand> {
+  const { workspace, home } = place;
+  const { files } = workspace.isolation;
+  const warn = (err: unknown): void => options.log.warn({ err, check: check.name }, 'coverage not measured');
+  const patterns = [...(check.coverage ?? []), ...check.reports];
+  const isWanted = check.coverage !== undefined || !isStaticCheck(check);
+  const common = await describeCheckout(place, isWanted ? paths : []);
+  const readReports = await watchReports(files, workspace.checkout, patterns, []);
+  const { checks } = options.plan;
+  const laterLines = checks
+    .slice(checks.indexOf(check) + 1)
+    .flatMap((later) => (isStaticCheck(later) ? [] : later.run));
+  const collections = new Map<string, Collection>();
+  for (const { name, measures, prepare } of COLLECTORS) {
+    const sources = new Map(common.sources.entries().filter(([path]) => measures.test(path)));
+    if (sources.size === 0) continue;
+    const folder = join(home, '.whoosh-coverage', name);
+    try {
+      const collection = await prepare({
+        ...common,
+        sources,
+        line,
+        laterLines,
+        variables: { ...workspace.variables, ...variables },
+        folder: workspace.isolation.sandboxOf(home).translate(folder),
+      });
+      await files.remove(folder);
+      await files.makeFolder(join(folder, 'data'));
+      for (const [path, text] of Object.entries(collection.files))
+        await files.write(join(folder, path), text, { mode: 0o755 });
+      for (const download of collection.downloads ?? [])
+        await provideDownload(options, download, folder).catch(warn);
+      line = collection.line ?? line;
+      variables = Object.assign({}, variables, collection.variables);
+      collections.set(folder, collection);
+    } catch (error) {
+      warn(error);
+    }
+  }
+  const readNamed = async (): Promise<Map<string, FileCoverage>> => {
+    const texts = await readReports();
+    if (!texts.every((text) => text !== undefined)) throw new Error('a report is unreadable or too large');
+    const reports = texts.filter(isCoverageReport);
+    return readCoverageReports(reports, common, reports.length > 0 ? await common.askGit('ls-files') : []);
+  };
+  return {
+    line,
+    variables,
+    cleanOutput: (output) =>
+      collections.values().reduce((text, { cleanOutput }) => cleanOutput?.(text) ?? text, output),
+    async finish({ gap }) {
+      const results = await Promise.all([
+        readNamed().catch(warn),
+        ...collections
+          .entries()
+          .map(([folder, { read }]) => readData(files, join(folder, 'data')).then(read).catch(warn)),
+      ]);
+      const entries = paths.map((path) => {
+        const found = results.map((result) => result?.get(path)).find(Boolean) ?? 'unseen';
+        return [path, gap ? withoutMisses(found) : found] as const;
+      });
+      return { coverage: Object.fromEntries(entries), ...(collections.size > 0 && { isInstrumented: true }) };
+    },
+  };
+}
+
+async function describeCheckout(
+  { workspace, home }: Place,
+  paths: readonly string[],
+): Promise<Omit<Measurement, keyof Command | 'folder' | 'laterLines'>> {
+  const { checkout, isolation, variables } = workspace;
+  const { files } = isolation;
+  const roots = { checkout, home };
+  return {
+    checkout: isolation.sandboxOf(checkout).translate(checkout),
+    sources: await readTexts(files, checkout, paths),
+    hasProgram: (name) => findProgram(name, variables['PATH']) !== undefined,
+    readFiles: async (side, patterns) =>
+      await readTexts(files, roots[side], await files.glob(roots[side], patterns)),
+    askGit: async (command, ...args) =>
+      (await readGit(workspace, [command, '-z', ...args]).catch(() => '')).split('\0').filter(Boolean),
+  };
+}
+
+async function readTexts(files: Files, root: string, paths: readonly string[]): Promise<Map<string, string>> {
+  const texts = new Map<string, string>();
+  for (const path of paths.filter(staysInside).slice(0, SOURCES_MAX)) {
+    const text = await files.read(join(root, path), SOURCE_BYTES_MAX).then(decodeFile, () => undefined);
+    if (text !== undefined) texts.set(path, text);
+  }
+  return texts;
+}
+
+/** Rejects unless it can read all, because any file can be the one that shows a line to run. */
+async function readData(files: Files, folder: string): Promise<Map<string, string>> {
+  const entries = await files.list(folder);
+  if (entries.length > DATA_FILES_MAX)
+    throw new Error(`the check has written more than ${DATA_FILES_MAX} files of coverage`);
+  const data = new Map<string, string>();
+  let room = DATA_BYTES_MAX;
+  for (const { name } of entries) {
+    const content = await files.readOwn(join(folder, name), room);
+    room -= content.length;
+    data.set(name, String(content));
+  }
+  return data;
+}
