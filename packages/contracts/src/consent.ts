@@ -1,11 +1,20 @@
 /** What the lines `@whoosh allow PATH…` of maintainers mean for a proof. This file loads no schema. */
 import type { Proof } from './proof.ts';
 import type { Consent } from './work-context.ts';
+import { type WorkFields, workRules } from './work-kinds.ts';
 
 /** A longer list of paths is no command. */
 export const ALLOW_LINE_CHARACTERS_MAX = 4_000;
 
 type Weakened = Partial<Pick<Proof, 'weakened' | 'weakened_files' | 'consents'>>;
+
+/** Whether the work needs consent for each changed expectation. The verifier adds the reasons that lie in the change. */
+export function keepsExpectations(
+  task: WorkFields,
+  { isStep, hasReviewer }: { readonly isStep: boolean; readonly hasReviewer: boolean },
+): boolean {
+  return isStep || !hasReviewer || workRules(task).evidence.keepsExpectations === true;
+}
 
 export function withoutAllowed(paths: readonly string[], consents: readonly Consent[] = []): string[] {
   return paths.filter((path) => !consents.some((consent) => consent.paths.includes(path)));

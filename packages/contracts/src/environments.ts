@@ -218,6 +218,7 @@ export const requestInstall = call('monitor', 'run.request_install', {
 export const ProofOrder = Proof.pick({ kind: true, is_kind_claimed: true }).extend({
   failing: FailingTests.optional(),
   update: UpdateOrder.optional(),
+  keeps_expectations: z.boolean().optional().describe('Whether changed expectations need consent'),
 });
 export type ProofOrder = z.infer<typeof ProofOrder>;
 
@@ -242,7 +243,7 @@ export const RunHead = z.object({
       proof: z
         .object({ title: z.string(), labels: z.array(z.string()) })
         .optional()
-        .describe('Asks for proof. Title and labels tell whether the change is a bug fix'),
+        .describe('Asks for proof. Title and labels tell the kind of the change'),
     })
     .optional()
     .describe('The commit belongs to this pull request of a person or a bot, and `branch` names none'),

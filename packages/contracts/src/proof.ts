@@ -78,6 +78,12 @@ export const Proof = z.object({
   weakened_files: ConsentFiles.optional().describe(
     'Once maintainers have allowed all these files, `weakened` is no failure',
   ),
+  weakened_again: z
+    .object({ files: ConsentFiles, tests: Items })
+    .optional()
+    .describe(
+      'What is weakened further in files that an earlier result has named. That ends the consents for them',
+    ),
   consents: z.array(Consent).optional().describe('Who allows which of them now. Only the monitor sets it'),
   weakened_reason: text(PROOF_NOTE_CHARACTERS_MAX)
     .optional()

@@ -67,6 +67,8 @@ export interface WorkRules {
     readonly repairsBase?: true;
     /** Nothing is pushed until the host has found that it keeps the update of a bot, and weakens no test. */
     readonly keepsUpdate?: true;
+    /** Nobody has asked for other behaviour, so a changed expectation needs consent even with a reviewer. */
+    readonly keepsExpectations?: true;
   };
 
   readonly words: {
@@ -202,9 +204,9 @@ const TABLE = {
     evidence: {},
   },
   /** Upkeep repairs a default branch whose checks fail. */
-  branch_repair: { ...CHANGE, evidence: { asksForTest: true, repairsBase: true } },
+  branch_repair: { ...CHANGE, evidence: { asksForTest: true, repairsBase: true, keepsExpectations: true } },
   /** Upkeep repairs the failed dependency update of a bot, on a branch of its own. */
-  update_repair: { ...CHANGE, evidence: { keepsUpdate: true } },
+  update_repair: { ...CHANGE, evidence: { keepsUpdate: true, keepsExpectations: true } },
   /** Upkeep reviews a new pull request of a person. */
   first_review: { ...REVIEW, statusComments: 'never' },
   /** Upkeep carries out a recurring instruction. */

@@ -233,6 +233,10 @@ export const TaskWork = z.object({
   takes_search: z.boolean().optional().describe('The same for `search`'),
   takes_wrong_tests: z.boolean().optional().describe('The same for `wrong_tests`'),
   takes_preview: z.boolean().optional().describe('The same for `preview`'),
+  takes_expectations: z
+    .boolean()
+    .optional()
+    .describe('Whether people and the reviewer get `proof.expectations`'),
   takes_candidate: z
     .boolean()
     .optional()

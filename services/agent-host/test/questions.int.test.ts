@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { playRound, TASK } from './play-round.ts';
+import { record } from './earlier-work.ts';
 import { TestGateway } from './test-gateway.ts';
 
 test('a question after a change needs one turn, and the next round checks the kept work', async () => {
@@ -53,7 +54,7 @@ test('the repair of an update changes only the tests that a maintainer has allow
   expect(done.notices?.join()).toContain(`No comment lets an agent change \`${workflow}\``);
 });
 
-test('a task needs consent only for the files that lose a test, and its question offers the line', async () => {
+test('a task needs consent only for the files that lose a test, its question offers the line, and a later loss is named again', async () => {
   const inline = (name: string) =>
     `require('node:test')('${name}', () => require('assert').ok('${name}'.length));\n`;
   const [a, b, c] = ['test/a.test.js', 'test/b.test.js', 'test/c.test.js'];
@@ -75,6 +76,15 @@ test('a task needs consent only for the files that lose a test, and its question
   const done = await playRound(gateway, [`rm ${c}`]);
   expect(done).toMatchObject({ outcome: 'done', proof: { weakened_files: [a, c] } });
   expect(done.prompts[0]).toContain('The maintainer ada allows you');
+
+  gateway.task = { ...gateway.task, rounds: [record(1, { head: done.head, proof: done.proof })] };
+  const grown = await playRound(gateway, [{ files: { [a]: inline('adds') + inline('counts') } }]);
+  expect(grown.proof?.weakened_again).toBeUndefined();
+  const again = await playRound(gateway, [{ files: { [a]: inline('counts') } }]);
+  expect(again.proof?.weakened_again).toEqual({
+    files: [a],
+    tests: [`The test "adds" in ${a} was removed.`],
+  });
 });
 
 test('nobody is asked for a protected file, and people read what they can do instead', async () => {

@@ -101,14 +101,21 @@ function judgeChecks({ checks, hasChecks, hasPassedCi }: RowEvidence, style: Sty
 
 function judgeWeakened({ proof: found, isByAgent }: RowEvidence, style: Style): Verdict {
   if (!found) return verdict('pending', 'Unknown');
-  const { weakened, weakened_reason: reason, consents = [] } = found;
-  if (weakened.length === 0) return verdict('success', 'None found');
+  const { weakened, weakened_reason: reason, weakened_again: again, consents = [], removed } = found;
+  if (weakened.length === 0)
+    return verdict(
+      'success',
+      `None found${removed?.length ? ', apart from those removed with their code' : ''}`,
+    );
   const clause = (text: string): string => style.text(text.replace(/\.\s*$/, ''));
   const list = `${style.strong(`${countOf(weakened)}:`)} ${someOf(weakened, clause, '; ')}`;
   if (!isByAgent) return verdict('failure', list);
   return verdict(
     lacksConsent(found) ? 'failure' : 'success',
     list,
+    ...(again && lacksConsent(found)
+      ? [`${style.strong('New, so no earlier consent covers it:')} ${someOf(again.tests, clause, '; ')}`]
+      : []),
     reason === undefined
       ? 'The agent gives no reason'
       : `${style.strong("The agent's reason:")} ${clause(reason)}`,

@@ -68,6 +68,12 @@ export interface Evidence {
   readonly run: CommitRun | undefined;
 }
 
+interface WeakenedFiles {
+  readonly weakened: readonly string[];
+  /** The changed files that can have caused them. */
+  readonly files: string[];
+}
+
 /** The way from one commit to its verdict: `check`, and then `prove`. An author can have a turn between them. */
 export class Verification {
   readonly verifier: Verifier;
@@ -248,30 +254,53 @@ export class Verification {
   }
 
   /** Compares the head with a base that has the allowed files already. Returns what is weakened then, and all files that need consent. */
-  async findWeakening(
-    all: readonly string[],
-    allowedPaths: readonly string[],
-  ): Promise<{ weakened: readonly string[]; files: string[] }> {
+  async findWeakening(final: ProofRequest, allowedPaths: readonly string[]): Promise<WeakenedFiles> {
     const { repository } = this.verifier;
+    const { base, head } = this.request;
+    const all = this.evidence(final).proof?.weakened ?? [];
+    const allowed = (await repository.changes(base, head)).filter(({ path }) => allowedPaths.includes(path));
+    if (allowed.length + this.#lostFiles.length === 0)
+      return { weakened: all, files: findWeakeningFiles(await this.#read(this.request)) };
+    const rest = await this.#compareWith(
+      allowed.length > 0 ? await repository.apply(base, allowed) : undefined,
+      final,
+    );
+    const files = [...allowed.map(({ path }) => path), ...this.#lostFiles, ...rest.files];
+    return { weakened: this.#lostFiles.length > 0 ? all : rest.weakened, files: [...new Set(files)] };
+  }
+
+  /** Returns those of the files in which the head weakens tests further than an earlier commit of the same change. */
+  async findWeakeningSince(
+    commit: string,
+    final: ProofRequest,
+    paths: readonly string[],
+  ): Promise<WeakenedFiles> {
+    const { repository } = this.verifier;
+    const { base, head } = this.request;
+    const none = { weakened: [], files: [] };
+    // What the base has changed since then is not the work of the author.
+    const merged = await repository.merge(commit, base);
+    const tree = merged.conflicts.length === 0 ? merged.tree : await repository.treeOf(commit);
+    if (!(await repository.changes(tree, head)).some(({ path }) => paths.includes(path))) return none;
+    const found = await this.#compareWith(tree, final);
+    const files = found.files.filter((path) => paths.includes(path));
+    return files.length === 0 ? none : { ...found, files };
+  }
+
+  /** @param tree replaces the files of the base */
+  async #compareWith(tree: string | undefined, final: ProofRequest): Promise<WeakenedFiles> {
     const { head } = this.request;
     let { base } = this.request;
-    const allowed = (await repository.changes(base, head)).filter(({ path }) => allowedPaths.includes(path));
-    if (allowed.length > 0)
-      base = await repository.line(['commit-tree', await repository.apply(base, allowed), '-p', base], {
+    if (tree)
+      base = await this.verifier.repository.line(['commit-tree', tree, '-p', base], {
         input: 'With the allowed files',
       });
     const change = await this.#read({ base, head });
-    const loop = allowed.length > 0 ? this.#openLoop(base) : this.#loop;
-    const { weakened: rest = all } =
-      allowed.length + this.#lostFiles.length === 0
-        ? {}
-        : await this.#orUnknown(change, () => this.#answer(loop, change, this.#answers.proof));
-    const files = [
-      ...allowed.map(({ path }) => path),
-      ...this.#lostFiles,
-      ...(rest.length === 0 ? [] : findWeakeningFiles(change)),
-    ];
-    return { weakened: this.#lostFiles.length > 0 ? all : rest, files: [...new Set(files)] };
+    const loop = tree ? this.#loop && this.#openLoop(base) : this.#loop;
+    const { weakened = [] } = await this.#orUnknown(change, () =>
+      this.#answer(loop, change, this.#answers.proof),
+    );
+    return { weakened, files: weakened.length === 0 ? [] : findWeakeningFiles(change) };
   }
 
   #answer(

@@ -11,7 +11,7 @@ import { checksPrompt } from '../prompts/checks.ts';
 import { brokenGuardPrompt } from '../prompts/finished-projects.ts';
 import { proofPrompt } from '../prompts/proof.ts';
 import { type ExecutorAnswer } from '../results/answer.ts';
-import { type Unallowed } from '../results/consent.ts';
+import { groupByNamingCommit, needsConsentForExpectations, type Unallowed } from '../results/consent.ts';
 import { firstSearch } from '../results/untested-search.ts';
 import { fetchUpdate } from '../round/dependency-update.ts';
 import { type Prepared } from '../round/prepare.ts';
@@ -29,7 +29,9 @@ export class RoundEvidence {
   readonly #prepared: Prepared;
   readonly #answers: ExecutorAnswer[] = [];
   #last: Verification | undefined;
-  #weakening: { readonly head: string; readonly files: string[] } | undefined;
+  #weakening:
+    | { readonly head: string; readonly fields: Pick<proofs.Proof, 'weakened_files' | 'weakened_again'> }
+    | undefined;
   #step: project.ProjectWork | undefined;
   #hasAskedForEnvironment = false;
 
@@ -156,7 +158,7 @@ export class RoundEvidence {
     const reason =
       this.#answers.findLast((each) => each.changed_tests)?.changed_tests ??
       task.rounds.findLast((each) => each.proof?.weakened_reason)?.proof?.weakened_reason;
-    const files = this.#weakening?.head === head && { weakened_files: this.#weakening.files };
+    const files = this.#weakening?.head === head && this.#weakening.fields;
     return { checks, search, proof: { ...proof, ...files, ...(reason && { weakened_reason: reason }) } };
   }
 
@@ -165,15 +167,31 @@ export class RoundEvidence {
     const { head } = this.#prepared.branch;
     const { consents = [] } = task;
     const verification = await this.#find(head, task);
-    const all = verification.evidence(this.#proofRequest(task)).proof?.weakened ?? [];
-    if (all.length === 0) return undefined;
+    const final = this.#proofRequest(task);
+    if (!verification.evidence(final).proof?.weakened.length) return undefined;
     const { weakened, files } = await verification.findWeakening(
-      all,
+      final,
       consents.flatMap(({ paths }) => paths),
     );
-    this.#weakening = { head, files };
-    const paths = withoutAllowed(files, consents);
-    return paths.length === 0 ? undefined : { weakened, paths };
+    const again = { files: new Array<string>(), tests: new Array<string>() };
+    const { repository } = this.#round.git;
+    for (const [commit, named] of groupByNamingCommit(files, task.rounds)) {
+      // After a rebase, only its id names the commit. When it is gone, everything counts as new.
+      const isThere = (await repository.has(commit)) || (await repository.fetchCommit(commit));
+      const found = await verification.findWeakeningSince(
+        isThere ? commit : verification.request.base,
+        final,
+        named,
+      );
+      again.files.push(...found.files);
+      again.tests.push(...found.weakened.filter((test) => !again.tests.includes(test)));
+    }
+    this.#weakening = {
+      head,
+      fields: { weakened_files: files, ...(again.files.length > 0 && { weakened_again: again }) },
+    };
+    const paths = [...new Set([...withoutAllowed(files, consents), ...again.files])];
+    return paths.length === 0 ? undefined : { weakened: [...new Set([...again.tests, ...weakened])], paths };
   }
 
   /** Results with a failure are not reused, because a test can fail at random. */
@@ -184,8 +202,11 @@ export class RoundEvidence {
     await this.makeWay();
     this.#last = await this.#open(this.#prepared.branch.head, task);
     const ended = new AbortController();
-    const beside = (this.#last.hasNewTests ? meanwhile(ended.signal) : Promise.resolve()).catch(
-      (err: unknown) => this.#round.log.info({ err }, 'early review not started'),
+    // An early review would have to be repeated with these rows.
+    const { expectations, removed = [] } = this.#last.evidence().proof ?? {};
+    const onlyAddsTests = this.#last.hasNewTests && expectations === undefined && removed.length === 0;
+    const beside = (onlyAddsTests ? meanwhile(ended.signal) : Promise.resolve()).catch((err: unknown) =>
+      this.#round.log.info({ err }, 'early review not started'),
     );
     await settleAll([this.#last.check().finally(() => ended.abort()), beside]);
     return this.#last;
@@ -210,13 +231,23 @@ export class RoundEvidence {
     );
   }
 
-  #proofRequest({ title, labels, rounds, request, reproduction }: work.TaskWork): ProofRequest {
+  #proofRequest(task: work.TaskWork): ProofRequest {
+    const { title, labels, rounds, request, reproduction } = task;
     const { failing, update } = request?.upkeep ?? {};
     const claims = [
       ...rounds.map((each) => ({ title: each.title, kind: each.proof?.kind })),
       ...this.#answers,
     ];
-    return { title, labels, claims, failing, update, reproduction, isRepair: failing !== undefined };
+    return {
+      title,
+      labels,
+      claims,
+      failing,
+      update,
+      reproduction,
+      isRepair: failing !== undefined,
+      keepsExpectations: needsConsentForExpectations(task),
+    };
   }
 }
 

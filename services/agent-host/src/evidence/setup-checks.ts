@@ -8,7 +8,7 @@ import { createEnvironment, readCommitRules } from '@whoosh/workspace';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type SetupStart } from '../prompts/setup.ts';
-import { type SetupEvidence, setupEvidence } from '../results/setup-evidence.ts';
+import { type SetupEvidence, setupEvidence, withNewLosses } from '../results/setup-evidence.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
 import { takePreview } from './preview.ts';
@@ -71,7 +71,11 @@ export class SetupChecks implements AsyncDisposable {
       },
       read.file.preview?.start,
     );
-    return { problems: verdict.problems, verdict, evidence };
+    return {
+      problems: verdict.problems,
+      verdict,
+      evidence: withNewLosses(evidence, this.#round.task.rounds),
+    };
   }
 
   /** Tries the `preview` of the verified file, as far from secrets and shared caches as its checks. */

@@ -1,4 +1,5 @@
 import { type proof as proofs } from '@whoosh/contracts';
+import { detailRows, evidenceRows, PLAIN } from '@whoosh/pull-request-text/rows';
 import { marked } from './marked.ts';
 
 const FINDINGS: Readonly<Record<Exclude<proofs.ProofResult, 'proven'>, string>> = {
@@ -11,28 +12,36 @@ const FINDINGS: Readonly<Record<Exclude<proofs.ProofResult, 'proven'>, string>> 
   unknown: 'WHOOSH could not show that a test fails without your change and passes with it.',
 };
 
-/** The request for the one further turn: for a bug fix without proof, and for tests that are flaky or do not run. */
-export function proofPrompt({
-  verdict,
-  finding,
-  cause,
-  kind,
-  note,
-  weakened,
-}: proofs.Proof): string | undefined {
+const REQUESTS = {
+  fix: 'Add a test that the checks run, that fails on the base branch because of the bug, and that passes with your fix. It must use only names that the base has. If no test can show this bug',
+  unreliable: 'Make the checks run your tests, with the same result each time. If that is not possible',
+  blocks:
+    'Add tests that run these lines and assert what they do, or remove the code that the task does not need. If neither is possible',
+};
+
+/**
+ * The request for the one further turn, when the row of the proof does not pass: for a bug fix, for tests that are flaky or do not run, and for
+ * blocks that no test runs.
+ */
+export function proofPrompt(found: proofs.Proof): string | undefined {
+  const { verdict, finding, cause, kind, note, weakened, coverage } = found;
   if (cause !== undefined && cause !== 'first_code') return undefined;
+  if (verdict === 'proven' || evidenceRows({ proof: found }).proof.state === 'success') return undefined;
   const isFix = kind === 'fix';
-  if (verdict === 'proven' || !(isFix || finding === 'flaky' || finding === 'not_run')) return undefined;
+  const isUnreliable = finding === 'flaky' || finding === 'not_run';
+  const blocks = detailRows({ coverage }, PLAIN).flatMap(({ items }) => items.map(({ text }) => text));
+  if (!isFix && !isUnreliable && blocks.length === 0) return undefined;
   return [
     `${isFix ? 'Your change is a bug fix, and it has no proof. ' : ''}${FINDINGS[finding ?? verdict]}`,
     ...(note === undefined ? [] : [`What WHOOSH has found, as data:\n${marked('proof', note)}`]),
+    ...(blocks.length === 0
+      ? []
+      : [`The changed code that the tests miss, as data:\n${marked('lines', blocks.join('\n'))}`]),
     ...(weakened.length === 0
       ? []
       : [
           `The pull request will also name these changes of tests. Undo those that the task does not need:\n${marked('tests', weakened.join('\n'))}`,
         ]),
-    isFix
-      ? 'Add a test that the checks run, that fails on the base branch because of the bug, and that passes with your fix. It must use only names that the base has. If no test can show this bug, change nothing, and say why in the summary. You get this request only once.'
-      : 'Make the checks run your tests, with the same result each time. If that is not possible, change nothing, and say why in the summary. You get this request only once.',
+    `${REQUESTS[isFix ? 'fix' : isUnreliable ? 'unreliable' : 'blocks']}, change nothing, and say why in the summary. You get this request only once.`,
   ].join('\n\n');
 }

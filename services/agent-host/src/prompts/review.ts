@@ -8,6 +8,7 @@ import { reviewOrderPrompt } from './earlier-findings.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
+import { detailsPrompt } from './proof-details.ts';
 import { projectPrompt } from './project.ts';
 import { END_WITH_RESULT, findingOf, orderOf, RULES } from './task.ts';
 import { proposalsPrompt } from '../rules/proposals.ts';
@@ -66,6 +67,8 @@ export interface ReviewSubject {
   readonly answeredFeedback?: number;
   /** The change is only what has happened since the last review of upkeep. */
   readonly isPartial?: boolean;
+  /** What the files show of a pull request whose tests WHOOSH has not run. */
+  readonly fromFiles?: proof.Proof | undefined;
 }
 
 /** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
@@ -83,6 +86,7 @@ export function reviewPrompt({
   checks = [],
   isPartial = false,
   pictures = [],
+  fromFiles,
 }: ReviewSubject): string {
   const done = task.rounds.findLast(({ outcome }) => outcome === 'done');
   const result = task.candidate ?? done;
@@ -116,6 +120,7 @@ export function reviewPrompt({
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
     ...(done?.head === to ? untestedPrompt(task, 'reviewer') : []),
+    ...detailsPrompt(fromFiles),
     ...pictures,
     ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
     ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
@@ -181,7 +186,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
       : ['A removed or weakened test is a blocking finding, unless the task needs it.']),
     ...(found.consents ? ['A change of a test that a maintainer has allowed is no finding.'] : []),
   ];
-  return [...parts, proofParts.join('\n\n')];
+  return [...parts, proofParts.join('\n\n'), ...detailsPrompt(found)];
 }
 
 function earlierFindings({ round, findings }: work.RoundRecord, rounds: readonly work.RoundRecord[]): string {

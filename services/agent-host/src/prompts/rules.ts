@@ -4,6 +4,7 @@ import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
 import { guardRules } from './finished-projects.ts';
 import { limited, marked } from './marked.ts';
+import { type ConsentTask, needsConsentForExpectations } from '../results/consent.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 
 const CHECKS_CHARACTERS_MAX = 20_000;
@@ -23,11 +24,10 @@ export interface Surroundings {
 
 /** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
 export function rulesPrompt(
-  task: {
+  task: ConsentTask & {
     readonly branch: string;
     readonly base_branch: string;
     readonly consents?: readonly work.Consent[] | undefined;
-    readonly project?: project.ProjectWork | undefined;
     readonly finished_projects?: readonly project.FinishedProject[] | undefined;
   },
   { rules, plan, problems, pushWarning, screenshots, browser = [] }: Surroundings,
@@ -63,10 +63,13 @@ export function rulesPrompt(
         ? []
         : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),
       ...(task.project === undefined ? [] : [`- ${PLAN_RULE}`]),
+      ...(needsConsentForExpectations(task)
+        ? ['- WHOOSH asks a maintainer to allow each changed expectation of an old test.']
+        : []),
       '- If you ask whether you may change, skip or remove an existing test, a snapshot or the settings of tests, add "allow" to the result: a list with the paths of these files. WHOOSH then offers the maintainer a line for the consent.',
       ...(task.consents ?? []).map(
         (one) =>
-          `- The maintainer ${one.by} allows you to change or remove the tests in these files, unless they are protected: ${listOf(one.paths)}.`,
+          `- The maintainer ${one.by} allows you to change or remove the tests in these files, unless they are protected: ${listOf(one.paths)}. Anything beyond what they were asked about needs a new consent.`,
       ),
       `- Your branch may change at most ${limits.files} files. A rename counts once.`,
       `- Each turn ends after ${limits.turnMinutes} minutes, and all turns together after ${limits.taskMinutes} minutes.`,

@@ -115,7 +115,7 @@ const material = { files: [], feedback: [], checkout: checksOf(plan) };
 
 /** With the budget in characters. About four make a token. */
 const PROMPTS: readonly (readonly [string, string, number])[] = [
-  ['executor', executor(), 4_500],
+  ['executor', executor(), 4_700],
   ['reviewer', reviewer(), 3_000],
   ['fix', fixer(), 4_000],
   ['plan', planPrompt(taskOf('Round the prices'), material), 3_000],

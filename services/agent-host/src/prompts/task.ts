@@ -23,7 +23,9 @@ export const RULES = `# Rules
 
 const PROOF = `# Proof
 
-After your turn, WHOOSH applies only your new and changed tests to the base branch, and runs the checks there. A test should fail there and pass with your change. A bug fix needs such a test, which must fail there because of the bug, and not because it uses a new name; documentation and refactoring do not. The pull request begins with this result, and names each test that you remove, skip or loosen.`;
+After your turn, WHOOSH applies only your new and changed tests to the base branch, and runs the checks there. A test should fail there and pass with your change. A bug fix needs such a test, which must fail there because of the bug, and not because it uses a new name. A feature needs tests too. For other code, old tests that run the changed lines are enough.
+
+Where the task changes or removes behaviour, adapt or remove its old tests without asking. A refactoring changes no expected value. The pull request names each changed expectation, and each test that you remove, skip or loosen.`;
 
 const DESCRIPTION = `Add "description" to the result: the whole change as it is now, in the form of a first summary. It replaces the text of the pull request. "summary" then says only what this round has changed.`;
 

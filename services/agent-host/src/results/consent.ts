@@ -1,5 +1,6 @@
 /** Only a maintainer's line `@whoosh allow PATH…` lets a change weaken a test, so each question about that offers it. */
-import { allowLine } from '@whoosh/contracts/consent';
+import { type work } from '@whoosh/contracts';
+import { allowLine, keepsExpectations } from '@whoosh/contracts/consent';
 import { type ExecutorAnswer } from './answer.ts';
 
 /** One question names this many findings. The pull request has all. */
@@ -10,6 +11,30 @@ export interface Unallowed {
   readonly weakened: readonly string[];
   /** The changed files that can have caused them. */
   readonly paths: readonly string[];
+}
+
+export type ConsentTask = Pick<
+  work.TaskWork,
+  'request' | 'project' | 'takes_candidate' | 'takes_expectations'
+>;
+
+/** A monitor of an earlier release would show changed expectations to nobody. */
+export function needsConsentForExpectations(task: ConsentTask): boolean {
+  const hasReviewer = task.takes_candidate === true && task.takes_expectations === true;
+  return keepsExpectations(task, { isStep: task.project !== undefined, hasReviewer });
+}
+
+/** Groups the files by the commit of the last result that has named them as weakened. */
+export function groupByNamingCommit(
+  files: readonly string[],
+  rounds: readonly work.RoundRecord[],
+): [commit: string, files: string[]][] {
+  const groups = Map.groupBy(
+    files,
+    (path) =>
+      rounds.findLast(({ head, proof }) => head !== null && proof?.weakened_files?.includes(path))?.head,
+  );
+  return [...groups].flatMap(([commit, paths]) => (commit ? [[commit, paths]] : []));
 }
 
 /** Turns the agent's answer into the question that offers the line. */

@@ -94,15 +94,21 @@ export function fitProof({
   note,
   weakened_reason: reason,
   weakened_files: files,
+  weakened_again: again,
   ...proof
 }: proofs.Proof): proofs.Proof {
+  const fitItems = (items: readonly string[]): string[] =>
+    fitList(items, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX);
   const fitted = {
     ...proof,
-    ...(removed && { removed: fitList(removed, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX) }),
-    tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
-    weakened: fitList(weakened, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
+    ...(removed && { removed: fitItems(removed) }),
+    tests: fitItems(tests),
+    weakened: fitItems(weakened),
     // With a shortened list, consent for some files would cover all.
-    ...(work.ConsentFiles.safeParse(files).success && { weakened_files: files }),
+    ...(work.ConsentFiles.safeParse(files).success && {
+      weakened_files: files,
+      ...(again && { weakened_again: { ...again, tests: fitItems(again.tests) } }),
+    }),
     ...(reason !== undefined && { weakened_reason: truncateText(reason, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
   };

@@ -63,3 +63,11 @@ export function setupEvidence(
     },
   };
 }
+
+/** The consent for one removed check does not cover the next one. */
+export function withNewLosses(evidence: SetupEvidence, rounds: readonly work.RoundRecord[]): SetupEvidence {
+  const named = rounds.findLast((round) => round.proof?.weakened_files)?.proof?.weakened;
+  const tests = evidence.proof.weakened.filter((loss) => named?.includes(loss) === false);
+  if (tests.length === 0) return evidence;
+  return { ...evidence, proof: { ...evidence.proof, weakened_again: { files: [RULES_FILE], tests } } };
+}

@@ -66,7 +66,9 @@ export async function checkHead(
   const request = {
     ...commits,
     guards,
-    proof: renewal?.proof ?? pull?.proof,
+    proof: renewal?.proof
+      ? { ...renewal.proof, keepsExpectations: renewal.proof.keeps_expectations }
+      : pull?.proof,
     onAnswer: showAnswers(transcript),
   };
   const verification = isTip

@@ -2,6 +2,7 @@
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type NewFeedback } from '../tasks/domain/feedback.ts';
 import { storeFeedback, type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
+import { standingConsents } from '../tasks/domain/standing-consents.ts';
 import { type JudgedComments, upgradedAt } from './comment-store.ts';
 import { truncatedComment } from './domain/notices.ts';
 import { addressesOthers, mentions, ownWords } from './domain/own-words.ts';
@@ -132,7 +133,12 @@ async function answerConsent(
   { kind, id, number, body, verdict }: UserComment,
 ): Promise<boolean> {
   const proof = results.findLast(({ outcome }) => outcome === 'done')?.proof;
-  const facts = { names, result: task.work.result, proof, consents: due.consents };
+  const facts = {
+    names,
+    result: task.work.result,
+    proof,
+    consents: standingConsents(due.consents ?? [], results),
+  };
   const offer = offerAfter(body, facts);
   if (offer !== undefined && (mentions(body, names) || !addressesOthers(ownWords(body))))
     await comments.ensure(due, { topic: `need_consent_${kind}_${id}`, body: offer, pullRequest: number });

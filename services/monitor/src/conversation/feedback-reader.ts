@@ -76,7 +76,7 @@ export class FeedbackReader {
     const reading = { ...context, all: inOrder(all), offsetMs };
     const ofAttempt = reading.all.filter((comment) => isOfAttempt(comment, reading));
     // The round that a comment starts must find its consent.
-    const changed = await updateConsents(this.#deps, due, ofAttempt, commentContext.names);
+    const changed = await updateConsents(this.#deps, due, ofAttempt, commentContext.names, offsetMs);
     const present = { ...reading, due: { ...due, consents: changed ?? due.consents } };
     const recipient = agentsRecipient(this.#deps, present, commentContext);
     if (team.feedback !== null && (await routeComments(this.#deps, present, recipient))) {

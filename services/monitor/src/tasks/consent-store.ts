@@ -1,27 +1,27 @@
 /** The column `task_attempts.consents`. Only the reconciliation of an attempt writes it. */
-import { type work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { sql } from 'kysely';
 import { ofAttempt } from '../base/row-keys.ts';
+import { type StoredConsent } from './domain/standing-consents.ts';
 import { type AttemptKey } from './domain/work.ts';
 
 /** For a query of another table, so that it needs no second statement. */
 export function selectConsents({ taskId, attempt }: AttemptKey) {
   return sql<
-    work.Consent[]
+    StoredConsent[]
   >`(select coalesce(consents, '[]') from task_attempts where task_id = ${taskId} and attempt = ${attempt})`.as(
     'consents',
   );
 }
 
-export async function readConsents(db: Connection, key: AttemptKey): Promise<work.Consent[]> {
+export async function readConsents(db: Connection, key: AttemptKey): Promise<StoredConsent[]> {
   return (await db.selectNoFrom(selectConsents(key)).executeTakeFirstOrThrow()).consents;
 }
 
 export async function saveConsents(
   db: Connection,
   key: AttemptKey,
-  consents: readonly work.Consent[],
+  consents: readonly StoredConsent[],
 ): Promise<void> {
   await db
     .updateTable('task_attempts')

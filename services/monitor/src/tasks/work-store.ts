@@ -20,6 +20,7 @@ import { type AttemptKey } from './domain/work.ts';
 import { newestFeedback } from './feedback-store.ts';
 import { withConsents } from '@whoosh/contracts/consent';
 import { selectConsents } from './consent-store.ts';
+import { standingConsents, type StoredConsent } from './domain/standing-consents.ts';
 
 /** What an agent submits at the end of a round. */
 export interface NewResult extends AttemptKey {
@@ -58,6 +59,7 @@ export interface StoredResult extends NewResult {
   readonly isPublished: boolean;
   /** True until its answers are in the threads of the pull request. */
   readonly areRepliesDue?: boolean;
+  readonly laterConsents?: readonly StoredConsent[];
 }
 
 /** An attempt that must be reconciled with its pull request. */
@@ -75,7 +77,7 @@ export interface DueAttempt extends AttemptKey {
   /** The digests of what a monitor of an earlier release has written into the pull request. */
   readonly earlierTexts: readonly string[];
   readonly beganAt: Instant;
-  readonly consents?: readonly contract.Consent[] | undefined;
+  readonly consents?: readonly StoredConsent[] | undefined;
 }
 
 /** Returns false when the same result was submitted before. */
@@ -146,7 +148,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     .limit(contract.WORK_ITEMS_MAX)
     .execute();
   // Only `addResult` writes these columns.
-  return rows.toReversed().map((row) => ({
+  const stored = rows.toReversed().map((row) => ({
     id: row.id,
     taskId,
     attempt,
@@ -158,7 +160,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     summary: row.summary,
     description: row.description ?? undefined,
     search: (row.search as untested.Search | null) ?? undefined,
-    proof: row.proof === null ? undefined : withConsents(row.proof as proof.Proof, row.consents),
+    proof: (row.proof as proof.Proof | null) ?? undefined,
     acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
     plan: (row.plan as taskPlans.TaskPlan | null) ?? undefined,
     trial: (row.trial as acceptance.TrialReport | null) ?? undefined,
@@ -179,6 +181,13 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     isPublished: row.published_at !== null,
     areRepliesDue: row.replies_due,
   }));
+  const given = rows[0]?.consents ?? [];
+  const consents = standingConsents(given, stored);
+  return stored.map((result) => ({
+    ...result,
+    proof: result.proof && withConsents(result.proof, consents),
+    ...(result.proof?.expectations && { laterConsents: given.filter(({ at = 0 }) => at > result.at) }),
+  }));
 }
 
 /** The newest feedback in its short form, oldest first. */
@@ -195,7 +204,7 @@ export async function instructions(db: Connection, key: AttemptKey): Promise<tas
 export async function context(
   db: Connection,
   key: AttemptKey,
-): Promise<{ context: IssueContext | null; beganAt: Instant; consents: contract.Consent[] }> {
+): Promise<{ context: IssueContext | null; beganAt: Instant; consents: StoredConsent[] }> {
   const row = await db
     .selectFrom('task_attempts')
     .select(['issue_context', 'created_at', selectConsents(key)])
@@ -279,7 +288,7 @@ export async function due(db: Connection, now: Instant, limit: number): Promise<
     pullRequest: row.pull_request,
     earlierTexts: [row.pull_request_sha256, row.pull_request_next_sha256].filter((each) => each !== null),
     beganAt: row.created_at.getTime(),
-    consents: (row.consents as contract.Consent[] | null) ?? undefined,
+    consents: (row.consents as StoredConsent[] | null) ?? undefined,
   }));
 }
 

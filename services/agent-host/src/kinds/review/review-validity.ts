@@ -15,6 +15,9 @@ export function isReviewValid(
     (result.preview ?? result.screenshots) === undefined &&
     checks.filter(isNeeded).every(({ status }) => status === 'passed' || status === 'failed_before') &&
     proof?.weakened.length === 0 &&
+    proof.expectations === undefined &&
+    !proof.removed?.length &&
+    !proof.coverage?.blocks.some((block) => !block.is_moved) &&
     (proof.verdict === 'proven' || proof.kind !== 'fix') &&
     unmet(acceptance).length === 0 &&
     answers.every(({ answer }) => answer === 'fixed')

@@ -1,6 +1,7 @@
 import { isBuiltin } from '@whoosh/agent-profiles';
-import { type work } from '@whoosh/contracts';
+import { type proof, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
+import { Verification } from '@whoosh/verifier';
 import {
   firstReviewerMistake,
   type ReviewerAnswer,
@@ -50,6 +51,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     earlier,
     isPartial,
     onlyReads,
+    fromFiles: workRules(task).givesVerdict && !order ? await readTests(round, prepared, to) : undefined,
     pictures: [
       ...(await savePictures(round, to)),
       ...browserPrompt(onlyReads ? {} : prepared.workspace.variables),
@@ -73,6 +75,16 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     findings: sorted.fresh,
     feedback: round.answeredFeedback,
   };
+}
+
+/** It runs no code of the pull request. */
+async function readTests(
+  { task: { title, labels }, git }: Round,
+  { base, pipeline }: Prepared,
+  head: string,
+): Promise<proof.Proof | undefined> {
+  const request = { base: await git.repository.mergeBase(base, head), head, proof: { title, labels } };
+  return (await Verification.open(pipeline.verifier, request)).evidence(request.proof).proof;
 }
 
 async function compareWithEarlier(

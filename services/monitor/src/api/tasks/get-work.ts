@@ -19,6 +19,7 @@ import { readFirstContext } from './first-context.ts';
 import { readBase } from './read-base.ts';
 import { readFollowed } from '../../tasks/earlier-results.ts';
 import { visibleOrder, visibleStep } from '../../tasks/domain/hidden-text.ts';
+import { standingConsents } from '../../tasks/domain/standing-consents.ts';
 
 /** Tasks that begin together share one reading of the author and the addresses, which takes three requests. */
 const GIT_FACTS_MS = 60_000;
@@ -32,6 +33,7 @@ const TAKES = {
   takes_allow: true,
   takes_wrong_tests: true,
   takes_preview: true,
+  takes_expectations: true,
 } as const;
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
@@ -80,6 +82,7 @@ export function getWork(deps: Shared) {
     const place = { ...key, issue: number, work: current, planned, step: task.step };
     const base = forge.state === 'ok' ? await readBase(db, remote, place).catch(ignoreForgeError) : undefined;
     const { defaultBranch } = base === undefined ? home : await remote.get();
+    const consents = standingConsents(stored.consents, results);
     const candidate = seat?.role === 'reviewer' ? awaitedCandidate(task, seat.round) : undefined;
     return {
       task_id: id,
@@ -101,7 +104,7 @@ export function getWork(deps: Shared) {
       ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
       ...(context.linked && { linked: [...context.linked] }),
-      ...(stored.consents.length > 0 && { consents: stored.consents }),
+      ...(consents.length > 0 && { consents }),
       base_branch: planned,
       ...base,
       branch: current.branch,

@@ -13,7 +13,6 @@ import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
 import { filesUrl } from '../../tasks/domain/forge-urls.ts';
-import { readConsents } from '../../tasks/consent-store.ts';
 import { isAnswer, isQuiet } from '../../tasks/domain/request.ts';
 import {
   refusalOfCount,
@@ -152,7 +151,9 @@ async function submit(
     );
     if (excess !== undefined) throw excess;
     const hasNothingToShow = isQuiet(task) && isEmptyResult(submitted);
-    const consents = submitted.proof?.weakened_files && (await readConsents(unit.trx, { taskId, attempt }));
+    const consents =
+      submitted.proof?.weakened_files &&
+      (await workStore.results(unit.trx, { taskId, attempt })).at(-1)?.proof?.consents;
     const shown = {
       ...submitted,
       proof: submitted.proof && withConsents(submitted.proof, consents),

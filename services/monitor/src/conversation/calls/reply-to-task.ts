@@ -8,6 +8,7 @@ import { addFeedbackIn, type StoreFeedbackDeps } from '../../tasks/store-feedbac
 import * as workStore from '../../tasks/work-store.ts';
 import { replyComment, whyNoAgent } from '../domain/reply.ts';
 import { readConsents } from '../../tasks/consent-store.ts';
+import { standingConsents } from '../../tasks/domain/standing-consents.ts';
 import { offerAfter } from '../domain/consent.ts';
 
 interface Dependencies extends StoreFeedbackDeps, Shared {
@@ -35,12 +36,12 @@ export function replyToTask(deps: Dependencies): HandlerOf<typeof contract.reply
           { ...message, path: null, line: null, createdAt: isoTime(at) },
         ]);
         await comments.ensureIn(unit, key, replyComment(id, sender, body));
+        const results = await workStore.results(unit.trx, key);
         const offer = offerAfter(body, {
           names: ['whoosh'],
           result: task.work?.result ?? null,
-          proof: (await workStore.results(unit.trx, key)).findLast(({ outcome }) => outcome === 'done')
-            ?.proof,
-          consents: await readConsents(unit.trx, key),
+          proof: results.findLast(({ outcome }) => outcome === 'done')?.proof,
+          consents: standingConsents(await readConsents(unit.trx, key), results),
         });
         if (offer !== undefined)
           await comments.ensureIn(unit, key, { topic: `reply_${id}_consent`, body: offer });

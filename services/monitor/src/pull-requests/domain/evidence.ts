@@ -4,6 +4,7 @@ import { assert } from '@whoosh/stdx';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 import { type LaterHead, type Renewal } from './later-head.ts';
 import { type CiState } from './pull-request-state.ts';
+import { withoutReview } from './unreviewed.ts';
 import { withConsents } from '@whoosh/contracts/consent';
 
 export interface StepCriteria {
@@ -27,6 +28,8 @@ export interface SubmittedResult {
   readonly hasChecks: boolean;
   readonly notices: readonly string[];
   readonly proof?: proof.Proof | undefined;
+  /** The consents that were given after it. Only a result with changed expectations has them. */
+  readonly laterConsents?: readonly work.Consent[];
   readonly base?: work.RoundBase | undefined;
   readonly findings: readonly work.Finding[];
 }
@@ -121,6 +124,9 @@ export function collectEvidence({ head, results, later, criteria, ci, team }: Ev
   const change = later?.isBaseMerge === true ? newest.head : (merged.at(-1) ?? head);
   const equivalent = [head, ...merged, change];
   const verdicts = verdictsIn(results);
+  const found = renewal
+    ? renewal.proof && withConsents(renewal.proof, submitted.proof?.consents)
+    : submitted.proof;
   return {
     head,
     submitted: newest.head,
@@ -130,14 +136,34 @@ export function collectEvidence({ head, results, later, criteria, ci, team }: Ev
     hasChecks: isOfRound ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
     criteria,
     ci,
-    proof: renewal
-      ? renewal.proof && withConsents(renewal.proof, submitted.proof?.consents)
-      : submitted.proof,
+    proof: found && afterReview(found, results, team, equivalent),
     isRenewing: renewal !== undefined && later?.checks === undefined,
     notices: presentNotices([checked, newest], renewal),
     review: verdicts.findLast(({ commit }) => equivalent.includes(commit)) ?? verdicts.at(-1),
     team,
   };
+}
+
+/**
+ * Returns the proof of the submitted commit as it counts once the team has stopped.
+ *
+ * @param equivalent other commits whose review is about the same change
+ */
+export function afterReview(
+  found: proof.Proof,
+  results: readonly SubmittedResult[],
+  team: TeamState | undefined,
+  equivalent: readonly string[] = [],
+): proof.Proof {
+  const newest = results.findLast(isDone);
+  // The state of the team can be older than the result.
+  if (newest === undefined || !team?.isIdle || team.round < newest.round) return found;
+  if (verdictsIn(results).some(({ commit }) => commit === newest.head || equivalent.includes(commit)))
+    return found;
+  return withoutReview(
+    found,
+    results.find((each) => each.head === newest.head && each.laterConsents)?.laterConsents,
+  );
 }
 
 /** A review that names no commit is about the one that was submitted before it. */

@@ -115,7 +115,7 @@ export function endRenewal(
 ): Renewal {
   const ended = { ...renewal, notices: report?.notices ?? [] };
   if (earlier === undefined) return ended;
-  const { finding: _finding, cause: _cause, note: _note, ...kept } = earlier;
+  const { finding: _finding, cause: _cause, note: _note, coverage: _coverage, ...kept } = earlier;
   const note = 'The base or its environment has changed, and no run has found the proof again.';
   const withdrawn: proof.Proof = { ...kept, verdict: 'unknown', tests: [], note };
   const found = (isSameChange ? report?.proof : undefined) ?? renewal.proof ?? withdrawn;

@@ -5,6 +5,7 @@
 import { type acceptance, type environments } from '@whoosh/contracts';
 import { type Connection, transaction } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
+import { keepsExpectations } from '@whoosh/contracts/consent';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Service } from '../../base/service.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
@@ -251,5 +252,17 @@ function proofOrder(
   const { verdict = 'unknown', cause } = renewal.proof ?? {};
   if (proof === undefined || (verdict !== 'unknown' && cause !== 'not_checked')) return undefined;
   const { failing, update } = task.work.request?.upkeep ?? {};
-  return { kind: proof.kind, is_kind_claimed: proof.is_kind_claimed, failing, update };
+  const keeps =
+    proof.expectations &&
+    keepsExpectations(task, {
+      isStep: task.step !== undefined,
+      hasReviewer: task.team?.hasReviewer === true,
+    });
+  return {
+    kind: proof.kind,
+    is_kind_claimed: proof.is_kind_claimed,
+    failing,
+    update,
+    ...(keeps && { keeps_expectations: true }),
+  };
 }

@@ -10,5 +10,9 @@ export function repositoryUrl({ url }: Page): string | undefined {
 /** The address of the files of a commit, without a final slash. */
 export function filesUrl(page: Page, commit: string): string | undefined {
   const home = repositoryUrl(page);
-  return home && `${home}/src/commit/${commit}`;
+  return home && commitFilesUrl(home, commit);
+}
+
+export function commitFilesUrl(repository: string, commit: string): string {
+  return `${repository}/src/commit/${commit}`;
 }

@@ -3,6 +3,7 @@ import { type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
 import { readDiscussion } from '../../intake/trigger-events/read-discussion.ts';
+import { commitFilesUrl } from '../../tasks/domain/forge-urls.ts';
 import { ended, isBusy, type Run } from '../domain/run.ts';
 import { type SourceWork } from '../source-work.ts';
 import { isReviewOwed } from './domain/inputs.ts';
@@ -85,7 +86,11 @@ async function takeResults(work: SourceWork, run: Run): Promise<void> {
   const { report, reason } = check;
   const commit = run.facts.pull?.commit ?? '';
   const facts = report
-    ? { ...reviewResults(commit, report), sameAs: report.merged_into ?? [], search: openSearch(work, check) }
+    ? {
+        ...reviewResults(commit, report, commitFilesUrl(work.place.repository.url, commit)),
+        sameAs: report.merged_into ?? [],
+        search: openSearch(work, check),
+      }
     : ({ ...failedCheckResults(commit, reason), reason: reason ?? undefined, endsAs: 'failed' } as const);
   await work.change(run, { step: 'announcing', facts });
 }

@@ -4,6 +4,7 @@ import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { evidenceRows, worstOf } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
 import {
+  afterReview,
   findSubmitted,
   presentNotices,
   type SubmittedResult,
@@ -35,9 +36,9 @@ export function checksVerdict(
  * @param pushed the newest commit that a run has checked
  */
 export function evidenceOf(
-  { team, url = null }: Pick<Task, 'team'> & Partial<Pick<Task, 'url'>>,
+  { team, work, url = null }: Pick<Task, 'team'> & Partial<Pick<Task, 'url' | 'work'>>,
   results: readonly Result[],
-  pushed: Pick<LaterHead, 'commit' | 'at' | 'checks' | 'renewal'> | undefined,
+  pushed: Pick<LaterHead, 'commit' | 'at' | 'checks' | 'renewal' | 'mergedInto'> | undefined,
 ): Evidence {
   const isReview = ({ outcome }: Result): boolean =>
     outcome === 'approved' || outcome === 'changes_requested';
@@ -62,7 +63,20 @@ export function evidenceOf(
           proof: renewal.proof && withConsents(renewal.proof, done?.proof?.consents),
         }
       : same.findLast(({ proof }) => proof !== undefined);
-  const rows = evidenceRows({ proof: proven?.proof, isByAgent: true });
+  const found =
+    proven?.proof &&
+    afterReview(
+      proven.proof,
+      results,
+      team,
+      later?.mergedInto?.length ? [later.commit, ...later.mergedInto] : [],
+    );
+  const rows = evidenceRows({
+    checks: checked?.checks,
+    hasPassedCi: work?.pullRequest?.checks === 'success',
+    proof: found,
+    isByAgent: true,
+  });
   const isPassed = worstOf(rows.proof, rows.weakened).state === 'success';
   const files = proven?.head ? filesUrl({ url }, proven.head) : undefined;
   const review = results.findLast(isReview);
@@ -77,9 +91,10 @@ export function evidenceOf(
           items: [...checked.checks],
         }
       : null,
-    proof: proven?.proof
-      ? { ...proven.proof, commit: proven.head, is_passed: isPassed, ...(files && { files_url: files }) }
-      : null,
+    proof:
+      proven && found
+        ? { ...found, commit: proven.head, is_passed: isPassed, ...(files && { files_url: files }) }
+        : null,
     review: review
       ? {
           commit: reviewed ?? null,

@@ -3,6 +3,7 @@ import { type briefs, type work } from '@whoosh/contracts';
 import { type CommitStatus } from '@whoosh/forge';
 import {
   CELL,
+  detailRows,
   names,
   NAMES_MAX,
   PLAIN,
@@ -98,7 +99,11 @@ export function productStatuses(facts: ProductFacts, url: string): CommitStatus[
 function judgeProduct(facts: ProductFacts, style: Style) {
   const steps = facts.steps.filter(({ isTrial }) => !isTrial);
   const proofOf = ({ results }: StepResults) => results.findLast(({ proof }) => proof)?.proof;
-  const rowsOf = (step: StepResults) => headRows({ proof: proofOf(step) }, style);
+  const rowsOf = (step: StepResults) =>
+    headRows(
+      { checks: step.results.findLast(({ checks }) => checks?.length)?.checks, proof: proofOf(step) },
+      style,
+    );
   const others = facts.hasOtherCommits
     ? [verdict('pending', 'The branch also has changes outside of the steps')]
     : [];
@@ -118,7 +123,12 @@ function judgeProduct(facts: ProductFacts, style: Style) {
     ),
     weakened: sumUp(steps, 'None found in', (step) => {
       const { state, lines } = rowsOf(step).weakened;
-      return proofOf(step)?.weakened.length === 0 ? verdict('success') : verdict(state, lines.join('. '));
+      const { weakened, removed } = proofOf(step) ?? {};
+      const all = [
+        ...(weakened?.length === 0 ? [] : lines),
+        ...detailRows({ removed }, style).map((row) => `${row.name}, ${row.lines.join('. ')}`),
+      ];
+      return all.length === 0 ? verdict('success') : verdict(state, all.join('. '));
     }),
     review: worstOf(
       sumUp(steps.filter(isReviewed), `${style.strong('No blocking defect found')} in`, ({ results }) =>

@@ -9,6 +9,7 @@ export interface StepResult {
   readonly outcome: work.RoundRecord['outcome'];
   readonly findings: readonly work.Finding[];
   readonly answers: readonly work.Answer[];
+  readonly checks?: readonly work.CheckResult[];
   readonly proof?: proof.Proof | undefined;
   readonly trial?: acceptance.TrialReport | undefined;
   readonly preview?: previews.Preview | undefined;

@@ -1,0 +1,24 @@
+import { DETAIL_ROWS, detailRows, NAMES_MAX, PLAIN, type ProofDetails } from '@whoosh/pull-request-text/rows';
+import { marked } from './marked.ts';
+
+const DUTIES: Readonly<Record<keyof ProofDetails, string>> = {
+  expectations:
+    'Compare each one with the task, because a test that is bent to a bug passes too. A changed expectation that the task does not call for is a blocking finding.',
+  removed: 'A removal that the task does not call for is a blocking finding.',
+  coverage: 'Read the code that no test runs with special care. A missing test alone is no blocking finding.',
+};
+
+/** For a reviewer that gets the rows in a table. */
+export const TABLE_DUTIES: string = [
+  'The table can have these rows. The task is what the title and the text of the pull request say.',
+  ...(['expectations', 'removed', 'coverage'] as const).map((row) => `- ${DETAIL_ROWS[row]}: ${DUTIES[row]}`),
+].join('\n');
+
+/** Tells a reviewer where to look, with the whole list of each row. */
+export function detailsPrompt(found: ProofDetails | undefined): string[] {
+  const style = { ...PLAIN, name: (text: string) => `\`${text}\`` };
+  return detailRows(found, style).map(({ answer, name, lines, items }) => {
+    const all = [...lines, ...items.slice(NAMES_MAX).map(({ text }) => `- ${text}`)];
+    return `# ${name}\n\n${DUTIES[answer]}\n\n${marked(answer, all.join('\n'))}`;
+  });
+}
