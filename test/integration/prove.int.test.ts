@@ -84,6 +84,7 @@ test.runIf(bubblewrap)('a test fails without its fix, and proves the fix in the 
     '✓ Proof                      Fails before and passes now: adds two',
     expect.stringMatching(/^ {29}Without the change: .*wrong sum/),
     '✓ Tests removed or weakened  None found',
+    '  Changed lines              The tests run 1 of 1 changed line',
     '',
   ]);
   expect(errors).toMatch(/Working tree, compared with main[^]*fails tests on the base/);
@@ -102,13 +103,13 @@ test('--untested names a place within the time limit of the file, or says why it
     output: expect.stringMatching(/Tests need 1 of 2 changed places\. No test needs:\s+wipe\.js:1/) as string,
   });
   write({ '.whoosh.yaml': `${readFileSync(join(cwd, '.whoosh.yaml'), 'utf8')}\nuntested_minutes: 0.0001` });
-  expect((await prove(['--untested'])).output).toContain('2 not tried in the time limit');
+  expect((await prove(['--untested'])).output).toContain('1 not tried in the time limit');
 });
 
-test('a change without a test has no proof, and a check that cannot run is unknown', async () => {
+test('a fix without a test has no proof, and a check that cannot run is unknown', async () => {
   const { write, prove } = createCheckout();
   write(FIX);
-  const { code, output } = await prove(['--markdown']);
+  const { code, output } = await prove(['--markdown', '--kind', 'fix']);
   expect([code, output]).toEqual([1, expect.stringContaining('| Proof | **No proof:** no test |')]);
   write({ '.whoosh.yaml': 'checks: [missing-runner]' });
   expect(await prove()).toMatchObject({

@@ -10,7 +10,7 @@ const testOf = (name: string, condition: string) =>
 
 async function find(check: string, base: Files, change: Files, more: Partial<UntestedRequest> = {}) {
   await using origin = await TestRepository.create({ checks: checksOf([check]) }, base);
-  const found = await findUntested(verifierOf(origin), {
+  const found = await findUntested(verifierOf(origin, { hasCoverage: true }), {
     base: origin.main,
     head: origin.commit(change),
     ...more,
@@ -23,19 +23,34 @@ test('names the guard that no test needs, but not the one that only an old test 
   const found = await find(
     'node --test',
     {
-      'shop.mjs': 'export function price(n) {\n  return n;\n}\n',
+      'shop.mjs': 'export function price(n) {\n  n = +n;\n  n |= 0;\n  return n;\n}\n',
       'old.test.mjs': testOf('is free', 'shop.price(0) === 0'),
       'red.test.mjs': testOf('always fails', 'false'),
     },
     {
       'shop.mjs':
-        'export function price(n) {\n  if (n === 0) return 0;\n  if (n > 500) return -1;\n  return n + 1;\n}\n',
+        'export function price(n) {\n  if (n === 0) return 0;\n  n = +n;\n  if (n > 500) return -1;\n  n |= 0;\n  return n + 1;\n}\n',
       'new.test.mjs': testOf('adds the fee', 'shop.price(1) === 2'),
     },
     { suiteMs: 30_000 },
   );
-  expect(found).toMatchObject({ needed: 2, not_needed: 1, unknown: 0, not_tried: 0, places: ['shop.mjs:3'] });
+  expect(found).toMatchObject({ needed: 2, not_needed: 1, unknown: 0, not_tried: 0, places: ['shop.mjs:4'] });
   expect(found.runs).toContain('node --test with the new tests, without shop.mjs:2');
+});
+
+test('a function and a file that no test runs are named without a further run', async () => {
+  const [shop, wipe] = ['export const fee = 1;\n', 'export function wipe(list) {\n  list.length = 0;\n}\n'];
+  expect(
+    await find(
+      'node --test',
+      { 'shop.mjs': shop, 'old.test.mjs': testOf('has a fee', 'shop.fee') },
+      { 'shop.mjs': shop + wipe, 'wipe.mjs': wipe },
+    ),
+  ).toMatchObject({
+    not_needed: 2,
+    places: ['shop.mjs:2', 'wipe.mjs:1'],
+    runs: ['node --test with the whole change'],
+  });
 });
 
 test.each([
@@ -69,7 +84,7 @@ test('a suite in which nothing passes names nothing', async () => {
     { 'shop.c': 'f(2);\n' },
     { suiteMs: 100 },
   );
-  expect(found).toMatchObject({ needed: 0, unknown: 1, places: [] });
+  expect(found.places).toBeUndefined();
 });
 
 const STORES = testOf('stores the fee', 'shop.fee === 2');

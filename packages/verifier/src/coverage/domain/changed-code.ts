@@ -58,7 +58,7 @@ export function findChangedCode({
 
 /** The depth counts, because a statement that leaves its branch does something else. */
 function keyOf({ shape, strings, parents }: Statement): string {
-  return [parents.length, shape, ...strings].join('\0');
+  return [parents.length, shape.replaceAll(';', ' '), ...strings].join('\0');
 }
 
 function among(all: readonly Statement[], others: readonly Statement[], key = keyOf): Statement[] {
@@ -107,8 +107,8 @@ function findMoved({ added, removed }: Difference): Set<Statement> {
   const renamed = oneSided.intersection(new Set(subtract([...now, ...old], [...oneSided])));
   const looseKey = ({ shape, strings }: Statement): string =>
     [shape, ...strings]
-      .join('\0')
+      .join(' ')
       .replaceAll(NAME, (name) => (renamed.has(name) ? '_' : name))
-      .replaceAll(/\b_\.|[(){} ]/g, '');
+      .replaceAll(/\b_\.|[(){};" ]/g, '');
   return new Set([...among(added, removed, looseKey), ...among(removed, added, looseKey)]);
 }

@@ -40,6 +40,7 @@ test.each([
   ],
   ['a.go', 'package a', 'package a\nimport (\n\t"os"\n)\ntype A struct {\n\tB int\n}'],
   ['A.java', 'class A {\n}', 'import a.B;\n/** An A. */\nclass A\n{\n}'],
+  ['a.js', 'if (f(a)) return b;', 'if (\n  f(a)\n)\n  return b'],
   ['a.sql', 'select 1;', '-- One.\nselect 1;'],
 ])('in %s, %j and %j have the same executable code', (path, before, after) => {
   expect(measure([{ path, before, after }])).toEqual(NOTHING);

@@ -112,10 +112,11 @@ export function summariseLines(files: readonly MeasuredCode[]): coverage.Changed
   };
 }
 
-/** A header counts only when nothing in its body does. */
+/** A header counts only when nothing in its body does, and two statements in one line count once. */
 function countable(statements: readonly Statement[]): Statement[] {
   const outer = new Set(statements.flatMap(({ parents }) => parents));
-  return statements.filter((each) => !each.isHeader || !outer.has(each));
+  const own = statements.filter((each) => !each.isHeader || !outer.has(each));
+  return own.filter(({ lines }, index) => lines[0] !== own[index - 1]?.lines[0]);
 }
 
 function blockOf(file: MeasuredCode, gap: readonly Statement[]): coverage.Block | undefined {

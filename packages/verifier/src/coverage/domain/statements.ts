@@ -9,15 +9,16 @@ const COMMENT = /^(?:\/[/*]|#)/;
 /** The comments of scripts, SQL and templates. */
 const EMPTY_LINE = /^\s*(?:$|(?:#|--|\/\/)(?: |$)|<!--(?:(?!-->).)*-->\s*$)/;
 /** The end of a line and the beginning of the next one, either of which joins them. */
-const OPEN_END = /(?:[,=&|?.]|=>|(?<!\+)\+|(?<!-)-)$/;
-const OPEN_START = /^[.?:&|{]$/;
+const OPEN_END = /(?:[,=&|?.<]|=>|(?<!\+)\+|(?<!-)-)$/;
+const OPEN_START = /^[.?:&|{>]$/;
 /** What precedes a brace that holds values or names, and no statements. Examples: `return `, `total = ` and `Cart`. */
 const BEFORE_VALUES =
   /(?:[(,=[?|&<]|\b(?:return|import|export|default|const|let|type|enum \w+)|^(?!\s*(?:case|default)\b).*:)\s*$|[\w\]}](?<!\b(?:else|try|do|finally))$/;
 /** What formatters add: a final comma or semicolon, but not that of the tuple `(1,)`, and the parentheses in `(a)=>` and around a whole value. */
-const FINAL_SEPARATOR = /;(?=\}|$)|,(?=[)\]}])(?<![^\w)\]]\([^,()]*,)/g;
+const FINAL_SEPARATOR = /^;|;(?=\}|$)|,(?=[)\]}])(?<![^\w)\]]\([^,()]*,)/g;
 const PARENTHESES =
   /\((\w+)\)(?==>)|(?<=^(?:return|assert)|=>?)\((.*)\)$|(?<=^(?:if|elif|while|with))\((.*)\)(?=:$)/g;
+const CONDITION = /^(?:else)?(?:if|for|while)\(/;
 const BRANCH = /^\s*\}\s*(?:else|catch|finally)\b/;
 const CONTEXT_CHARACTERS = 200;
 
@@ -87,22 +88,28 @@ function tighten(code: string): string {
 function splitStatements(lines: readonly string[], syntax: JoinedCodeSyntax): Draft[] {
   const drafts: Draft[] = [];
   const brackets: { owner: Draft; isBody: boolean }[] = [];
+  const begin = (indent: number): Draft => {
+    const draft = { lines: new Set<number>(), tokens: [], strings: [], indent };
+    drafts.push(draft);
+    return draft;
+  };
   let current: Draft | undefined;
   let isJoined = false;
+  let isAfterCondition = false;
   for (const { text, line, column, isLiteral, isFirst } of readTokens(lines, syntax)) {
     const source = lines[line - 1] ?? '';
-    const tail = current?.tokens.slice(-2).join('') ?? '';
     const closed = /^[)\]}]$/.test(text) ? brackets.pop() : undefined;
+    const isWord = /^\w/.test(text);
     // After a misread bracket, the next statement at the top level begins anew.
-    if (column === 0 && /^\w/.test(text)) brackets.length = 0;
-    const continues = syntax.isIndented
-      ? current?.tokens[0] === '@' &&
-        !current.tokens.some((token) => syntax.headers.test(`${token} `) && token !== '@')
-      : OPEN_END.test(tail) || OPEN_START.test(text);
-    const isInside = brackets.at(-1)?.isBody === false;
+    if (column === 0 && isWord) brackets.length = 0;
+    const isInside = isJoined || brackets.at(-1)?.isBody === false;
     if (closed) current = closed.owner;
-    else if (current === undefined || (isFirst && !isInside && !isJoined && !continues))
-      drafts.push((current = { lines: new Set(), tokens: [], strings: [], indent: indentOf(source) }));
+    // The body of `if (a) return;` is a statement of its own, in whichever line it stands.
+    else if (current && isAfterCondition && isWord) current = begin(current.indent + 0.5);
+    else if (current === undefined || (isFirst && !isInside && !continues(current, text, syntax)))
+      current = begin(indentOf(source));
+    isAfterCondition =
+      !isInside && !syntax.isIndented && text === ')' && CONDITION.test(current.tokens.slice(0, 3).join(''));
     isJoined = text === '\\';
     if (/^[([{]$/.test(text)) {
       const isBody =
@@ -118,6 +125,13 @@ function splitStatements(lines: readonly string[], syntax: JoinedCodeSyntax): Dr
     if (isFirst && BRANCH.test(source)) current = undefined;
   }
   return drafts;
+}
+
+/** Whether a line that begins with `next` belongs to the statement before. A decorator goes on until its function or class. */
+function continues({ tokens }: Draft, next: string, { isIndented }: JoinedCodeSyntax): boolean {
+  const tail = tokens.slice(-2).join('');
+  if (!isIndented) return OPEN_END.test(tail) || OPEN_START.test(next);
+  return tokens[0] === '@' && !tokens.includes('def') && !tokens.includes('class');
 }
 
 /** Leaves out the comments. */
