@@ -11,7 +11,7 @@ const codeOf = (value: number) => ({
 });
 const TESTS = `const test = require('node:test');
 test('adds', () => require('./cart.js').add({}));
-test('saves', { skip: true }, () => require('./store.js').save({}));
+test('saves', { skip: true }, () => require('./store').save({}));
 `;
 
 test('code of a skipped test is unknown, a deleted file is not, and only a measured pass is reused', async () => {

@@ -14,7 +14,7 @@ import { type CheckRun, type CommitRun } from '../checks/types.ts';
 import { judgeCoverage } from '../checks/uncovered-code.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type ChangedCode, findChangedCode } from '../coverage/domain/changed-code.ts';
-import { summariseLines } from '../coverage/domain/changed-lines.ts';
+import { listMeasured, summariseLines } from '../coverage/domain/changed-lines.ts';
 import { measureChange } from '../coverage/measure-change.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { findWeakened } from '../proof/domain/change/weakened.ts';
@@ -127,7 +127,7 @@ export class Verification {
   async check(): Promise<CheckRun> {
     const {
       repository,
-      options: { plan },
+      options: { plan, hasCoverage },
     } = this.verifier;
     const { base, head, order, guards = [], proof } = this.request;
     const isPartial = plan.projects !== undefined || plan.checks.some(({ paths }) => paths);
@@ -138,7 +138,9 @@ export class Verification {
       (check) => concerned.includes(check) || check.name === proof?.failing?.check,
     );
     this.#needed = needed;
-    this.#loop = this.#openLoop(base);
+    const code = (hasCoverage && this.#code) || [];
+    const paths = code.some(({ after }) => after === undefined) ? await repository.paths(head) : [];
+    this.#loop = this.#openLoop(base, listMeasured(code, paths));
     const { checks: found } = needed.length > 0 || order ? await this.#loop.answer(needed) : {};
     const run = {
       results: [],
@@ -342,7 +344,7 @@ export class Verification {
         code && summariseLines(await measureChange(repository, { head, change, code }, this.checked?.head));
   }
 
-  #openLoop(base: string): RunLoop {
+  #openLoop(base: string, measured?: readonly string[]): RunLoop {
     const { head, order } = this.request;
     const replaceable = [this.#change, this.#change?.undo].flatMap((change) => [
       ...(change?.edits.keys() ?? []),
@@ -356,10 +358,7 @@ export class Verification {
       head,
       order,
       replaceable: [...new Set(replaceable)],
-      measured:
-        this.verifier.options.hasCoverage && this.#code?.length
-          ? this.#code.map(({ path }) => path)
-          : undefined,
+      measured,
       onOutcome,
     });
   }

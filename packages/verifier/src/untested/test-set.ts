@@ -125,7 +125,8 @@ export class TestSet {
     });
     const { durationMs = 0 } = run;
     this.#checkoutMs = Math.min(this.#checkoutMs ?? Infinity, performance.now() - startMs - durationMs);
-    if (commit === head || hasPassed(run)) this.testMs = Math.min(this.testMs ?? Infinity, durationMs);
+    if (commit === head) this.testMs ??= durationMs;
+    else if (hasPassed(run)) this.testMs = Math.min(this.testMs ?? Infinity, durationMs);
     return run;
   }
 }

@@ -115,6 +115,14 @@ test('code that is excluded from coverage is unknown', () => {
   ]);
 });
 
+test('a line that can have run unseen makes its file unknown only when it has changed', () => {
+  const unknownWith = (after: string) =>
+    measure([{ path: 'a.js', before: 'f(1)\ng(1)', after }], {
+      'a.js': { run: [1], missed: [], unseen: [2] },
+    }).unknown;
+  expect([unknownWith('f(2)\ng(1)'), unknownWith('f(1)\ng(2)')]).toEqual([[], ['a.js']]);
+});
+
 test('a renamed file has no changed lines', () => {
   expect(
     measure([

@@ -3,10 +3,12 @@ import { coverage } from '@whoosh/contracts';
 import { beginningOf } from '@whoosh/stdx';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { linesOf } from '../../proof/domain/change/changed-file.ts';
+import { roleOf } from '../../proof/domain/change/file-roles.ts';
 import { type ChangedCode } from './changed-code.ts';
 import { type Statement } from './statements.ts';
 
 const UNSEEN = 'No coverage collector sees this code.';
+const RELATIVES_MAX = 3;
 
 export interface MeasuredCode extends ChangedCode {
   /** Whether each statement has run. It lacks those about which the collectors say nothing. */
@@ -15,20 +17,61 @@ export interface MeasuredCode extends ChangedCode {
   readonly doubt?: string | undefined;
 }
 
+/**
+ * Returns the files to measure. A deleted file cannot be, so its nearest relatives show whether a collector works for such code.
+ *
+ * @param paths the files of the changed commit
+ */
+export function listMeasured(code: readonly ChangedCode[], paths: readonly string[]): string[] {
+  const { kept = [], gone = [] } = Object.groupBy(code, ({ after }) =>
+    after === undefined ? 'gone' : 'kept',
+  );
+  const relatives = [...new Map(gone.map(({ path }) => [endingOf(path), path.split('/')]))].flatMap(
+    ([ending, parts]) => {
+      const shared = (path: string) => path.split('/').findIndex((part, index) => part !== parts[index]);
+      return paths
+        .filter((path) => endingOf(path) === ending && roleOf(path) === 'source')
+        .toSorted((one, other) => shared(other) - shared(one))
+        .slice(0, RELATIVES_MAX);
+    },
+  );
+  return [...new Set([...kept.map(({ path }) => path), ...relatives])];
+}
+
+function endingOf(path: string): string {
+  return path.slice(path.lastIndexOf('.') + 1);
+}
+
 export function measureFile(file: ChangedCode, outcomes: readonly Pick<Outcome, 'coverage'>[]): MeasuredCode {
-  const found = outcomes.map((outcome) => outcome.coverage?.[file.path] ?? 'unseen');
+  const found = outcomes
+    .flatMap((outcome) => Object.entries(outcome.coverage ?? {}))
+    .filter(([path]) =>
+      file.after === undefined ? endingOf(path) === endingOf(file.path) : path === file.path,
+    )
+    .map(([, lines]) => lines);
   if (file.isOpaque || found.every((each) => each === 'unseen'))
     return { ...file, hasRun: new Map(), doubt: UNSEEN };
   const reports = found.filter((each) => typeof each === 'object');
-  const byCheck = reports.map(({ run, missed }) => judgeStatements(file, new Set(run), new Set(missed)));
+  const certain = reports.map(({ run, missed, unseen = [] }) =>
+    judgeStatements(file, new Set(run), new Set([...missed, ...unseen])),
+  );
+  const possible = reports.flatMap(({ run, missed, unseen }) =>
+    unseen ? [judgeStatements(file, new Set([...run, ...unseen]), new Set(missed))] : [],
+  );
   const hasRun = new Map<Statement, boolean>();
-  for (const statement of file.statements)
-    if (reports.length === 0 || byCheck.some((states) => states.has(statement)))
-      hasRun.set(
-        statement,
-        byCheck.some((states) => states.get(statement)),
-      );
-  const isExcluded = file.added.values().some((each) => !hasRun.has(each) && !each.isMinor && !each.isHeader);
+  for (const statement of file.statements) {
+    const says = (all: typeof certain, state: boolean) =>
+      all.some((states) => states.get(statement) === state);
+    if (says(certain, true)) hasRun.set(statement, true);
+    else if (reports.length === 0 || (says(certain, false) && !says(possible, true)))
+      hasRun.set(statement, false);
+  }
+  // A header without a body, such as that of an empty function, has nothing to measure.
+  const outer = new Set(file.statements.map(({ parents }) => parents[0]));
+  const lines = countable([...file.added]).filter((each) => !each.isHeader || outer.has(each));
+  const isExcluded = lines
+    .filter((each) => !hasRun.has(each))
+    .some(({ isMinor }, _, blind) => !isMinor || blind.length === lines.length);
   return { ...file, hasRun, doubt: isExcluded ? UNSEEN : undefined };
 }
 
@@ -46,7 +89,8 @@ function judgeStatements(
   const states = new Map<Statement, boolean>();
   for (const statement of statements.toReversed()) {
     const counted = statement.lines.filter((line) => run.has(line) || missed.has(line));
-    const line = counted.find((each) => !old.has(texts[each - 1] ?? '')) ?? counted[0];
+    const edited = counted.filter((each) => !old.has(texts[each - 1] ?? ''));
+    const line = edited.find((each) => !run.has(each)) ?? edited[0] ?? counted[0];
     const body = bodies.get(statement)?.flatMap((each) => states.get(each) ?? []) ?? [];
     if (body.includes(true)) states.set(statement, true);
     else if (body.length > 0 && (statement.isHeader || line === undefined)) states.set(statement, false);

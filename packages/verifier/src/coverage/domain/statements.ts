@@ -115,6 +115,7 @@ function splitStatements(lines: readonly string[], syntax: JoinedCodeSyntax): Dr
       const isBody =
         text === '{' &&
         !syntax.isIndented &&
+        !(isFirst && isInside) &&
         !BEFORE_VALUES.test(source.slice(Math.max(0, column - CONTEXT_CHARACTERS), column));
       brackets.push({ owner: current, isBody });
     }

@@ -63,8 +63,8 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
       !isBlamed(check, before, first, base)
     )
       continue;
-    // Only the first run is measured, which counts if it has come to its end.
-    head.outcomes.set(check, { ...second, coverage: before.gap ? undefined : before.coverage });
+    // Only the first run is measured.
+    head.outcomes.set(check, { ...second, coverage: before.coverage });
     head.texts.set(check, second.text);
     head.flaky.set(check, splitFailures(reportOf(before), reportOf(second)).others);
   }
