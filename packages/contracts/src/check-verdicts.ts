@@ -155,7 +155,7 @@ export const PROOF_CAUSES = {
   not_checked: 'the checks cannot run the tests of this code',
   no_test_check: 'no check of this repository runs tests',
   first_code: 'the base has no code to compare with',
-  configuration: 'only configuration and dependencies change',
+  configuration: 'only dependencies, configuration and tooling change',
   presentation: 'only styles, media and translations change',
 } as const;
 

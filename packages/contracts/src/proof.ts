@@ -34,6 +34,10 @@ export const ChangedExpectation = z.object({
   line: z.int().min(1),
   was: Expected.describe('Missing when the expectation has only gained `now`'),
   now: Expected.describe('Missing when it has only lost `was`. Without both, the edit is too long to quote'),
+  is_unconfirmed: z
+    .boolean()
+    .optional()
+    .describe('Whether no run has shown that the new form fails on the base'),
   count: z.int().min(1).describe('How many places have the same edit. The other fields name the first'),
 });
 export type ChangedExpectation = z.infer<typeof ChangedExpectation>;
@@ -59,7 +63,7 @@ export const Proof = z.object({
   kind: z
     .enum(CHANGE_KINDS)
     .describe(
-      '`documentation` and `tests` follow from the changed files. They and `refactoring` need no proof',
+      '`documentation` and `tests` follow from the changed files. A `fix` and a `feature` need a test',
     ),
   is_kind_claimed: z.boolean().describe('Whether the kind is only the word of the agent'),
   tests: Items.describe(
@@ -73,6 +77,7 @@ export const Proof = z.object({
     .optional()
     .describe('What old tests now expect differently. Those that need consent are also in `weakened`'),
   removed: Items.optional().describe('The tests and test files that went with the code that they tested'),
+  is_removal: z.boolean().optional().describe('With `removed`: whether the change adds no block of code'),
   coverage: ChangedLines.optional().describe('Missing when it is turned off, or no code changes'),
   weakened: Items.describe('One line of plain text for each test that is removed, skipped or loosened'),
   weakened_files: ConsentFiles.optional().describe(

@@ -53,7 +53,6 @@ export const COMMON_SYNTAX: TestSyntax = {
       'void adds() {',
     ],
   ],
-  helperKeywords: [[/^(?:def|func|function|fn|void|const)$/, 'def']],
   groups: [
     [
       /^\s*(?:(?:public|final|static|export|abstract) )*(?:class|namespace|object|describe|context|suite)\b/,
@@ -76,13 +75,6 @@ export const COMMON_SYNTAX: TestSyntax = {
   failures: [
     [/\bfail\w*[( ]|\bthrow new \w*Error/, 'fail("no error");'],
     [/\bexit[ (]1\b|\breturn 1;/, 'exit(1);'],
-  ],
-  rows: [
-    [/^\s*[[{(].*[\d"'].*[\]})],$/, '{1, 2, 3},'],
-    [
-      /^\s*(?i:(?:(?:const|let|var|final) )?(?:\w+ )?_?(?:(?:want|expect)\w* *(?::=|=|:)|out(?:put)?:))(?: .*)?$/,
-      'want := 3',
-    ],
   ],
   imports: [
     [

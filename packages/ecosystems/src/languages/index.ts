@@ -16,3 +16,4 @@ export { findNames, findRejectedLines, messagePattern, namesStaticTool } from '.
 export { type Patterns } from './patterns.ts';
 export { type Reference } from './references.ts';
 export { findSyntax, type Syntax } from './syntax.ts';
+export { INLINE_ASSERT_IMPORT, type MatcherKind, readMatcher, TEST_WORDS } from './matchers.ts';

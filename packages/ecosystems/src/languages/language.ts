@@ -74,8 +74,6 @@ export interface TestSyntax {
   readonly testAttributes?: Patterns;
   /** The first line of the function below such an attribute, with the group `name`. */
   readonly functions?: Patterns;
-  /** The single word before the name in the declaration of a helper. */
-  readonly helperKeywords?: Patterns;
   /** The first line of a block whose members can be removed one by one. */
   readonly groups?: Patterns;
   /** A mark that skips tests, or expects them to fail. */
@@ -89,8 +87,6 @@ export interface TestSyntax {
   readonly assertingCommands?: Patterns;
   /** A statement that makes a test fail. The condition above it is the assertion. */
   readonly failures?: Patterns;
-  /** A row in a table of cases, or a variable with an expected value. */
-  readonly rows?: Patterns;
   /** An import, which is no assertion even when it names one. */
   readonly imports?: Patterns;
   /** A whole import that can fail at run time, with the group `module`. The statement can have several lines. */
@@ -154,6 +150,8 @@ export interface Messages {
   readonly cannotLoad?: Patterns;
   /** Running code uses a name that does not exist. The group is the name. */
   readonly missingName?: Patterns;
+  /** A call does not fit the parameters of a function. The group is the name of the function, or of the class that it constructs. */
+  readonly wrongArguments?: Patterns;
   /** An import asks a module for a name that it lacks. The group is the name. */
   readonly missingExport?: Patterns;
   /** One of the `importStatements` finds no module. The group is the name or path of the module. */

@@ -24,7 +24,7 @@ export function messagePattern(kind: keyof Messages): RegExp {
 
 /** The names that the output reports as missing, each once. */
 export function findNames(
-  kind: 'missingName' | 'missingExport' | 'missingModule' | 'missingDependency',
+  kind: 'missingName' | 'wrongArguments' | 'missingExport' | 'missingModule' | 'missingDependency',
   output: string,
 ): string[] {
   const matches = output.matchAll(new RegExp(messagePattern(kind), 'gm'));

@@ -1,25 +1,38 @@
+/** Decides whether a change has the evidence that fits its kind. */
 import type { proof } from '@whoosh/contracts';
 import { PROOF_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { names, type Style } from './style.ts';
-import { type Verdict, verdict } from './verdict.ts';
+import { type Verdict, verdict, worstOf } from './verdict.ts';
 
-const NEEDS_NO_PROOF: Partial<Record<proof.Proof['kind'], string>> = {
-  documentation: 'only documentation changes',
-  tests: 'only tests change',
-  refactoring: 'a refactoring',
+const LACKS = {
+  flaky: 'the tests are flaky',
+  not_run: 'the tests have not run',
+  passes_without: 'the tests also pass without the change',
+  no_test: 'no test',
+  unknown: 'the tests could not decide',
 };
 
-export function judgeProof(found: proof.Proof | undefined, style: Style): Verdict {
+/** @param checks the state of the row of the checks */
+export function judgeProof(found: proof.Proof | undefined, checks: Verdict['state'], style: Style): Verdict {
   if (found === undefined)
     return verdict('pending', `${style.strong('Unknown:')} the agent's host has not looked for proof`);
-  const note = found.note === undefined ? [] : [style.text(found.note.replace(/\.\s*$/, ''))];
-  const { state, lines } = judgeTests(found, style);
-  return verdict(state, ...lines, ...note);
+  const unconfirmed = found.expectations?.items.flatMap((each) =>
+    each.is_unconfirmed ? (each.test ?? each.path) : [],
+  );
+  const doubt = `${style.strong('Unknown:')} no run confirms the changed expectations of ${names([...new Set(unconfirmed)], style)}`;
+  return worstOf(
+    judgeTests(found, checks, style),
+    ...(unconfirmed?.length ? [verdict('pending', doubt)] : []),
+    ...(found.note ? [verdict('success', style.text(found.note.replace(/\.\s*$/, '')))] : []),
+  );
 }
 
-function judgeTests(found: proof.Proof, style: Style): Verdict {
-  const { tests, kind, is_kind_claimed: isClaimed } = found;
-  if (found.verdict === 'proven') {
+function judgeTests(found: proof.Proof, checks: Verdict['state'], style: Style): Verdict {
+  const { tests, kind, cause } = found;
+  const say = (state: Verdict['state'], label: string, text: string) =>
+    verdict(state, `${style.strong(`${label}:`)} ${text}`);
+  const result = found.verdict === 'proven' ? 'proven' : (found.finding ?? found.verdict);
+  if (result === 'proven') {
     const label = tests.length > 1 ? 'Fail before and pass now:' : 'Fails before and passes now:';
     const before = tests.length > 1 ? 'The first one, without the change:' : 'Without the change:';
     return verdict(
@@ -28,33 +41,70 @@ function judgeTests(found: proof.Proof, style: Style): Verdict {
       ...(found.failure === undefined ? [] : [`${before} ${style.name(found.failure)}`]),
     );
   }
-  const exemption = NEEDS_NO_PROOF[kind];
-  // An honest fix can end so too, so it is no failure.
-  if (found.finding === 'new_code')
-    return verdict(
-      kind === 'fix' ? 'pending' : 'success',
-      `${style.strong('New code, behaviour not shown:')} ${kind === 'fix' ? 'no test shows the bug' : 'its tests pass'}`,
-    );
-  const lack = {
-    flaky: 'the tests are flaky',
-    not_run: 'the tests have not run',
-    passes_without: 'the tests also pass without the change',
-    no_test: 'no test',
-    unknown: 'the tests could not decide',
-  }[found.finding ?? found.verdict];
-  if (found.cause === 'presentation')
-    return verdict('success', `${style.strong('Needs none:')} ${PROOF_CAUSES.presentation}`);
-  if (exemption === undefined || found.finding !== undefined) {
-    // A failure is only what the author could have done better.
-    if (found.cause !== undefined)
-      return verdict('pending', `${style.strong('No proof:')} ${PROOF_CAUSES[found.cause]}`);
-    return (found.finding ?? found.verdict) === 'unknown'
-      ? verdict('pending', `${style.strong('Unknown:')} ${lack}`)
-      : verdict('failure', `${style.strong('No proof:')} ${lack}`);
+  if (result === 'new_code') {
+    if (kind === 'refactoring') return judgeRefactoring(found, checks, style);
+    // An honest fix can end so too, so it is no failure.
+    return kind === 'fix'
+      ? say('pending', 'New code, behaviour not shown', 'no test shows the bug')
+      : say('success', 'New code, behaviour not shown', 'its tests pass');
   }
-  const needless = `${style.strong('Needs none:')} ${exemption}${isClaimed ? ", which is only the agent's word" : ''}`;
-  return verdict(
-    'success',
-    kind === 'documentation' && found.verdict === 'no_test' ? needless : `${needless}; ${lack}`,
+  if (cause === 'presentation') return say('success', 'Needs none', PROOF_CAUSES.presentation);
+  if (found.finding === undefined && kind !== 'fix') {
+    if (kind === 'documentation') return say('success', 'Needs none', 'only documentation changes');
+    if (kind === 'tests') return say('success', 'Needs none', 'only tests change');
+    if (cause === 'configuration')
+      return say(checks === 'success' ? 'success' : 'pending', 'The checks decide', PROOF_CAUSES[cause]);
+    if (kind === 'refactoring') return judgeRefactoring(found, checks, style);
+    if (found.is_removal && !cause) return say('success', 'A removal', 'code goes together with its tests');
+  }
+  // A failure is only what the author could have done better.
+  if (cause !== undefined) return say('pending', 'No proof', PROOF_CAUSES[cause]);
+  if (result === 'unknown') return say('pending', 'Unknown', LACKS.unknown);
+  if (found.finding !== undefined || kind !== 'other') return say('failure', 'No proof', LACKS[result]);
+
+  const { lines = 0, run = 0, blocks = [], unknown } = found.coverage ?? {};
+  const label = result === 'no_test' ? 'No new test' : 'Its tests also pass without the change';
+  const whose = result === 'no_test' ? 'the old tests' : 'the tests';
+  if (newBlocks(found).length > 0)
+    return say('failure', label, `no test runs ${names(newBlocks(found), style)}`);
+  if (unknown?.length !== 0)
+    return say('pending', label, `it is unknown whether ${whose} run the changed code`);
+  if (lines === 0) return say('success', label, 'the change adds no executable line');
+  return say(
+    run > 0 || blocks.length > 0 ? 'success' : 'pending',
+    label,
+    `${whose} ${describeShare(run, lines)}`,
   );
+}
+
+/** A changed expectation fails a refactoring in the row of weakened tests, where a maintainer can allow it. */
+function judgeRefactoring(found: proof.Proof, checks: Verdict['state'], style: Style): Verdict {
+  const { lines = 0, run = 0 } = found.coverage ?? {};
+  const label = style.strong(
+    found.is_kind_claimed ? "A refactoring, which is only the agent's word" : 'A refactoring',
+  );
+  const facts = [
+    checks === 'success' && !found.cause && 'pass',
+    lines > 0 && describeShare(run, lines),
+  ].filter(Boolean);
+  const blocks = newBlocks(found);
+  return verdict(
+    blocks.length > 0 ? 'pending' : 'success',
+    facts.length === 0
+      ? label
+      : `${label}. The ${found.verdict === 'no_test' ? 'old ' : ''}tests ${facts.join(', and ')}`,
+    ...(blocks.length > 0
+      ? [`${style.strong('Unknown:')} no test runs the new code at ${names(blocks, style)}`]
+      : []),
+  );
+}
+
+function newBlocks({ coverage }: proof.Proof): string[] {
+  return (
+    coverage?.blocks.flatMap(({ path, line, is_moved: isMoved }) => (isMoved ? [] : `${path}:${line}`)) ?? []
+  );
+}
+
+function describeShare(run: number, lines: number): string {
+  return `run ${run} of ${lines} changed ${lines === 1 ? 'line' : 'lines'}`;
 }

@@ -41,9 +41,10 @@ export function evidenceRows(evidence: RowEvidence, style = PLAIN): Record<OpenA
     const state = hasFailed ? 'failure' : 'pending';
     return { answer, name, state, lines: [...known, 'Not finished'], isOpen: true };
   };
+  const checks = row('checks', 'Checks', judgeChecks(evidence, style));
   return {
-    checks: row('checks', 'Checks', judgeChecks(evidence, style)),
-    proof: row('proof', 'Proof', judgeProof(evidence.proof ?? undefined, style)),
+    checks,
+    proof: row('proof', 'Proof', judgeProof(evidence.proof ?? undefined, checks.state, style)),
     weakened: row('weakened', 'Tests removed or weakened', judgeWeakened(evidence, style)),
   };
 }

@@ -68,7 +68,11 @@ export class Pipeline implements AsyncDisposable {
   /** Runs nothing yet. A request with acceptance tests is a step of a project. */
   async open(request: VerifyRequest, isStep: boolean = request.order !== undefined): Promise<Verification> {
     const verifier = await this.verifierForChange(request.head, isStep);
-    return await Verification.open(verifier, { ...request, areNew: verifier !== this.verifier });
+    return await Verification.open(verifier, {
+      ...request,
+      hasStrictRules: this.rules.file.strict_tests,
+      areNew: verifier !== this.verifier,
+    });
   }
 
   /** A change can bring the first tests or the first manifest. Its plan then gets nothing of the default branch. */

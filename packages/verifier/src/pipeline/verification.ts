@@ -17,8 +17,9 @@ import { type ChangedCode, findChangedCode } from '../coverage/domain/changed-co
 import { listMeasured, summariseLines } from '../coverage/domain/changed-lines.ts';
 import { measureChange } from '../coverage/measure-change.ts';
 import { type Change } from '../proof/domain/change/change.ts';
-import { findWeakened } from '../proof/domain/change/weakened.ts';
-import { findWeakeningFiles } from '../proof/domain/change/weakening-files.ts';
+import { type ConsentRule, listWeakened } from '../proof/domain/consent.ts';
+import { readFindings } from '../proof/domain/old-tests/weakened.ts';
+import { findWeakeningFiles } from '../proof/domain/old-tests/weakening-files.ts';
 import { type Claim, type Kind, kindOf, type Purpose } from '../proof/domain/kind.ts';
 import { unknown } from '../proof/domain/runs/verdict.ts';
 import { type Commits, readChange } from '../proof/read-change.ts';
@@ -53,6 +54,7 @@ export interface VerifyRequest extends Commits {
   readonly guards?: readonly acceptance.Guard[];
   /** Whether the checks were recognised in the change, because the base has none. */
   readonly areNew?: boolean;
+  readonly hasStrictRules?: boolean | undefined;
   readonly proof?: ProofRequest | undefined;
   /** Is called whenever more is known. */
   readonly onAnswer?: ((evidence: Evidence) => void) | undefined;
@@ -172,10 +174,12 @@ export class Verification {
       this.#code = findChangedCode(change);
       await this.#measure();
     }
-    if (earlier)
+    // Whether altered tests need consent can have changed since then.
+    if (earlier && !earlier.expectations && !earlier.removed)
       return this.#publish({
         proof: { ...earlier, notes: earlier.note ? [earlier.note] : [] },
         weakened: earlier.weakened,
+        altered: [],
       });
     const answers = await this.#orUnknown(change, async () => {
       const repaired =
@@ -209,13 +213,15 @@ export class Verification {
           ...(!final && { proof: unknown(NOT_ENDED), weakened: certainlyWeakened(change) }),
           ...answers,
         },
-        'kind' in wanted ? wanted : kindOf(change, wanted, wanted.claims ?? []),
+        findKind(change, wanted),
         {
           change,
           results,
           checks: this.verifier.all,
           outcomes: checked?.head?.outcomes,
           isFirst: this.#isFirst,
+          // A run can still show that no expectation has changed.
+          consent: final || answers.weakened ? this.#consentRule(wanted) : undefined,
           isRepair: wanted.failing !== undefined,
         },
       );
@@ -299,10 +305,19 @@ export class Verification {
       });
     const change = await this.#read({ base, head });
     const loop = tree ? this.#loop && this.#openLoop(base) : this.#loop;
-    const { weakened = [] } = await this.#orUnknown(change, () =>
-      this.#answer(loop, change, this.#answers.proof),
-    );
+    const answers = await this.#orUnknown(change, () => this.#answer(loop, change, this.#answers.proof));
+    const weakened = listWeakened(answers, this.#consentRule(final));
     return { weakened, files: weakened.length === 0 ? [] : findWeakeningFiles(change) };
+  }
+
+  #consentRule(wanted: ProofRequest): ConsentRule {
+    const { order, guards = [], hasStrictRules = false } = this.request;
+    return {
+      isStrict: wanted.isStrict ?? hasStrictRules,
+      keepsExpectations: Boolean(order ?? wanted.failing ?? wanted.keepsExpectations),
+      isRefactoring: this.#change !== undefined && findKind(this.#change, wanted).kind === 'refactoring',
+      folders: guards.map(({ folder }) => folder),
+    };
   }
 
   #answer(
@@ -380,5 +395,9 @@ export class Verification {
 
 /** A run can still clear the other findings. */
 function certainlyWeakened(change: Change): string[] {
-  return findWeakened(change, true).flatMap(({ text, isSuspected }) => (isSuspected ? [] : text));
+  return readFindings(change, true).flatMap(({ text, is }) => (is === 'weakened' ? text : []));
+}
+
+function findKind(change: Change, wanted: ProofRequest): Kind {
+  return 'kind' in wanted ? wanted : kindOf(change, wanted, wanted.claims ?? []);
 }

@@ -3,7 +3,7 @@ import { type reproduction } from '@whoosh/contracts';
 import { SOURCES, hasFailure, passedTests } from '../checks/domain/report-queries.ts';
 import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { type Verifier } from '../checks/verifier.ts';
-import { findWeakened, type Weakening } from '../proof/domain/change/weakened.ts';
+import { type Finding, readFindings } from '../proof/domain/old-tests/weakened.ts';
 import { isNameOf } from '../proof/domain/runs/reported-tests.ts';
 import { commitEdits, readChange } from '../proof/read-change.ts';
 
@@ -58,19 +58,15 @@ export async function findWeakenedReproduction(
       isFile(test) ? outcome.exitCode !== 0 : SOURCES.some((source) => hasFailure(outcome[source], test)),
     );
   // People can have changed the other tests of these files since then.
-  const isOwn = ({ stopped, loosened }: Weakening) => {
-    const concerned = [...stopped, ...(loosened ? [loosened] : [])];
-    return (
-      concerned.length === 0 ||
-      concerned.some((each) => tests.some((test) => isFile(test) || isNameOf(test, each)))
-    );
-  };
+  const isOwn = ({ tests: concerned }: Finding) =>
+    concerned.length === 0 ||
+    concerned.some((each) => tests.some((test) => isFile(test) || isNameOf(test, each)));
   return [
     ...tests
       .filter(fails)
       .map((test) => `${PREFIX} its test "${test}" still fails with the change, in its original form.`),
-    ...findWeakened(change)
-      .filter((each) => !each.isSuspected && isOwn(each))
+    ...readFindings(change)
+      .filter((each) => !each.edits && each.is !== 'merged' && isOwn(each))
       .map(({ text }) => `${PREFIX} ${text}`),
   ];
 }

@@ -14,7 +14,14 @@ export const tests: TestSyntax = {
     [/^\/\/(?:go:| ?\+)build/, '//go:build never'],
     [/(?:^|[{,])\s*skip: *(?:true|")/, '{name: "empty", skip: true},'],
   ],
-  assertions: [[/\brequire\.[A-Z]/, 'require.NoError(t, err)']],
+  assertions: [
+    [/\brequire\.[A-Z]/, 'require.NoError(t, err)'],
+    [
+      /^(?:s|suite|is|r|a)\.(?:Require\(\)\.)?(?:Not?)?(?:Equal|Err|True|False|Nil|Contains|Len|Empty)\w*\(/,
+      's.Equal(3, total)',
+    ],
+    [/^(?:g\.)?Expect\(/, 'Expect(total).To(Equal(3))'],
+  ],
   failures: [[/\b[tb]\.(?:Error|Fatal|Fail)\w*\(/, 't.Errorf("got %d", total)']],
   compileErrors: [[/\.go:\d+:\d+: /, './cart_test.go:3:5: undefined: Total']],
 };

@@ -30,7 +30,10 @@ export const tests: TestSyntax = {
   ],
   earlyEnds: [[/^\s*process\.exit\(0?\);?$/, 'process.exit(0);']],
   assertions: [
-    [/\bt\.(?:ok|notOk|is|not|true|false|\w*[sS]ame|match\w*|throws\w*|rejects)\(/, 't.is(total, 3);'],
+    [
+      /\bt\.(?:ok|notOk|is|not|true|false|\w*[sS]ame|match\w*|throws\w*|rejects|truthy|falsy|like|regex|notThrows\w*|snapshot)\(/,
+      't.is(total, 3);',
+    ],
   ],
   importStatements: [
     [/^import\b[^;'"]*['"](?<module>[^'"]+)['"];?/, "import { total } from './cart.js';"],

@@ -17,6 +17,12 @@ export const php: Language = {
         'PHP Fatal error:  Trait "Taxed" not found in CartTest.php on line 5',
       ],
     ],
+    wrongArguments: [
+      [
+        /Too few arguments to function \S*?(\w+)(?:::__construct)?\(/,
+        'Too few arguments to function Cart::fee(), 0 passed',
+      ],
+    ],
     missingName: [
       [
         /(?:Call to undefined (?:method|function)|Undefined (?:constant|property:)) "?(?:\w+\\)*(?:\w+::\$?)?(\w+)/,

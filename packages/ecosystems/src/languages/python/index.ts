@@ -26,6 +26,12 @@ export const python: Language = {
     missingName: [
       [/(?:name|attribute|keyword argument) [`'"](\w+)/, "module 'cart' has no attribute 'total'"],
     ],
+    wrongArguments: [
+      [
+        /(\w+)(?:\.__(?:init|new)__)?\(\) (?:missing \d+ required|takes .*argument|got (?:multiple values|some positional|an unexpected))/,
+        "fee() missing 1 required positional argument: 'rate'",
+      ],
+    ],
     missingExport: [[/cannot import name '(\w+)'/, "cannot import name 'total' from 'cart'"]],
     missingModule,
     missingDependency: [

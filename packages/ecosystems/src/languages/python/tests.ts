@@ -11,7 +11,10 @@ export const tests: TestSyntax = {
     [/\b[sS]kipTest\b|__test__ = False/, 'self.skipTest("later")'],
   ],
   earlyEnds: [[/^\s*sys\.exit\(0?\);?$/, 'sys.exit(0)']],
-  assertions: [[/\bpytest\.(?:raises|warns)/, 'with pytest.raises(ValueError):']],
+  assertions: [
+    [/\bpytest\.(?:raises|warns)/, 'with pytest.raises(ValueError):'],
+    [/^with raises\(/, 'with raises(ValueError):'],
+  ],
   failures: [[/\braise AssertionError/, 'raise AssertionError("no error")']],
   importStatements: [
     [/^from (?<module>\S+) import (?:\([^)]*\)|.*)/, 'from shop.cart import total'],

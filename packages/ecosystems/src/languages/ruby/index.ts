@@ -15,6 +15,12 @@ export const ruby: Language = {
   staticTools: [[/rubocop|standardrb/, 'bundle exec rubocop']],
   messages: {
     cannotLoad: [[/\bLoadError\b/, 'cannot load such file -- cart (LoadError)']],
+    wrongArguments: [
+      [
+        /(?:wrong number of arguments|missing keywords?:).*\n.*:in [`'](?:\S+[#.])?(\w+)/,
+        "wrong number of arguments (given 0, expected 1)\n  cart.rb:2:in 'Cart#fee'",
+      ],
+    ],
     missingName: [
       [/undefined (?:local variable or )?method [`'"](\w+)/, "undefined method 'total'"],
       [/unknown keywords?: :(\w+)/, 'unknown keyword: :tax'],

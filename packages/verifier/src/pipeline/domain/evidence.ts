@@ -1,23 +1,42 @@
 /** Gives the answers the form that pull requests, the page and `whoosh prove` get. */
-import { type proof as proofs, type work } from '@whoosh/contracts';
+import { coverage as coverages, proof as proofs, type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { countTests, type Outcome } from '../../checks/domain/outcome.ts';
 import { checkResult, needsBase } from '../../checks/domain/verdict.ts';
 import { type CommitRun } from '../../checks/types.ts';
 import { findProofCause, type ProofFacts } from '../../proof/domain/cause.ts';
+import { type Change } from '../../proof/domain/change/change.ts';
+import { type ConsentRule, listWeakened } from '../../proof/domain/consent.ts';
 import { type Kind } from '../../proof/domain/kind.ts';
+import { findDeletedCode } from '../../proof/domain/old-tests/deleted-code.ts';
+import { groupEdits } from '../../proof/domain/old-tests/quote-edits.ts';
+import { someOf } from '../../proof/domain/runs/verdict.ts';
 import { type Answers } from './next-runs.ts';
 
 const NOT_RUN = { status: 'could_not_run', exit_code: null, output: '' } as const;
 
 export function describeProof(
-  { proof: { verdict, finding, tests, failure, notes }, weakened }: Required<Omit<Answers, 'checks'>>,
+  { proof: { verdict, finding, tests, failure, notes }, ...old }: Required<Omit<Answers, 'checks'>>,
   { kind, is_kind_claimed: isClaimed }: Kind,
-  facts: ProofFacts & { readonly isRepair: boolean },
+  facts: ProofFacts & {
+    readonly change: Change;
+    readonly consent: ConsentRule | undefined;
+    readonly isRepair: boolean;
+  },
 ): proofs.Proof {
   // A repair of the base is proven by the check that fails there, whatever files it changes.
-  const cause = facts.isRepair ? undefined : findProofCause({ verdict, finding }, facts);
+  const cause = facts.isRepair ? undefined : findProofCause({ verdict, finding, kind }, facts);
+  const { expectation = [], removal = [], setup = [] } = Object.groupBy(old.altered, ({ is }) => is);
+  const edits = [...new Set(expectation.flatMap((each) => each.edits ?? []))];
+  const weakened = facts.consent ? listWeakened(old, facts.consent) : [...old.weakened];
+  const adapted = setup.flatMap(({ name, text }) => (weakened.includes(text) ? [] : name));
+  const note = [
+    ...notes,
+    ...(adapted.length > 0
+      ? [`These tests pass only with their new setup, and expect the same as before: ${someOf(adapted)}.`]
+      : []),
+  ].join(' ');
   return {
     verdict,
     ...(finding && { finding }),
@@ -26,8 +45,15 @@ export function describeProof(
     is_kind_claimed: isClaimed,
     tests: [...tests],
     ...(failure !== undefined && { failure }),
-    weakened: [...weakened],
-    ...(notes.length > 0 && { note: notes.join(' ') }),
+    ...(edits.length > 0 && {
+      expectations: { count: edits.length, items: groupEdits(edits).slice(0, proofs.PROOF_ITEMS_MAX) },
+    }),
+    ...(removal.length > 0 && {
+      removed: removal.map(({ name }) => name),
+      is_removal: findDeletedCode(facts.change).newLines < coverages.BLOCK_LINES_MIN,
+    }),
+    weakened,
+    ...(note && { note }),
   };
 }
 

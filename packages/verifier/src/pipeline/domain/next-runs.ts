@@ -6,11 +6,13 @@ import { type CommitRun } from '../../checks/types.ts';
 import { findTestChecks } from '../../proof/domain/cause.ts';
 import { type Change } from '../../proof/domain/change/change.ts';
 import { touchesTests } from '../../proof/domain/change/test-facts.ts';
-import { findWeakened } from '../../proof/domain/change/weakened.ts';
-import { describeWeakened, findRepaired, hasNames } from '../../proof/domain/runs/compare-reports.ts';
+import { findWeakened, readFindings } from '../../proof/domain/old-tests/weakened.ts';
+import { findRepaired, hasNames } from '../../proof/domain/runs/compare-reports.ts';
+import { judgeOldTests, type OldTestsVerdict } from '../../proof/domain/runs/judge-old-tests.ts';
 import { NO_TEST, repairedNote, unknown, type Verdict } from '../../proof/domain/runs/verdict.ts';
 import { judgeChecks } from './failures.ts';
 import { isBaseSuite, type Known, type NeededRun } from './needs.ts';
+import { withNewForms } from './new-forms.ts';
 import { judgeNewTests } from './new-tests.ts';
 import { compareOldTests } from './old-tests.ts';
 
@@ -28,10 +30,9 @@ export interface Checked {
 }
 
 /** An answer is missing while a run can still change it. */
-export interface Answers {
+export interface Answers extends Partial<OldTestsVerdict> {
   readonly checks?: Judged & { readonly head: CommitRun };
   readonly proof?: Verdict;
-  readonly weakened?: readonly string[];
 }
 
 /**
@@ -88,17 +89,21 @@ export function nextRuns(known: Known, checked?: Checked): Answers & { readonly 
   const verdict = tested.value.finding === 'not_run' && idle.length > 0 ? unknown(idleNote) : tested.value;
   const isWeak = verdict !== NO_TEST && !head.outcomes.values().some(reportOf);
   const compared = old.done ? old.value : [];
-  const found = findWeakened(change, areNew || (idle.length === 0 && hasNames(compared)));
-  const repaired = repairedNote(compared.flatMap((check) => findRepaired(check, found, change)));
+  const found = readFindings(change, areNew || (idle.length === 0 && hasNames(compared)));
+  const repaired = repairedNote(
+    compared.flatMap((check) => findRepaired(check, findWeakened(change), change)),
+  );
   const proof = checked.proof ?? {
     ...verdict,
     notes: [...verdict.notes, ...repaired, ...(isWeak ? [UNKNOWN_RUNNER] : [])],
   };
-  return { runs, proof, ...(old.done && { weakened: describeWeakened(found, compared, change) }) };
+  if (!old.done) return { runs, proof };
+  const judged = withNewForms(proving, (onBase) => judgeOldTests(found, change, compared, onBase)).next();
+  return judged.done ? { runs, proof, ...judged.value } : { runs: judged.value, proof };
 }
 
 /** What the files alone say. `reason` is why the tests do not run. */
 export function withoutRuns(change: Change, reason: string): Required<Omit<Answers, 'checks'>> {
   const proof = change.testFiles.some(({ hasNewContent }) => hasNewContent) ? unknown(reason) : NO_TEST;
-  return { proof, weakened: findWeakened(change).map(({ text }) => text) };
+  return { proof, ...judgeOldTests(readFindings(change), change) };
 }

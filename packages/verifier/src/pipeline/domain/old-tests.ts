@@ -19,7 +19,7 @@ import {
 } from '../../proof/domain/change/choose-tests.ts';
 import { type TestCode } from '../../proof/domain/change/test-cases.ts';
 import { altersTests } from '../../proof/domain/change/test-facts.ts';
-import { findWeakened } from '../../proof/domain/change/weakened.ts';
+import { findWeakened } from '../../proof/domain/old-tests/weakened.ts';
 import { type Compared, findBroken, findMissing } from '../../proof/domain/runs/compare-reports.ts';
 import { isAmong, isNameOf } from '../../proof/domain/runs/reported-tests.ts';
 import { alone, baseSuite, need, recallBase, type Rule, together } from './needs.ts';
@@ -125,9 +125,15 @@ function* compare(proving: Proving, base: Side, old: Tested | undefined): Rule<C
     const outcome = old?.run.outcomes.get(check);
     // A run of single tests can miss a coverage threshold.
     const isPassed = old?.request.only && reportOf(outcome)?.failures.length === 0;
+    const isReduced = old?.request.edits !== proving.change.undo?.edits;
     if (!old || !outcome) all.push(runs);
-    else if (isPassed) all.push({ ...runs, old: { outcome: { ...outcome, exitCode: 0 }, broken: [] } });
-    else all.push({ ...runs, old: { outcome, broken: yield* confirmBroken(proving, check, runs, old) } });
+    else if (isPassed)
+      all.push({ ...runs, old: { outcome: { ...outcome, exitCode: 0 }, broken: [], isReduced } });
+    else
+      all.push({
+        ...runs,
+        old: { outcome, isReduced, broken: yield* confirmBroken(proving, check, runs, old) },
+      });
   }
   return all;
 }

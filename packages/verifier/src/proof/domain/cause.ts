@@ -26,11 +26,16 @@ export function findTestChecks(checks: readonly Check[], outcomes: ProofFacts['o
  * no check runs tests, the base has no code to fail, and the checks that would run the tests have not run.
  */
 export function findProofCause(
-  { verdict, finding }: Pick<proofs.Proof, 'verdict' | 'finding'>,
+  {
+    verdict,
+    finding,
+    kind = 'fix',
+  }: Pick<proofs.Proof, 'verdict' | 'finding'> & Partial<Pick<proofs.Proof, 'kind'>>,
   { change: { product }, checks, outcomes, results, isFirst }: ProofFacts,
 ): proofs.Proof['cause'] {
   if (verdict === 'proven' || finding === 'new_code' || finding === 'flaky') return undefined;
-  if (verdict === 'no_test' && product.length > 0) {
+  // An update of a dependency can need other tests, which show nothing on the base.
+  if ((verdict === 'no_test' || (kind !== 'fix' && finding === undefined)) && product.length > 0) {
     const rest = product.filter(({ path }) => !PRESENTATION.test(path));
     if (rest.length === 0) return 'presentation';
     if (rest.every(({ path }) => isConfiguration(path))) return 'configuration';

@@ -5,6 +5,7 @@ import { type Claim, kindOf } from './kind.ts';
 const FILES = {
   code: { path: 'a.js', before: 'a(1);', after: 'a(2);' },
   comment: { path: 'a.js', before: '// teh\na(1);', after: '// the\na(1);' },
+  settings: { path: 'tsconfig.json', before: '1', after: '2' },
   readme: { path: 'README.md', before: 'a', after: 'b' },
   tests: { path: 'a.test.js', before: undefined, after: "test('a', () => {\n  assert.ok(a());\n});" },
   empty: { path: 'a.test.js', before: undefined, after: "test('a', () => {});" },
@@ -28,6 +29,18 @@ test.each<[keyof typeof FILES, string, string[], Claim[], string]>([
   ['code', 'Totals', [], [{ kind: 'refactoring' }, {}], 'claimed refactoring'],
   ['code', 'Totals', [], [{ kind: 'documentation' }], 'other'],
   ['code', 'Fixed-width columns', ['not a bug', 'debug', 'wontfix'], [], 'other'],
+  ['code', 'fix: lint', [], [], 'other'],
+  ['code', 'Fix the mypy errors (#12)', [], [], 'other'],
+  ['code', 'Fix the build of carts', [], [], 'fix'],
+  ['code', 'WIP: fix: totals', [], [], 'fix'],
+  ['settings', 'fix(deps): update zod', [], [], 'other'],
+  ['settings', 'Fix the permissions of the release', [], [], 'other'],
+  ['settings', 'Fix the totals', [], [], 'fix'],
+  ['code', 'fix: lint', ['bug'], [], 'fix'],
+  ['code', 'refactor(cart): split it', [], [{ kind: 'feature' }], 'refactoring'],
+  ['code', 'refactor!: other totals', [], [], 'other'],
+  ['code', 'Totals', ['Kind/Feature'], [], 'feature'],
+  ['code', 'feat: totals', [], [], 'feature'],
   ['code', 'Add a fixture', [], [], 'other'],
 ])('%s for %j with %j and the claims %j is %s', (file, title, labels, claims, expected) => {
   const change = divideChange([FILES[file]], { commands: '', areNew: false });

@@ -1,7 +1,9 @@
 /** Decides what kind of change this is, which tells what proof can be expected of it. */
 import { type proof as proofs } from '@whoosh/contracts';
+import { namesStaticTool } from '@whoosh/ecosystems/languages';
 import { type Change } from './change/change.ts';
 import { codeLines } from './change/code-lines.ts';
+import { isConfiguration } from './change/product-files.ts';
 import { assertsSomething } from './change/test-facts.ts';
 
 /** Examples: `bug`, `Kind/Bug` and `type: regression`. */
@@ -15,6 +17,20 @@ const ABOUT_TEXT =
   /\b(?:typos?|spelling|wording|grammar|comments?|docs?|documentation|docstrings?|\w+doc|links?|licen[sc]e|format\w*)\b/i;
 /** Example: "Fix the flaky test". */
 const ABOUT_TESTS = /\b(?:tests?|specs?|flaky|coverage|CI)\b/i;
+/** What a title can fix that is no bug of the product. */
+const CHORE = String.raw`(?:\w*lint\w*|deps(?:-dev)?|dependenc(?:y|ies)|ci|build|workflows?|release|packaging|tooling|types|typings?|type (?:hints?|annotations?|checks?)|typos?|spelling|style|formatting|imports|docs?|comments?|tests?)`;
+const FILLER =
+  'a|an|the|some|more|new|and|in|of|for|code|failing|broken|flaky|errors?|warnings?|issues?|findings?|\\d+';
+/** Matches `fix(deps): …`, `fix: lint` and "Fix the lint errors (#3)", but not "Fix the build of carts". */
+const CHORE_TITLE = new RegExp(
+  String.raw`^\W*fix\w*(?:\(${CHORE}\)|(?=.*\b${CHORE}\b)(?:\W+(?:${CHORE}|${FILLER}))+\W*$)`,
+  'i',
+);
+/** Where only configuration changes, one such word is enough. */
+const ABOUT_CHORE = new RegExp(String.raw`\b(?:${CHORE}|bump|upgrade|actions?|publish\w*)\b`, 'i');
+/** Each matches a label such as `Kind/Feature`, and a title such as `feat(cart): …`. With `!`, a refactoring announces other behaviour. */
+const REFACTORING = /^(?:\w+[/:] ?|\W*)refactor(?:ing|ed|s)?\b(?!(?:\(.*\))?!)/i;
+const FEATURE = /^(?:\w+[/:] ?|\W*)(?:feat(?:ure)?|enhancement)(?:$|[(:!\]])/i;
 
 export type Kind = Pick<proofs.Proof, 'kind' | 'is_kind_claimed'>;
 
@@ -42,12 +58,20 @@ export interface Claim {
  */
 export function kindOf(
   change: Change,
-  { title, labels = [], isRepair = false }: Purpose,
+  { title, labels = [], statedKind, isRepair = false }: Purpose,
   claims: readonly Claim[],
 ): Kind {
   const known = (kind: proofs.Proof['kind']): Kind => ({ kind, is_kind_claimed: false });
-  const isBug = isRepair || labels.some((label) => BUG_LABEL.test(label)) || BUG_TITLE.test(title);
-  const isClaimedFix = claims.some((claim) => claim.kind === 'fix' || BUG_TITLE.test(claim.title ?? ''));
+  const isChore = change.product.length > 0 && change.product.every(({ path }) => isConfiguration(path));
+  const namesBug = (text = ''): boolean => {
+    const plain = text
+      .replace(/^\W*(?:WIP|Draft)\b/i, '')
+      .replaceAll(/\w+/g, (word) => (namesStaticTool(word) ? 'lint' : word));
+    return BUG_TITLE.test(plain) && !CHORE_TITLE.test(plain) && !(isChore && ABOUT_CHORE.test(plain));
+  };
+  const isBug =
+    isRepair || statedKind === 'fix' || labels.some((label) => BUG_LABEL.test(label)) || namesBug(title);
+  const isClaimedFix = claims.some((claim) => claim.kind === 'fix' || namesBug(claim.title));
   const hasCode = change.product.some(
     ({ path, before, after }) =>
       before === undefined ||
@@ -67,6 +91,8 @@ export function kindOf(
   }
   if (isBug) return known('fix');
   if (isClaimedFix) return { kind: 'fix', is_kind_claimed: true };
+  const says = (pattern: RegExp) => [title, ...labels].some((text) => pattern.test(text));
+  if (statedKind ?? says(REFACTORING)) return known(statedKind ?? 'refactoring');
   const kind = claims.findLast((claim) => claim.kind === 'feature' || claim.kind === 'refactoring')?.kind;
-  return kind === undefined ? known('other') : { kind, is_kind_claimed: true };
+  return kind === undefined ? known(says(FEATURE) ? 'feature' : 'other') : { kind, is_kind_claimed: true };
 }

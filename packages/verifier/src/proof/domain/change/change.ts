@@ -6,7 +6,7 @@ import { baseName, type ChangedFile, mentions, stemOf } from './changed-file.ts'
 import { graftEmbeddedTests, splitChangedSource, splitSource } from './embedded-tests.ts';
 import { type FileRole, type FileWithRole, roleOf } from './file-roles.ts';
 import { isNewOrChanged, type TestPair } from './match-tests.ts';
-import { readTests, type TestCode } from './test-cases.ts';
+import { type FileTests, readTests, splitTests, type TestCode } from './test-cases.ts';
 import { compareTestFiles, type TestFile } from './test-files.ts';
 
 export { hasNewExpectations, type TestFile } from './test-files.ts';
@@ -55,16 +55,23 @@ export interface CheckFacts {
 export function divideChange(changed: readonly ChangedFile[], checks: CheckFacts): Change {
   const files = assignRoles(changed, checks);
   const reversed = files.map((file) => ({ ...file, before: file.after, after: file.before }));
-  return { ...divide(files, checks), undo: divide(reversed, { ...checks, areNew: false }) };
+  const known = new Map<string, FileTests>();
+  const read: typeof readTests = (path, text = '') =>
+    known.getOrInsertComputed(`${path}\0${text}`, () => readTests(path, text));
+  return { ...divide(files, checks, read), undo: divide(reversed, { ...checks, areNew: false }, read) };
 }
 
-function divide(files: readonly FileWithRole[], { commands, areNew }: CheckFacts): Change {
+function divide(
+  files: readonly FileWithRole[],
+  { commands, areNew }: CheckFacts,
+  read: typeof readTests,
+): Change {
   const having = (...roles: FileRole[]) => files.filter(({ role }) => roles.includes(role));
   const isChanged = ({ before, after }: ChangedFile) => before?.trim() !== after?.trim();
   const [ofTests, sources] = [having('test', 'helper', 'data'), having('source')];
   const parts = sources.map(splitChangedSource);
   const embedded = parts.map(({ tests }): FileWithRole => ({ ...tests, role: 'source' })).filter(isChanged);
-  const { testFiles, pairs } = compareTestFiles([...ofTests, ...embedded]);
+  const { testFiles, pairs } = compareTestFiles([...ofTests, ...embedded], read);
   const names = { commands, ...namesToRegister(ofTests, sources, pairs) };
 
   const edits = new Map<string, string | typeof WHOLE>([
@@ -124,7 +131,7 @@ function assignRoles(
     if (shipped.includes(path)) return 'source';
     const guess = roleOf(path);
     if (guess !== 'source') return guess;
-    const { cases } = readTests(path, after);
+    const cases = splitTests(path, after).cases.length > 0 ? readTests(path, after).cases : [];
     const isRun = cases.length > 0 && cases.every((test) => test.assertions.length > 0 && hasRun?.(test));
     if (isRun && splitSource(path, after ?? '').tests === '') return 'test';
     const { modules, hasCommands } = findLanguage(path) ?? {};

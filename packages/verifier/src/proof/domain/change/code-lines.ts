@@ -16,6 +16,7 @@ const PREPROCESSOR_BRANCH = /^#\s*(?:if|else|elif|endif)/;
 
 export interface Line {
   readonly text: string;
+  readonly number: number;
   /** Whether the line begins inside of a string or comment. The value is undefined when the language cannot tell. */
   readonly isInLiteral: boolean | undefined;
 }
@@ -26,6 +27,7 @@ export function readLines(path: string, text = ''): Line[] {
   const marked = literals && linesOf(text.replaceAll(literals, (found) => found.replaceAll('\n', '\n\0')));
   return linesOf(text).map((line, index) => ({
     text: line.slice(0, LINE_CHARACTERS_MAX).trimEnd(),
+    number: index + 1,
     isInLiteral: marked?.[index]?.startsWith('\0'),
   }));
 }
@@ -80,12 +82,6 @@ export function endOfBlock(lines: readonly Line[], start: number): number {
 
 export function withoutStrings(line: string): string {
   return line.replaceAll(STRING, '""');
-}
-
-/** How many brackets a line leaves open. */
-export function openBrackets(line: string): number {
-  const code = withoutStrings(line);
-  return (code.match(/[([{]/g)?.length ?? 0) - (code.match(/[)\]}]/g)?.length ?? 0);
 }
 
 /** The words, literals and signs of code. What a formatter changes is left out. */

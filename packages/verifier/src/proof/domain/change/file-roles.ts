@@ -1,5 +1,5 @@
 /** What a file is for, by its path. A helper that is missed here makes its tests fail without the change, so the patterns are generous. */
-import { isBuildFile } from '@whoosh/ecosystems';
+import { isBuildFile, isLockFile } from '@whoosh/ecosystems';
 import { findLanguage, isTestName, matchesFiles } from '@whoosh/ecosystems/languages';
 import { isRunnerSettingsFile, isRunnerSetupFile } from '@whoosh/ecosystems/runners';
 import { baseName, type ChangedFile } from './changed-file.ts';
@@ -47,6 +47,7 @@ export function roleOf(path: string): FileRole {
   if (!isInHelpers) {
     if (isRunnerSettingsFile(name)) return 'runner';
     if (isBuildFile(path)) return 'build';
+    if (isLockFile(path)) return 'source';
     if (ABOUT.test(name)) return 'documentation';
   }
   if (isProduct) return 'source';
@@ -57,7 +58,7 @@ export function roleOf(path: string): FileRole {
     return 'helper';
   if (isCode && isTestName(name)) return 'test';
   if (isInHelpers || (isInTests && HELPER_IN_TESTS.test(path))) return 'helper';
-  if (isInTests) return 'test';
+  if (isInTests) return findLanguage(name)?.files?.isEnforced ? 'helper' : 'test';
   return DOCUMENTATION.test(path) ? 'documentation' : 'source';
 }
 

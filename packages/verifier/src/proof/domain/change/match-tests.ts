@@ -1,11 +1,15 @@
 /** Pairs the tests before a change with those after it, also across renames and moves. */
+import { TEST_WORDS } from '@whoosh/ecosystems/languages';
+import { flatten } from '../syntax/tree.ts';
+import { findDifferences, findPartners, similarity } from './align.ts';
 import { subtract } from './changed-file.ts';
 import { tokensOf } from './code-lines.ts';
 import { type TestCode } from './test-cases.ts';
 
 /** The share of common tokens from which a test with another name is the same test. */
 const SIMILARITY_MIN = 0.8;
-const COMPARISONS_MAX = 40_000;
+/** This share is enough for a test that stands in the place of the old one, or examines the same. */
+const RELATED_SIMILARITY_MIN = 0.4;
 
 export interface TestPair {
   /** A new test has no old version. */
@@ -16,7 +20,7 @@ export interface TestPair {
 
 /**
  * Pairs the tests in passes, from the surest sign to the weakest: unchanged, moved, edited, renamed, and both moved and edited. The last pass takes
- * similar bodies. That pass compares each test with each, so it is left out when too many remain. A test without a partner is removed or new.
+ * the most similar bodies. A test without a partner is removed or new.
  */
 export function matchTests(before: readonly TestCode[], after: readonly TestCode[]): TestPair[] {
   const pairs: TestPair[] = [];
@@ -38,12 +42,21 @@ export function matchTests(before: readonly TestCode[], after: readonly TestCode
     const candidates = Map.groupBy(added, key);
     for (const test of old) pair(test, candidates.get(key(test))?.shift());
   }
-  if (old.size * added.size <= COMPARISONS_MAX)
-    for (const test of old)
-      pair(
-        test,
-        [...added].find((other) => isSimilar(bodyOf(test), bodyOf(other))),
-      );
+  const ids = new Map(
+    pairs.flatMap(
+      (each) =>
+        [
+          [each.before, each],
+          [each.after, each],
+        ] as const,
+    ),
+  );
+  const differences = findDifferences(before, after, (test) => ids.get(test) ?? test).map((each) => ({
+    ...each,
+    removed: each.removed.filter((test) => old.has(test)),
+    added: each.added.filter((test) => added.has(test)),
+  }));
+  for (const [one, other] of findPartners(differences, scoreRename)) pair(one, other);
   return [
     ...pairs,
     ...[...old].map((test) => ({ before: test, after: undefined })),
@@ -58,8 +71,20 @@ export function isNewOrChanged({ before, after }: TestPair): boolean {
 
 /** Whether two lists have most of their items in common, in any order. */
 export function isSimilar(one: readonly string[], other: readonly string[]): boolean {
-  const common = one.length - subtract(one, other).length;
-  return 2 * common >= SIMILARITY_MIN * (one.length + other.length);
+  return similarity(one, other) >= SIMILARITY_MIN;
+}
+
+/** Short tests consist mostly of the same words, so only the others count. */
+function scoreRename(old: TestCode, now: TestCode, isInPlace: boolean): number {
+  const share = (read: (test: TestCode) => string[]) => similarity(read(old), read(now));
+  const body = share((test) => bodyOf(test).filter((token) => !TEST_WORDS.boilerplate.test(token)));
+  if (body < RELATED_SIMILARITY_MIN) return 0;
+  const inputs = share(({ assertions }) =>
+    assertions.map(({ context, subject }) => flatten([...context, ...subject]).join()),
+  );
+  const title = share(({ name }) => name.match(/[A-Z]?[a-z\d]+/g) ?? []);
+  const isRelated = (isInPlace && old.path === now.path) || inputs >= SIMILARITY_MIN;
+  return isRelated || body >= SIMILARITY_MIN ? body + inputs + title + Number(isInPlace) / 2 : 0;
 }
 
 function bodyOf({ name, tokens }: TestCode): string[] {

@@ -2,7 +2,7 @@
 import { findSyntax } from '@whoosh/ecosystems/languages';
 import { mentions, subtract } from './changed-file.ts';
 import { endOfBlock, readCode, tokensOf } from './code-lines.ts';
-import { readTests } from './test-cases.ts';
+import { splitTests } from './test-cases.ts';
 
 /** A string that is a whole statement. One with `>>>` has examples, which are tests. */
 const DOCSTRING = /^\s*r?("""|''')(?:(?!\1|>>>)[^])*\1$/;
@@ -23,8 +23,8 @@ export function compareSharedCode(path: string, before = '', after = ''): Shared
 function readShared(path: string, text: string, other: string): readonly string[] {
   const { groups, imports, attributes } = findSyntax(path).tests;
   const lines = readCode(path, text);
-  const otherTests = readTests(path, other).cases.map(({ name }) => name);
-  const ownTests = readTests(path, text).cases.map(({ name }) => name);
+  const otherTests = splitTests(path, other).cases.map(({ name }) => name);
+  const ownTests = splitTests(path, text).cases.map(({ name }) => name);
   const kept: string[] = [];
   for (let index = 0, start = 0; index < lines.length;) {
     const { text: line = '', isInLiteral } = lines[index] ?? {};
@@ -38,7 +38,9 @@ function readShared(path: string, text: string, other: string): readonly string[
     const name = DEFINITION.exec(line)?.slice(1).find(Boolean);
     const isImport = !isInLiteral && imports.test(line);
     const tests =
-      groups.test(line) && !other.includes(line) ? readTests(path, block).cases.map((each) => each.name) : [];
+      groups.test(line) && !other.includes(line)
+        ? splitTests(path, block).cases.map((each) => each.name)
+        : [];
     const isOwn =
       (DOCSTRING.test(block) && !/[,([{=\\]$/.test(lines[index - 1]?.text ?? '')) ||
       (tests.length > 0 && subtract(tests, subtract(ownTests, otherTests)).length === 0) ||
@@ -57,7 +59,7 @@ function readShared(path: string, text: string, other: string): readonly string[
     } else kept.push(textOf(start, (index += 1)));
     start = index;
   }
-  return readTests(path, kept.join('\n')).rest.tokens;
+  return splitTests(path, kept.join('\n')).rest.flatMap((line) => tokensOf(line.text));
 }
 
 /** Returns each name of an import that the other version has too, with its module. An import without names runs for its effects. */

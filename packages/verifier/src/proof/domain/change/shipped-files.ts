@@ -13,7 +13,7 @@ import {
 } from '@whoosh/ecosystems/languages';
 import { baseName, type ChangedFile, stemOf } from './changed-file.ts';
 import { roleOf } from './file-roles.ts';
-import { readTests } from './test-cases.ts';
+import { splitTests } from './test-cases.ts';
 
 /** No package ships folders such as `src/__mocks__/`, `cart/testdata/`, and `tests/` at the top. */
 const ONLY_TESTS = /(?:^|\/)(?:__\w+__|testdata)\/|^(?:tests?|specs?)\//;
@@ -21,7 +21,7 @@ const ONLY_TESTS = /(?:^|\/)(?:__\w+__|testdata)\/|^(?:tests?|specs?)\//;
 export function mayBeShipped({ path, before, after }: ChangedFile): boolean {
   if (!['test', 'helper', 'data'].includes(roleOf(path)) || ONLY_TESTS.test(path)) return false;
   if (findLanguage(path)?.files?.isEnforced && isTestName(baseName(path))) return false;
-  return readTests(path, after ?? before).cases.length === 0;
+  return splitTests(path, after ?? before).cases.length === 0;
 }
 
 /** The word that each reference to this file contains. */

@@ -1,7 +1,8 @@
 /** Finds the single tests in a file, for the usual frameworks. The rest of the file is compared as a whole. */
 import { findSyntax, type Syntax, TITLE } from '@whoosh/ecosystems/languages';
+import { type Expectations, readExpectations } from '../syntax/expectations.ts';
+import { isLiteral, type Nodes, parse } from '../syntax/tree.ts';
 import { endOfBlock, type Line, readCode, tokensOf, withoutStrings } from './code-lines.ts';
-import { readExpectations } from './expectations.ts';
 
 /** Example: `test('adds'`. */
 const TITLE_IN_FIRST_CALL = new RegExp(String.raw`^[^(]*\(\s*${TITLE}`);
@@ -9,14 +10,16 @@ const TITLE_IN_FIRST_CALL = new RegExp(String.raw`^[^(]*\(\s*${TITLE}`);
 const TITLE_IN_SECOND_CALL = new RegExp(String.raw`(?:[)\x60]|^\s*require\([^)]*\)[.\w]+)\(\s*${TITLE}`);
 
 /** A test in a form that formatting and comment lines do not change. */
-export interface TestCode {
+export interface TestCode extends Pick<Expectations, 'assertions' | 'rows' | 'values'> {
   readonly path: string;
   /** The name is empty for the code outside of single tests. */
   readonly name: string;
   readonly tokens: readonly string[];
-  readonly assertions: readonly string[];
-  /** Rows of a table of cases, and variables with expected values. */
-  readonly rows: readonly string[];
+  readonly line: number;
+  /** Its strings, numbers and constants, without its title and messages. */
+  readonly literals: Nodes;
+  /** The functions of its file that assert something. */
+  readonly helpers: ReadonlySet<string>;
   /** The number of marks that skip a test or expect it to fail. */
   readonly skips: number;
   /** The number of marks that skip all other tests. */
@@ -29,15 +32,28 @@ export interface FileTests {
   readonly rest: TestCode;
 }
 
+export function readTests(path: string, text: string | undefined): FileTests {
+  const { cases, rest } = splitTests(path, text);
+  const { names } = readExpectations(parse(path, readCode(path, text)), findSyntax(path));
+  return {
+    cases: cases.map(({ name, lines }) => describe(path, name, lines, names)),
+    rest: describe(path, '', rest, names),
+  };
+}
+
+interface SplitFile {
+  readonly cases: { readonly name: string; readonly lines: readonly Line[] }[];
+  readonly rest: Line[];
+}
+
 /**
  * Walks over the lines of code. Attributes are kept until the line that they belong to. If that line declares a test, its whole block is the test,
  * with the attributes and any subtests. Any other line goes to the rest, so the walk enters classes and suites.
  */
-export function readTests(path: string, text: string | undefined): FileTests {
+export function splitTests(path: string, text: string | undefined): SplitFile {
   const { tests } = findSyntax(path);
   const lines = readCode(path, text);
-  const cases: TestCode[] = [];
-  const rest: string[] = [];
+  const { cases, rest }: SplitFile = { cases: [], rest: [] };
   let firstAttribute = 0;
   for (let index = 0; index < lines.length;) {
     const { text: line = '', isInLiteral } = lines[index] ?? {};
@@ -47,12 +63,12 @@ export function readTests(path: string, text: string | undefined): FileTests {
     }
     const name = isInLiteral ? undefined : declaredName(lines, firstAttribute, index, tests);
     index = name === undefined ? index + 1 : endOfBlock(lines, index);
-    const block = slice(lines, firstAttribute, index);
+    const block = lines.slice(firstAttribute, index);
     if (name === undefined) rest.push(...block);
-    else cases.push(describe(path, name, block));
+    else cases.push({ name, lines: block });
     firstAttribute = index;
   }
-  return { cases, rest: describe(path, '', [...rest, ...slice(lines, firstAttribute)]) };
+  return { cases, rest: [...rest, ...lines.slice(firstAttribute)] };
 }
 
 /** A test is a function with the attribute of a test, a declaration with a telling name, or a call with a title. */
@@ -72,21 +88,40 @@ function declaredName(
   return title.exec(call)?.groups?.['name']?.replaceAll(/\\(?=['"])/g, '');
 }
 
-function describe(path: string, name: string, lines: readonly string[]): TestCode {
+function describe(
+  path: string,
+  name: string,
+  lines: readonly Line[],
+  names: Expectations['names'],
+): TestCode {
   const syntax = findSyntax(path);
-  const { assertions, rows, endsEarly } = readExpectations(lines, syntax);
-  // A test in one line has its name in the line of its assertion, and a rename must not look like another assertion.
-  const normalise = (code: string) =>
-    tokensOf(code)
-      .filter((token) => name === '' || (token !== name && token !== `"${name}"`))
-      .join('\0');
-  const count = (mark: RegExp) => lines.filter((line) => mark.test(withoutStrings(line))).length;
+  const tree = parse(path, lines);
+  const { assertions, rows, values, endsEarly } = readExpectations(tree, syntax, names);
+  const { imports, failures, groups } = syntax.tests;
+  const prose = new Set(
+    lines.flatMap(({ text, number }) =>
+      imports.test(text) || groups.test(text) || (failures.test(text) && !/\bif\b/.test(text)) ? number : [],
+    ),
+  );
+  const literalsIn = (nodes: Nodes): Nodes =>
+    nodes.flatMap((node, index) => {
+      const isDocumentation =
+        nodes[index - 1]?.text === ':' && /^(?:"{3}|'{3})/.test(node.source) && node.gap.includes('\n');
+      const isValue =
+        isLiteral(node.text) && node.text !== `"${name}"` && !isDocumentation && !prose.has(node.line);
+      return isValue ? [node] : literalsIn(node.children ?? []);
+    });
+  const count = (mark: RegExp) => lines.filter(({ text }) => mark.test(withoutStrings(text))).length;
   return {
     path,
     name,
-    tokens: tokensOf(lines.join('\n')),
-    assertions: assertions.map(normalise),
-    rows: rows.map(normalise),
+    line: lines[0]?.number ?? 1,
+    tokens: tokensOf(slice(lines, 0).join('\n')),
+    assertions,
+    rows,
+    values,
+    literals: literalsIn(tree),
+    helpers: names.helpers,
     skips: count(syntax.tests.skips) + Number(endsEarly),
     focuses: count(syntax.tests.focuses),
   };

@@ -1,5 +1,4 @@
 /** What the tests of a change do, as far as their files tell. */
-import { findSyntax } from '@whoosh/ecosystems/languages';
 import { type Change, hasNewExpectations } from './change.ts';
 import { type TestCode } from './test-cases.ts';
 
@@ -31,18 +30,11 @@ export function altersTests({ undo, testFiles, pairs }: Change): boolean {
 /** Whether a new or changed test can fail for more than an error. Without single tests, a file can fail in ways that no pattern knows. */
 export function assertsSomething({ tests, testFiles }: Change): boolean {
   const changedFiles = testFiles.filter(({ hasNewContent }) => hasNewContent);
-  // A test can leave its assertions to a helper, which is in its file or has a telling name.
-  const hasHelper = ({ path, name, tokens }: TestCode) => {
-    const rest = changedFiles.find((file) => file.path === path)?.rest;
-    const own = rest?.after.assertions.length ? rest.after.tokens : [];
-    const isDeclared = (word: string) =>
-      own.some(
-        (token, index) => token === word && findSyntax(path).tests.helperKeywords.test(own[index - 1] ?? ''),
-      );
-    return tokens.some((token) => token !== name && (isDeclared(token) || ASSERTING_HELPER.test(token)));
-  };
+  const hasHelper = ({ name, tokens, helpers }: TestCode) =>
+    tokens.some((token) => token !== name && (helpers.has(token) || ASSERTING_HELPER.test(token)));
   const asserts = (test: TestCode) =>
-    test.skips === 0 && (test.assertions.length + test.rows.length > 0 || hasHelper(test));
+    test.skips === 0 &&
+    (test.assertions.length + test.rows.length + test.values.length > 0 || hasHelper(test));
   return (
     tests.length === 0 ||
     tests.some(asserts) ||

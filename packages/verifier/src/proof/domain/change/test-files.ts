@@ -4,7 +4,7 @@ import { codeLines } from './code-lines.ts';
 import { type FileWithRole } from './file-roles.ts';
 import { isNewOrChanged, isSimilar, matchTests, type TestPair } from './match-tests.ts';
 import { compareSharedCode, type SharedCode } from './shared-code.ts';
-import { type FileTests, readTests, type TestCode } from './test-cases.ts';
+import { type FileTests, type TestCode } from './test-cases.ts';
 
 /** A test, helper or data file. A source file is a test file too when its embedded tests change, and its texts are then only these tests. */
 export interface TestFile extends FileWithRole {
@@ -28,7 +28,10 @@ interface ReadFile {
  * Reads the single tests on both sides, and pairs them across all files. Each file is then compared with its origin, which is its own old version
  * or the deleted file that it replaces. So a test that has only moved is neither new nor lost.
  */
-export function compareTestFiles(files: readonly FileWithRole[]): {
+export function compareTestFiles(
+  files: readonly FileWithRole[],
+  readTests: (path: string, text: string | undefined) => FileTests,
+): {
   testFiles: TestFile[];
   pairs: TestPair[];
 } {
@@ -92,7 +95,9 @@ function hasNewContent(
 }
 
 export function hasNewExpectations({ before, after }: TestFile['rest']): boolean {
-  return subtract([...after.assertions, ...after.rows], [...before.assertions, ...before.rows]).length > 0;
+  const keys = ({ assertions, rows, values }: TestCode) =>
+    [...assertions, ...rows, ...values].map(({ key }) => key);
+  return subtract(keys(after), keys(before)).length > 0;
 }
 
 function isData({ role, isOpaque = false }: FileWithRole): boolean {

@@ -12,8 +12,7 @@ import {
 } from '../../../checks/domain/report-queries.ts';
 import { type Change } from '../change/change.ts';
 import { subtract } from '../change/changed-file.ts';
-import { type TestCode } from '../change/test-cases.ts';
-import { type Weakening } from '../change/weakened.ts';
+import { type Finding } from '../old-tests/weakened.ts';
 import { hasStaticFinding, lacksCode } from './failure-causes.ts';
 import { errorsByTest, lacksName } from './missing-names.ts';
 import { isNameOf, passesIn } from './reported-tests.ts';
@@ -30,6 +29,8 @@ export interface OldTests {
   readonly outcome: Outcome;
   /** The tests that pass on the base and now fail for another reason than a missing name. The name of the check, when it names none. */
   readonly broken: readonly string[];
+  /** Whether tests or imports that do not load were left out. */
+  readonly isReduced: boolean;
 }
 
 /** Whether each check names all tests that pass on the base, so that a lost one is seen. */
@@ -72,52 +73,8 @@ export function findBroken(
   return withoutParentTests(names);
 }
 
-/** The lines for `weakened`: what the runs show, and then what only the files show. */
-export function describeWeakened(
-  found: readonly Weakening[],
-  checks: readonly Compared[],
-  change: Change,
-): string[] {
-  const failing = checks.flatMap(({ base }) => [
-    ...namedFailures(base.inFiles),
-    ...namedFailures(base.inOutput),
-  ]);
-  const broken = checks.flatMap(({ old }) => old?.broken ?? []);
-  const passing = checks.flatMap(({ old }) => SOURCES.flatMap((source) => old?.outcome[source]?.names ?? []));
-  const ranOld =
-    checks.length > 0 && checks.every(({ old }) => old?.outcome.exitCode === 0 || old?.broken.length);
-  const stopped = found.flatMap((each) => each.stopped);
-  const isSettled = ({ isSuspected, loosened }: Weakening): boolean => {
-    if (!isSuspected) return false;
-    if (loosened === undefined || loosened.name === '') return ranOld && hasNames(checks);
-    return [...broken, ...passing].some((name) => isNameOf(name, loosened));
-  };
-  return [
-    ...broken
-      .filter((name) => !stopped.some((test) => isNameOf(name, test)))
-      .map((name) =>
-        checks.some((check) => check.name === name)
-          ? `With the tests of the base, the check "${name}" fails with the change.`
-          : `The test "${name}" fails with the change, in the form that the base has.`,
-      ),
-    ...found
-      .filter((each) => !isSettled(each))
-      .map(({ text, stopped: own, loosened }) => {
-        const isIn = (names: readonly string[], tests: readonly TestCode[]) =>
-          tests.some((test) => names.some((name) => isNameOf(name, test)));
-        if (isIn(failing, loosened ? [...own, loosened] : own)) return `${text} It fails on the base.`;
-        return isIn(broken, own) ? `${text} It would fail with the change.` : text;
-      }),
-    ...checks.flatMap((check) => findMissing(check, found, change)),
-  ];
-}
-
 /** The tests that fail on the base and pass with the change. */
-export function findRepaired(
-  { base, head }: Compared,
-  found: readonly Weakening[],
-  change: Change,
-): string[] {
+export function findRepaired({ base, head }: Compared, found: readonly Finding[], change: Change): string[] {
   const source = sourceOf(base);
   const [before, now] = source === undefined ? [] : [base[source], head[source]];
   // Without names, only the counts tell, and a removed test looks like a repaired one.
@@ -136,7 +93,7 @@ export function findRepaired(
  */
 export function findMissing(
   { name, base, head }: Compared,
-  found: readonly Weakening[],
+  found: readonly Finding[],
   { pairs }: Change,
 ): string[] {
   const source = sourceOf(base);
@@ -144,8 +101,14 @@ export function findMissing(
   const isBroken =
     head.exitCode !== 0 &&
     (head.gap !== undefined || now?.failures.some(({ cause }) => cause !== undefined) !== false);
-  if (before === undefined || isBroken || head.isCut || found.some(({ isBroad }) => isBroad)) return [];
-  const stopped = found.flatMap((each) => each.stopped);
+  if (
+    before === undefined ||
+    isBroken ||
+    head.isCut ||
+    found.some(({ isBroad, loss }) => isBroad || loss?.isData)
+  )
+    return [];
+  const stopped = found.flatMap(({ isStopped, loss, tests }) => (isStopped || loss ? tests : []));
   if (now !== undefined && listsAllPassed(before) && listsAllPassed(now)) {
     const [old, present] = [before, now].map((tests) =>
       [...(tests.names ?? []), ...namedFailures(tests)].map(ownName),

@@ -5,7 +5,7 @@ import { type FinishedCheck, outcomeOf, textOf, type Run } from '../../../checks
 import { isStaticCheck } from '../../../checks/domain/static-checks.ts';
 import { divideChange } from '../change/change.ts';
 import { type ChangedFile } from '../change/changed-file.ts';
-import { describeWeakened } from './compare-reports.ts';
+import { findMissing } from './compare-reports.ts';
 import { judgeCheck } from './judge-check.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -143,7 +143,7 @@ test('a runner that names no passed test shows lost tests by its count', () => {
   const { line, base, head } = recorded('jest');
   const change = divideChange([], { commands: line, areNew: false });
   const compare = (now: Recorded) =>
-    describeWeakened([], [{ name: 'jest', base: runOf(line, head), head: runOf(line, now) }], change);
+    findMissing({ name: 'jest', base: runOf(line, head), head: runOf(line, now) }, [], change);
   expect(compare(base)).toEqual(['The check "jest" runs 2 tests on the base, and 1 with the change.']);
   expect(compare(head)).toEqual([]);
 });

@@ -13,7 +13,7 @@ import {
 import { type Change, hasNewExpectations } from '../change/change.ts';
 import { baseName, mentions } from '../change/changed-file.ts';
 import { isNewOrChanged } from '../change/match-tests.ts';
-import { findWeakened } from '../change/weakened.ts';
+import { findWeakened } from '../old-tests/weakened.ts';
 import {
   cannotLoad,
   findMissingDependency,

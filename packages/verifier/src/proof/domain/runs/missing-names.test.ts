@@ -15,3 +15,15 @@ test.each([
   });
   expect(lacksName(error, change, [])).toBe(expected);
 });
+
+test.each([
+  ['gets a default', 'def fee(rate=1):\n  pass\nfee()\n', true],
+  ['is now called rightly', 'def fee(rate):\n  pass\nfee(1)\n', false],
+])('a missing argument of a function that %s shows only new code: %j', (_, after, expected) => {
+  const files = [
+    { path: 'fee.py', before: 'def fee(rate):\n  pass\nfee()\n', after },
+    { path: 'test_fee.py', before: '', after: 'assert fee()' },
+  ];
+  const error = "TypeError: fee() missing 1 required positional argument: 'rate'";
+  expect(lacksName(error, divideChange(files, { commands: '', areNew: false }), [])).toBe(expected);
+});

@@ -7,7 +7,7 @@ import { baseName, mentions } from '../change/changed-file.ts';
 const ERROR_LINES_MAX = 40;
 
 /**
- * Whether the text has an error about a name that the tests use and the change adds, or about one of its new files.
+ * Whether the text has an error about a name that the tests use and the change adds, about a new signature, or about a new file.
  *
  * @param removed the names whose imports were left out
  */
@@ -26,8 +26,20 @@ export function lacksName(text: string, { product, testFiles }: Change, removed:
     files.includes(name) ||
     (testFiles.some(({ after = '' }) => mentions(after, name)) &&
       count('after', name) > count('before', name));
+  // When the product itself calls a function wrongly, that is a bug. A class can have its parameters in other forms.
+  const hasNewSignature = (name: string): boolean => {
+    const pattern = new RegExp(
+      String.raw`\b(?:def|function) (?:self\.)?${name}\b[^)]*.*|\bclass ${name}\b.*(?:\r?\n(?:[ \t{].*)?)*`,
+      'g',
+    );
+    const isChanged = product.some(
+      ({ before, after }) => before?.match(pattern)?.join() !== after?.match(pattern)?.join(),
+    );
+    return isChanged && (name === 'initialize' || testFiles.some(({ after = '' }) => mentions(after, name)));
+  };
   return (
     missingNames(text).some(isNew) ||
+    findNames('wrongArguments', text).some(hasNewSignature) ||
     text
       .split('\n')
       .some((line) => messagePattern('missingFile').test(line) && files.some((file) => mentions(line, file)))

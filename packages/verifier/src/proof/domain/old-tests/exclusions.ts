@@ -1,11 +1,11 @@
 /** Finds changes of scripts and settings that no comparison of two runs shows. */
 import { findBuildFormat, type ScriptManifest } from '@whoosh/ecosystems';
 import { ignoresTestFailures } from '@whoosh/ecosystems/runners';
-import { type Change } from './change.ts';
-import { baseName, type ChangedFile, linesOnlyIn, mentions, subtract } from './changed-file.ts';
-import { codeLines, indentOf } from './code-lines.ts';
-import { roleOf } from './file-roles.ts';
-import { onlyListsTests, reachableScripts } from './scripts.ts';
+import { type Change } from '../change/change.ts';
+import { baseName, type ChangedFile, linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
+import { codeLines, indentOf } from '../change/code-lines.ts';
+import { roleOf } from '../change/file-roles.ts';
+import { onlyListsTests, reachableScripts } from '../change/scripts.ts';
 
 const QUOTE_CHARACTERS_MAX = 100;
 /** Examples: `check:` and `add_test(`. */

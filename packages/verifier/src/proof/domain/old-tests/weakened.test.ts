@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { divideChange } from './change.ts';
-import { type ChangedFile } from './changed-file.ts';
-import { findWeakened } from './weakened.ts';
+import { divideChange } from '../change/change.ts';
+import { type ChangedFile } from '../change/changed-file.ts';
+import { readFindings } from './weakened.ts';
 
 const weakened = (...files: ChangedFile[]) =>
-  findWeakened(divideChange(files, { commands: 'npm test', areNew: false })).map(({ text }) => text);
+  readFindings(divideChange(files, { commands: 'npm test', areNew: false })).flatMap(({ is, text }) =>
+    is === 'value' || is === 'needless' ? [] : text,
+  );
 const edit = (path: string, before: string, text: string | RegExp, by: string): ChangedFile => {
   expect(before.replace(text, by)).not.toBe(before);
   return { path, before, after: before.replace(text, by) };
@@ -37,7 +39,7 @@ test.each<[string, string, string | RegExp, string, string]>([
   ['a.test.js', SCRIPT, 'describe(', 'xdescribe(', 'file a.test.js now skips tests'],
   ['a.test.js', SCRIPT, "it('adds'", "it.only('adds'", 'other tests do not run'],
   ['a.test.js', SCRIPT, 'expect(add(1', '// expect(add(1', 'has 1 assertion fewer'],
-  ['a.test.js', SCRIPT, '.toBe(3)', '.not.toBe(3)', 'has changed expectations'],
+  ['a.test.js', SCRIPT, '.toBe(3)', '.not.toBe(3)', 'demands less'],
   ['a.test.js', SCRIPT, 'add(1, 2)', '3', 'has 1 assertion fewer'],
   ['test_a.py', PYTHON, /self.assertEqual.*/, 'assert True', 'has 1 assertion fewer'],
   ['a.test.js', SCRIPT, 'sum: 0', 'sum: 1', 'has changed expectations'],
@@ -45,11 +47,11 @@ test.each<[string, string, string | RegExp, string, string]>([
   ['test_a.py', PYTHON, '    def', '    @unittest.skip("later")\n    def', 'is now skipped'],
   ['test_a.py', PYTHON, 'class', 'pytestmark = pytest.mark.xfail\nclass', 'now skips tests'],
   ['test_a.py', PYTHON, 'def test_', 'def _test_', '"test_adds" in test_a.py was removed'],
-  ['test_a.py', PYTHON, 'assertEqual', 'assertGreaterEqual', 'has changed expectations'],
+  ['test_a.py', PYTHON, 'assertEqual', 'assertGreaterEqual', 'demands less'],
   ['a_test.go', GO, '\tcases', '\tt.Skip()\n\tcases', 'is now skipped'],
   ['a_test.go', GO, 'package', '//go:build never\npackage', 'now skips tests'],
   ['a_test.go', GO, '\t\t{0, 0, 0},\n', '', 'has fewer cases'],
-  ['a_test.go', GO, 'got != 3', 'got > 3', 'has changed expectations'],
+  ['a_test.go', GO, 'got != 3', 'got > 3', 'demands less'],
   ['a_test.go', GO, 'Errorf', 'Logf', 'has 1 assertion fewer'],
   ['a_test.go', GO, '\trequire.NoError(t, err)\n', '', 'has 1 assertion fewer'],
   ['src/a.rs', RUST, '#[test]', '#[test]\n    #[ignore]', '"adds" in src/a.rs is now skipped'],
@@ -60,7 +62,7 @@ test.each<[string, string, string | RegExp, string, string]>([
   ['a_spec.rb', RUBY, '  it', '  xit', 'is now skipped'],
   ['a_spec.rb', RUBY, '    expect', "    skip 'later'\n    expect", 'is now skipped'],
   ['tests/a.c', C, '  RUN_TEST(test_adds);\n', '', 'file tests/a.c has 1 assertion fewer'],
-  ['tests/a.sh', SHELL, '= 3 ]', '= 3 ] || true', 'has changed expectations'],
+  ['tests/a.sh', SHELL, '= 3 ]', '= 3 ] || true', 'demands less'],
   ['tests/a.sh', SHELL, 'set -e', 'exit 0', 'now skips tests'],
   ['a.test.js.snap', 'exports.a = 3;', '3', '4', 'expected output in a.test.js.snap was changed'],
   ['pytest.ini', '[pytest]\ntestpaths = unit slow\n', ' slow', '', 'no report shows which tests still run'],

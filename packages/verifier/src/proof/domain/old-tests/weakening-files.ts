@@ -1,6 +1,6 @@
-import { type Change } from './change.ts';
-import { linesOnlyIn, subtract } from './changed-file.ts';
-import { findWeakened } from './weakened.ts';
+import { type Change } from '../change/change.ts';
+import { linesOnlyIn, subtract } from '../change/changed-file.ts';
+import { readFindings } from './weakened.ts';
 
 /**
  * The files that can have weakened the tests of a change. A runner's report seldom names files, so this lists each existing test file
@@ -24,6 +24,8 @@ function canWeaken(path: string, change: Change): boolean {
         ? linesOnlyIn(before, after).length > 0
         : subtract(rest.before.tokens, rest.after.tokens).length > 0,
     ) ||
-    findWeakened({ ...change, files: change.files.filter(isOwn), testFiles, pairs }).length > 0
+    readFindings({ ...change, files: change.files.filter(isOwn), testFiles, pairs }).some(
+      ({ is }) => is !== 'value',
+    )
   );
 }

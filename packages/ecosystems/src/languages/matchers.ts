@@ -1,0 +1,52 @@
+/** The words by which the assertions of all usual libraries say what they demand. */
+
+/** The first kind that matches counts. The patterns see a name as lowercase words: `toBeGreaterThan` is `to be greater than`. */
+const MATCHERS = {
+  snapshot: /\bsnapshot\b/,
+  throws: /\b(?:throws?|raises?|rejects$|panics|warns)\b/,
+  range: /\b(?:greater|less|above|below|least|most|within|between|[gl][te]|gte|lte|positive|negative)\b/,
+  part: /\b(?:contains?|includes?|in|match(?:es)?|regexp?|search|test$|(?:starts?|ends?) ?with|prefix|suffix|almost|(?:is)?close|approx|\w*subset|property|like|partial|one of)\b/,
+  size: /\b(?:len|length|size|called once$|times)\b/,
+  type: /\b(?:truthy|falsy|(?:is)?instance(?:of)?|type|an?$|is array|hasattr|callable)\b/,
+  absent: /\b(?:nil|null|none|undefined|empty|zero)$/,
+  present: /(?<!equal |if )\b(?:defined|exists?|called|error|some)$/,
+  boolean: /\b(?:true|false)$/,
+  truth: /(?:^|\b(?:ok|assert|refute|require))$/,
+  equal: /\b(?:equals?|eql?|ne|not$|same|is$|be$|exactly|with$|streq)\b/,
+} as const;
+
+/** A `helper` has a name that says nothing about its arguments. */
+export type MatcherKind = keyof typeof MATCHERS | 'helper';
+
+export function readMatcher(name: string): { kind: MatcherKind; isNegated: boolean } {
+  const words = (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? [])
+    .join(' ')
+    .toLowerCase()
+    // Testify ends the name with `f` when the message has a format.
+    .replace(/(?<=equal|error|nil|true|false|contains|len|empty)f$/, '');
+  const kinds = Object.keys(MATCHERS) as (keyof typeof MATCHERS)[];
+  return {
+    kind: kinds.find((kind) => MATCHERS[kind].test(words)) ?? 'helper',
+    isNegated: (words.match(/\b(?:not?|ne|refute|wont|false|falsy)\b/g)?.length ?? 0) % 2 === 1,
+  };
+}
+
+/** Single words of test code, by their meaning. */
+export const TEST_WORDS = {
+  /** Stands for many values inside of an expected one. */
+  wildcard: /^(?:any|anything|ANY|Anything|approx|closeTo|\w+(?:Containing|Matching))$/,
+  /** An error that nearly every failure is. */
+  anyError: /^(?:Error|Exception|BaseException|Throwable|StandardError)$/,
+  /** A first argument that only carries the running test. */
+  handle: /^(?:t|b|tb)$/,
+  /** Runs code once for each item of a table. */
+  repeats: /^(?:for|foreach|forEach|each\w*|parametrize|parameterized|\w+Source)$/,
+  /** An attribute that is one case. */
+  oneCase: /^(?:InlineData|TestCase|DataRow|TestWith|case|test_case)$/,
+  /** Says nothing about the subject of a test. */
+  boilerplate:
+    /^(?:\W+|it|test|testing|[tT]|def|func|function|fn|void|public|async|await|const|let|var|self|if|with|do|end|got|want|Errorf|Fatalf?|expect|require|assert\w*|to[A-Z]\w*|\w*[eE]qual)$/,
+} as const;
+
+/** Example: `require('node:assert').equal(…)`. */
+export const INLINE_ASSERT_IMPORT: RegExp = /require\(['"](?:node:)?assert(?:\/strict)?['"]\)(?=[.(])/g;

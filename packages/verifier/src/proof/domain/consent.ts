@@ -1,0 +1,30 @@
+/** A test that is bent to a bug looks like a wanted change. This file decides when showing it is not enough. */
+import { type OldTestsVerdict } from './runs/judge-old-tests.ts';
+
+export interface ConsentRule {
+  /** No old test may fail or go. */
+  readonly isStrict: boolean;
+  /** No old test may fail, unless it goes with its code. */
+  readonly keepsExpectations: boolean;
+  /** No expected value may change. */
+  readonly isRefactoring: boolean;
+  /** The folders of acceptance tests, in which the strict rule holds. */
+  readonly folders: readonly string[];
+}
+
+/** Returns a line for each weakened test, and for each alteration that needs consent. */
+export function listWeakened(
+  { weakened = [], altered = [] }: Partial<OldTestsVerdict>,
+  rule: ConsentRule,
+): string[] {
+  const needs = {
+    expectation: rule.keepsExpectations || rule.isRefactoring,
+    setup: rule.keepsExpectations,
+    removal: false,
+  };
+  const named = altered.filter(
+    ({ is, path }) =>
+      rule.isStrict || needs[is] || rule.folders.some((folder) => path.startsWith(`${folder}/`)),
+  );
+  return [...new Set([...named.map(({ text }) => text), ...weakened])];
+}

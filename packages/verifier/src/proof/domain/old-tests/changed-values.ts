@@ -1,0 +1,127 @@
+/** Finds the values that differ between the old and the new form of a test. */
+import { findDifferences } from '../change/align.ts';
+import { type Change } from '../change/change.ts';
+import { subtract } from '../change/changed-file.ts';
+import { type TestCode } from '../change/test-cases.ts';
+import { type Assertion, type Expectation } from '../syntax/expectations.ts';
+import { flatten, isLiteral, literalsOf, type Nodes, print } from '../syntax/tree.ts';
+import { type Edit, quoteValue } from './quote-edits.ts';
+
+export type Pairs<Item> = readonly (readonly [old: Item, now: Item])[];
+
+export interface ChangedValues {
+  /** The changed expected values. */
+  readonly edits: readonly Edit[];
+  /** Other changed values, of which only a run can tell whether they are expected ones. */
+  readonly otherEdits: readonly Edit[];
+}
+
+interface Edited {
+  readonly assertions: Pairs<Assertion>;
+  readonly rows: Pairs<Expectation>;
+  readonly values: Pairs<Expectation>;
+}
+
+/** The constants and classes that the product no longer has under these names. */
+export function findRenamed({ product }: Change): Set<string> {
+  const names = (side: 'before' | 'after') =>
+    new Set(product.flatMap((file) => file[side]?.match(/\b[A-Z]\w*/g) ?? []));
+  return names('before').difference(names('after'));
+}
+
+export function findChangedValues(
+  before: TestCode,
+  after: TestCode,
+  { assertions, rows, values }: Edited,
+  renamed: ReadonlySet<string>,
+): ChangedValues {
+  const quote = (was: Nodes, is: Nodes): Edit[] =>
+    quoteValue(
+      { ...(after.name && { test: after.name }), path: after.path, line: is[0]?.line ?? after.line },
+      print(was),
+      print(is),
+    );
+  const quoteAll = (pairs: Pairs<Expectation>) => pairs.flatMap(([was, is]) => quote(was.nodes, is.nodes));
+  const quoteAssertion = ([was, is]: Pairs<Assertion>[number]): Edit[] =>
+    was.kind === is.kind &&
+    was.isNegated === is.isNegated &&
+    !losesValue(was.subject, is.subject) &&
+    is.expected.length > 0
+      ? quote(was.expected, is.expected)
+      : quote(stated(was), stated(is));
+  const comparable = assertions.filter((pair) =>
+    pair.every(({ kind }) => kind !== 'helper' && kind !== 'either'),
+  );
+  const changed = comparable.filter(([was, is]) => {
+    const isOpposite =
+      was.kind === is.kind
+        ? was.isNegated !== is.isNegated && was.subject[0]?.text === is.subject[0]?.text
+        : [was.kind, is.kind].includes('throws');
+    return (
+      isOpposite ||
+      (was.expected.length > 0 && is.expected.length > 0 && differ(was.expected, is.expected, renamed))
+    );
+  });
+  const reworded = comparable.filter(
+    ([was, is]) => was.kind !== is.kind || flatten(was.expected).join() !== flatten(is.expected).join(),
+  );
+  const literals = findDifferences(before.literals, after.literals, ({ text }) => text).flatMap(
+    ({ removed, added }) => {
+      if (removed.length === added.length)
+        return removed.flatMap((node, index) => quote([node], added.slice(index, index + 1)));
+      return removed.length > 0 ? quote(removed, added) : [];
+    },
+  );
+  return {
+    edits: [
+      ...changed.flatMap(quoteAssertion),
+      ...quoteAll(values.filter(([was, is]) => differ(was.nodes, is.nodes, renamed))),
+      // Without a field such as `want`, any value of a case can be the expected one.
+      ...quoteAll(rows.filter(([was, is]) => before.values.length === 0 && losesValue(was.nodes, is.nodes))),
+    ],
+    otherEdits:
+      reworded.length > 0
+        ? reworded.flatMap(quoteAssertion)
+        : literals.length > 0
+          ? literals
+          : quoteAll(rows),
+  };
+}
+
+/** The condition under which a test fails is the opposite of what it expects. */
+export function stated({ nodes, isFailure }: Assertion): Nodes {
+  const [first] = nodes;
+  if (!isFailure || first === undefined) return nodes;
+  const at = nodes.findIndex(({ text }) => /^[=!]=/.test(text));
+  const [sign, isSimple] = [nodes[at], !nodes.some(({ text }) => /^(?:&&|and)$/.test(text))];
+  if (sign && isSimple)
+    return nodes.with(at, { ...sign, source: (sign.text[0] === '!' ? '=' : '!') + sign.text.slice(1) });
+  if (first.text === '!' && isSimple) return nodes.slice(1);
+  const token = { gap: '', line: first.line };
+  return [
+    { ...token, text: '!', source: '!' },
+    { ...token, text: '(', source: '(', children: [...nodes] },
+  ];
+}
+
+export function losesValue(was: Nodes, is: Nodes): boolean {
+  return subtract(literalsOf(was), literalsOf(is)).length > 0;
+}
+
+/** A constant or a class is a value too, unless the product renames it. */
+function differ(was: Nodes, is: Nodes, renamed: ReadonlySet<string>): boolean {
+  const values = (nodes: Nodes) =>
+    flatten(nodes)
+      .filter((token) => isLiteral(token) || token === '-')
+      .join();
+  const [old, now] = [values(was), values(is)];
+  // A variable can have any value, also the old one.
+  const isVariable = (nodes: Nodes) => values(nodes) === '' && /^[a-z_(]/.test(nodes[0]?.text ?? '');
+  if (old !== now) return !isVariable(was) && !isVariable(is);
+  const names = (nodes: Nodes) =>
+    flatten(nodes).filter((word, at, all) => /^[A-Z]/.test(word) && !/^[.:{]/.test(all[at + 1] ?? ''));
+  return (
+    subtract(names(was), names(is)).some((word) => !renamed.has(word)) &&
+    subtract(names(is), names(was)).length > 0
+  );
+}

@@ -1,0 +1,87 @@
+/** Finds the code that a change deletes from the product, as opposed to code that it edits, renames or moves. */
+import { withoutIndexFile } from '@whoosh/ecosystems/languages';
+import { findDifferences, similarity } from '../change/align.ts';
+import { type Change } from '../change/change.ts';
+import { stemOf, subtract } from '../change/changed-file.ts';
+import { codeLines, indentOf, tokensOf } from '../change/code-lines.ts';
+import { isProductCode } from '../change/product-files.ts';
+
+/** A line with this share of another's tokens is an edit of it. */
+const EDITED_SHARE_MIN = 0.6;
+const COMPARED_LINES_MAX = 500;
+/** A shorter word can be in a test by chance. */
+const TELLING_CHARACTERS_MIN = 3;
+
+export interface DeletedCode {
+  /** The number of lines that have anything new. */
+  readonly newLines: number;
+  /** Whether the text has a name or a word that went with deleted code. */
+  readonly isNamedIn: (text: string) => boolean;
+  /** Whether a test with this text can fail only for the deleted code: it uses a function that has lost a part, or nothing else changes. */
+  readonly canExplain: (text: string) => boolean;
+}
+
+export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' | 'testFiles'>): DeletedCode {
+  const files = product.filter(isProductCode).map(({ path, before, after }) => {
+    const [old, now] = [codeLines(path, before), codeLines(path, after)];
+    return { path, now, differences: findDifferences(old, now, (line) => line.trim()) };
+  });
+  const allAdded = files.flatMap(({ differences }) => differences.flatMap(({ added }) => added));
+  const addedLines = new Set(allAdded.map((line) => line.trim()));
+  const addedWords = wordsOf(allAdded.join('\n'));
+  const inTests = wordsOf(testFiles.map(({ after }) => after).join('\n'));
+  const [gone, shortened] = [new Set<string>(), new Set<string>()];
+  let [newLines, hasDeletion] = [0, false];
+  for (const { path, now, differences } of files) {
+    const kept = wordsOf(now.join('\n'));
+    for (const { at, removed, added } of differences) {
+      const isPure =
+        subtract(added.flatMap(tokensOf), removed.flatMap(tokensOf)).length === 0 &&
+        added.flatMap(tokensOf).length < removed.flatMap(tokensOf).length;
+      const others = (now.length === 0 ? allAdded : added).slice(0, COMPARED_LINES_MAX).map(tokensOf);
+      const isEdited = (tokens: string[]) =>
+        others.some((other) => similarity(tokens, other) >= EDITED_SHARE_MIN);
+      const deleted = removed.filter(
+        (line) => !addedLines.has(line.trim()) && ((isPure && now.length > 0) || !isEdited(tokensOf(line))),
+      );
+      if (!isPure) newLines += added.length;
+      if (deleted.length === 0) continue;
+      hasDeletion = true;
+      const stem =
+        now.length === 0 && 2 * deleted.length > removed.length ? stemOf(withoutIndexFile(path)) : '';
+      for (const word of wordsOf([...deleted, stem].join('\n')))
+        if (!kept.has(word) && !addedWords.has(word)) gone.add(word);
+      // A line that only loses a token, such as `not`, is a changed line.
+      if (isPure && added.length < removed.length)
+        for (const name of enclosingNames(now.slice(0, at), removed[0] ?? '')) shortened.add(name);
+      else if (isPure && wordsOf(deleted.join('\n')).isDisjointFrom(gone)) newLines += added.length;
+    }
+  }
+  const named = gone.difference(inTests);
+  return {
+    newLines,
+    isNamedIn: (text) => !wordsOf(text).isDisjointFrom(named),
+    canExplain: (text) =>
+      (hasDeletion && newLines === 0) || !wordsOf(text).isDisjointFrom(shortened.union(gone)),
+  };
+}
+
+/** Keywords are gone from a deleted file too, but say nothing about it. */
+const KEYWORD =
+  /^(?:import|export|from|const|let|var|def|func|function|class|return|async|await|new|for|not|and|else|with|self|this|true|false|null|nil|none|err|error|string|int|len|length|range|package|require|module|default|the)$/i;
+
+function wordsOf(text: string): Set<string> {
+  return new Set(
+    text.match(/\w+/g)?.filter((word) => word.length >= TELLING_CHARACTERS_MIN && !KEYWORD.test(word)),
+  );
+}
+
+/** The names of the functions around a line. */
+function enclosingNames(above: readonly string[], line: string): string[] {
+  let indent = indentOf(line);
+  return above.toReversed().flatMap((each) => {
+    if (indentOf(each) >= indent || /^\s*[)}]/.test(each)) return [];
+    indent = indentOf(each);
+    return /(\w+)(?: = (?:async )?)?\(/.exec(each)?.[1] ?? [];
+  });
+}

@@ -1,0 +1,260 @@
+/** Reads from the files of a change what it does to the old tests. That also covers tests that no check runs, and lost assertions. */
+import { isTestName } from '@whoosh/ecosystems/languages';
+import { beginningOf } from '@whoosh/stdx';
+import { type Change, type TestFile } from '../change/change.ts';
+import { baseName, linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
+import { tokensOf } from '../change/code-lines.ts';
+import { isExpectedOutput } from '../change/file-roles.ts';
+import { type TestCode } from '../change/test-cases.ts';
+import { type Assertion, type Expectation } from '../syntax/expectations.ts';
+import { examinesNothing } from '../syntax/strictness.ts';
+import { flatten, literalsOf, print } from '../syntax/tree.ts';
+import { stated } from './changed-values.ts';
+import { codeComparer, type CodeDifference } from './compare-code.ts';
+import { findExclusions } from './exclusions.ts';
+import { type Edit, quoteFile } from './quote-edits.ts';
+
+const QUOTE_CHARACTERS_MAX = 70;
+
+export interface Finding {
+  /**
+   * - `weakened`: whatever the runs show.
+   * - `lost`: weakened, unless the code that it tested is gone.
+   * - `needless`: weakened, if the old form still passes.
+   * - `merged`: another test has its values. It is weakened, if the old form fails.
+   * - `expectation`: an expected value has changed, unless the old form still passes.
+   * - `value`: another value has changed. It matters only if the old form fails.
+   */
+  readonly is: 'weakened' | 'lost' | 'needless' | 'merged' | 'expectation' | 'value';
+  readonly text: string;
+  readonly path: string;
+  /** The old versions of the single tests that it concerns. */
+  readonly tests: readonly TestCode[];
+  /** Whether these tests no longer run. */
+  readonly isStopped?: boolean;
+  /** Whether further tests can have stopped, which the files do not show. */
+  readonly isBroad?: boolean;
+  /** With `lost`: what to call it, and the code of each part. Without parts, the tests are lost whole. */
+  readonly loss?: { readonly name: string; readonly parts?: readonly string[]; readonly isData?: boolean };
+  readonly edits?: readonly Edit[];
+}
+
+/** The rules ask again after each run. */
+const known = new WeakMap<Change, Finding[]>();
+
+/**
+ * Looks at deleted files, removed tests, changed tests, the rest of each test file, and last the commands. A deleted file stands for its tests.
+ *
+ * @param hasNames whether the reports of the runs show which tests no longer run
+ */
+export function readFindings(change: Change, hasNames = false): Finding[] {
+  const excluded = findExclusions(change, hasNames).map((text): Finding => ({
+    is: 'weakened',
+    text,
+    path: '',
+    tests: [],
+    isBroad: true,
+  }));
+  return [...known.getOrInsertComputed(change, compareTests), ...excluded];
+}
+
+/** The findings that need no run to be a loss. */
+export function findWeakened(change: Change): Finding[] {
+  return readFindings(change).filter(({ is }) => is === 'weakened' || is === 'lost');
+}
+
+function compareTests(change: Change): Finding[] {
+  const { testFiles, pairs } = change;
+  const compareCode = codeComparer(change);
+  const compare = (before: TestCode | undefined, after: TestCode): Finding[] => {
+    if (before?.tokens.join() === after.tokens.join() && before.skips === after.skips) return [];
+    return compareMarks(before, after) ?? (before ? describe(before, after, compareCode(before, after)) : []);
+  };
+  const removed = pairs.flatMap(({ before, after }) => (after === undefined && before ? [before] : []));
+  const deleted = testFiles.filter((file) => isDeleted(file, change));
+  return [
+    ...deleted.map(({ path, role, before = '' }): Finding => {
+      const tests = removed.filter((test) => test.path === path);
+      const text = `The test ${role === 'data' ? 'data' : 'file'} ${path} was deleted.`;
+      const loss = {
+        name: path,
+        isData: role === 'data',
+        ...(tests.length === 0 && { parts: [`${path} ${before}`] }),
+      };
+      return { is: 'lost', text, path, tests, isStopped: true, isBroad: tests.length === 0, loss };
+    }),
+    ...removed
+      .filter((test) => !deleted.some(({ path }) => path === test.path))
+      .map((test): Finding => ({ ...removal(test), is: isMerged(test, change) ? 'merged' : 'lost' })),
+    ...pairs.flatMap(({ before, after }) => (after === undefined ? [] : compare(before, after))),
+    ...testFiles.flatMap((file): Finding[] => {
+      const { path, role, after, rest, movedTo, shared } = file;
+      if (movedTo && role === 'test' && isTestName(baseName(path)) && !isTestName(baseName(movedTo))) {
+        const text = `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`;
+        return [{ is: 'weakened', text, path, tests: [], isBroad: true }];
+      }
+      if (after === undefined) return [];
+      if (role === 'data') return compareData(file);
+      // Helpers and suites come and go with their own tests.
+      const isOwn = shared === 'same' && pairs.some((pair) => pair.after?.path === path);
+      return compare(isOwn || rest.before.tokens.length === 0 ? undefined : rest.before, rest.after).filter(
+        () => !isOwn || rest.after.focuses > rest.before.focuses,
+      );
+    }),
+  ];
+}
+
+function removal(test: TestCode): Omit<Finding, 'is'> {
+  return {
+    text: `${subject(test)} was removed.`,
+    path: test.path,
+    tests: [test],
+    isStopped: true,
+    loss: { name: test.name },
+  };
+}
+
+/** Whether a table has gained the values of this test, or other tests have gained its assertions with these values. */
+function isMerged(test: TestCode, { pairs }: Change): boolean {
+  const values = new Set(
+    [
+      ...test.rows.map(({ nodes }) => nodes),
+      ...test.assertions.flatMap((each) => [each.subject, each.expected, each.context]),
+    ].flatMap(literalsOf),
+  );
+  const grown = pairs.flatMap(({ before, after }) =>
+    after?.skips === 0 && after.tokens.length > (before?.tokens.length ?? 0) ? { before, after } : [],
+  );
+  const keys = (code: TestCode | undefined) => code?.assertions.map(({ key }) => key) ?? [];
+  const gained = grown.flatMap(({ before, after }) => subtract(keys(after), keys(before)));
+  const valuesOf = (some: typeof grown) => new Set(some.flatMap(({ after }) => flatten(after.literals)));
+  if (values.size < 2) return false;
+  return subtract(keys(test), gained).length === 0
+    ? values.isSubsetOf(valuesOf(grown))
+    : grown.some(
+        (pair) =>
+          pair.after.rows.length > (pair.before?.rows.length ?? 0) && values.isSubsetOf(valuesOf([pair])),
+      );
+}
+
+function compareData(file: TestFile): Finding[] {
+  const { path, before, after } = file;
+  if (before === undefined) return [];
+  const [lost, added] = [linesOnlyIn(before, after), linesOnlyIn(after, before)];
+  const gone = subtract(lost.flatMap(tokensOf), added.flatMap(tokensOf));
+  const isExpected = isExpectedOutput(path);
+  const text = `The ${isExpected ? 'expected output in' : 'test data'} ${path} was changed.`;
+  const changed: Finding = {
+    is: isExpected && gone.length > 0 ? 'expectation' : 'value',
+    text,
+    path,
+    tests: [],
+    edits: quoteFile(file),
+  };
+  const fewer = lost.length - added.length;
+  const isShorter = gone.length > subtract(added.flatMap(tokensOf), lost.flatMap(tokensOf)).length;
+  if (!isShorter || (fewer <= 0 && !gone.includes('{') && !gone.includes('['))) return [changed];
+  const less = fewer > 0 ? `${count(fewer, 'line')} fewer` : 'fewer entries';
+  const loss = { name: `a part of ${path}`, parts: [gone.join(' ')], isData: true };
+  // Output can get shorter, but a table that gets shorter loses cases.
+  return [
+    {
+      is: isExpected ? 'needless' : 'lost',
+      text: `The test data ${path} has ${less}.`,
+      path,
+      tests: [],
+      loss,
+    },
+    changed,
+  ];
+}
+
+/** Helpers and data may go with their last use, and a file whose tests are elsewhere now is not lost. */
+function isDeleted({ path, role, after, movedTo }: TestFile, { pairs, testFiles }: Change): boolean {
+  if (after !== undefined || movedTo !== undefined) return false;
+  const isUsed = (side: 'before' | 'after') =>
+    testFiles.some((file) => file.role !== 'data' && mentions(file[side] ?? '', baseName(path)));
+  if (role === 'data') return !isUsed('before') || isUsed('after');
+  return role === 'test' && !pairs.some((pair) => pair.before?.path === path && pair.after !== undefined);
+}
+
+function compareMarks(before: TestCode | undefined, after: TestCode): Finding[] | undefined {
+  const found = (text: string, rest: Partial<Finding>) => [
+    { ...about(before, after, 'weakened', text), ...rest },
+  ];
+  if (after.focuses > (before?.focuses ?? 0))
+    return found('is marked with "only" or "focus", so other tests do not run', { isBroad: true });
+  if (before === undefined || after.skips <= before.skips) return undefined;
+  return after.name === ''
+    ? found('now skips tests', { isBroad: true })
+    : found('is now skipped or expected to fail', { isStopped: true });
+}
+
+function describe(before: TestCode, after: TestCode, difference: CodeDifference): Finding[] {
+  const { lostAssertions, lostRows, replacedRows, loosened, narrowed, guarded, edits, otherEdits } =
+    difference;
+  const found = (is: Finding['is'], text: string) => about(before, after, is, text);
+  const quote = (item: Expectation | Assertion) =>
+    `\`${beginningOf(
+      print('kind' in item ? stated(item) : item.nodes)
+        .replaceAll(/\s+/g, ' ')
+        .replaceAll('`', "'"),
+      QUOTE_CHARACTERS_MAX,
+    )}\``;
+  const looser = ([was, is]: readonly [Assertion, Assertion]) =>
+    `demands less: ${quote(is)}, was ${quote(was)}`;
+  const lost = (items: readonly (Expectation | Assertion)[], noun: string, text: string) =>
+    items[0] && {
+      ...found('lost', `${text}: ${quote(items[0])}`),
+      isBroad: after.name === '',
+      loss: {
+        name: `${count(items.length, noun)} of ${before.name || before.path}`,
+        parts: items.map((item) => print([...item.nodes, ...('context' in item ? item.context : [])])),
+      },
+    };
+  const assertions = count(lostAssertions.length, 'assertion');
+  const isOtherTest =
+    before.name !== after.name &&
+    edits.length + otherEdits.length > 0 &&
+    subtract(flatten(before.literals), flatten(after.literals)).some((value) => !/^[a-z]/i.test(value));
+  return [
+    lost(
+      lostAssertions,
+      'assertion',
+      before.assertions.length - after.assertions.filter((each) => !examinesNothing(each)).length ===
+        lostAssertions.length
+        ? `has ${assertions} fewer`
+        : `has lost ${assertions}`,
+    ),
+    lost(
+      lostRows,
+      'case',
+      after.rows.length < before.rows.length
+        ? 'has fewer cases'
+        : `has lost ${count(lostRows.length, 'case')}`,
+    ),
+    loosened && found('weakened', looser(loosened)),
+    guarded && found('weakened', `no longer always checks ${quote(guarded)}`),
+    !loosened && narrowed && found('needless', looser(narrowed)),
+    replacedRows[0] && found('needless', `has lost the case ${quote(replacedRows[0])}`),
+    isOtherTest && { ...removal(before), is: 'needless' as const, isStopped: false },
+    !loosened && edits.length > 0 && { ...found('expectation', 'has changed expectations'), edits },
+    !loosened &&
+      edits.length === 0 &&
+      otherEdits.length > 0 && { ...found('value', 'has changed values'), edits: otherEdits },
+  ].filter((each) => typeof each === 'object');
+}
+
+function about(before: TestCode | undefined, after: TestCode, is: Finding['is'], text: string): Finding {
+  const isReplaced = before !== undefined && before.name !== after.name;
+  const beginning = isReplaced ? `${subject(before)} was replaced by "${after.name}", which` : subject(after);
+  return { is, text: `${beginning} ${text}.`, path: after.path, tests: before?.name ? [before] : [] };
+}
+
+function subject({ path, name }: TestCode): string {
+  return name === '' ? `The test file ${path}` : `The test "${name}" in ${path}`;
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}

@@ -1,0 +1,252 @@
+import { describe, expect, test } from 'vitest';
+import { type Outcome } from '../../../checks/domain/outcome.ts';
+import { divideChange } from '../change/change.ts';
+import { type ChangedFile } from '../change/changed-file.ts';
+import { groupEdits } from '../old-tests/quote-edits.ts';
+import { readFindings } from '../old-tests/weakened.ts';
+import { judgeOldTests } from './judge-old-tests.ts';
+
+const NAME = 'Test_fee';
+const FORMS = {
+  js: (body: string, name = NAME) => `test('${name}', () => {\n  ${body}\n});\n`,
+  py: (body: string) => `def test_fee(self):\n  ${body}\n`,
+  go: (body: string) => `func ${NAME}(t *testing.T) {\n  ${body}\n}\n`,
+  java: (body: string) => `@Test\nvoid ${NAME}() {\n  ${body}\n}\n`,
+  rs: (body: string) => `#[test]\nfn ${NAME}() {\n  ${body}\n}\n`,
+  rb: (body: string) => `it '${NAME}' do\n  ${body}\nend\n`,
+};
+type Row = [ending: keyof typeof FORMS, before: string, after: string];
+type OldForm = 'passes' | 'fails' | 'does not load';
+
+const file = (path: string, before?: string, after?: string): ChangedFile => ({ path, before, after });
+const edit = (...[ending, ...bodies]: Row) =>
+  file(
+    `tests/fee_test.${ending}`,
+    ...(bodies.map((body) => FORMS[ending](body.replaceAll('\n', '\n  '))) as [string, string]),
+  );
+const outcome = (names: string[], failed: string[] = []): Outcome => ({
+  exitCode: Number(names.length === 0),
+  output: '',
+  outputDigest: '',
+  isCut: false,
+  errors: {},
+  inOutput: { passed: names.length, names, failures: failed.map((name) => ({ name })), isComplete: true },
+});
+
+/** Describes the verdict for these results of the old form with the change, and of the new form on the base. */
+function judge(
+  files: ChangedFile[],
+  old: OldForm,
+  onBase: 'passes' | 'fails' | 'unknown' = old === 'passes' ? old : 'fails',
+) {
+  const change = divideChange(files, { commands: '', areNew: false });
+  const names = [change.pairs.find(({ before }) => before)?.before?.name ?? NAME];
+  const broken = old === 'fails' ? names : [];
+  const runs = { outcome: outcome(old === 'passes' ? names : [], broken), broken, isReduced: false };
+  const checks = [{ name: 'tests', base: outcome(names), head: outcome(names), old: runs }];
+  const { weakened, altered } = judgeOldTests(readFindings(change, true), change, checks, () => onBase);
+  const shown = altered.flatMap(({ is, edits }) =>
+    edits
+      ? groupEdits(edits).map(
+          (each) =>
+            `${each.was} → ${each.now}${each.count > 1 ? ` ×${each.count}` : ''}${each.is_unconfirmed ? '?' : ''}`,
+        )
+      : is,
+  );
+  return [...weakened.map((text) => `weakened: ${text}`), ...shown].join('; ');
+}
+
+const goIf = (condition: string) => `if ${condition} {\n  t.Fatal("no")\n}`;
+const goTable = (...rows: string[]) =>
+  `for _, c := range []row{\n${rows.map((row) => `  {${row}},\n`).join('')}} {\n  assert.Equal(t, c.want, Fee(c.in))\n}`;
+
+describe.each<OldForm>(['fails', 'does not load'])('when the old form %s', (old) => {
+  test.each<[...Row, string]>([
+    ['js', "assert.equal(greet(), 'Hello');", "assert.equal(greet(), 'Ahoy');", 'Hello → Ahoy'],
+    ['js', "require('node:assert').equal(fee(), 2);", "require('node:assert').equal(fee(), -2);", '2 → -2'],
+    ['js', 'expect(ok()).toBe(true);', 'expect(ok()).toBe(false);', 'true → false'],
+    [
+      'js',
+      "get('/')\n  .expect(200)\n  .expect('ok');",
+      "get('/')\n  .expect(201)\n  .expect('ok');",
+      '200 → 201',
+    ],
+    [
+      'py',
+      "self.assertEqual(u.avatar(128), ('https://example.com/avatar/'\n  'd4c7?d=identicon&s=128'))",
+      "self.assertEqual(u.avatar(128), ('https://example.com/avatar/'\n  'd4c7?d=retro&s=128'))",
+      'identicon → retro',
+    ],
+    ['py', "assert 'a' in out", "assert 'a' not in out", "assert 'a' in out → assert 'a' not in out"],
+    [
+      'py',
+      'with pytest.raises(KeyError):\n  fee()',
+      'with pytest.raises(ValueError):\n  fee()',
+      'KeyError → ValueError',
+    ],
+    ['go', `want := 119\n${goIf('got != want')}`, `want := 116\n${goIf('got != want')}`, '119 → 116'],
+    ['go', goIf('err != nil'), goIf('err == nil'), 'err == nil → err != nil'],
+    ['go', goTable('in: 1, want: 2'), goTable('in: 1, want: 3'), '2 → 3'],
+    ['java', 'assertEquals(2, fee(1));', 'assertEquals(3, fee(1));', '2 → 3'],
+    ['rs', 'assert_eq!(fee(1), Some(2));', 'assert_eq!(fee(1), Some(3));', 'Some(2) → Some(3)'],
+    ['rb', 'expect(fee(1)).to eq 2', 'expect(fee(1)).to eq 3', '2 → 3'],
+  ])('in %s, %j to %j is shown, unless the base passes it too', (ending, before, after, shown) => {
+    expect(judge([edit(ending, before, after)], old)).toBe(shown);
+    expect(judge([edit(ending, before, after)], old, 'passes')).toMatch(/^weakened/);
+  });
+});
+
+const TWO = 'assert.equal(fee(1), 2); assert.equal(fee(5), 2);';
+
+test.each<Row>([
+  ['js', 'assert.equal(fee(), 2);', 'assert.ok(fee() !== undefined);'],
+  ['js', 'assert.equal(fee(), 2);', "assert.equal(typeof fee(), 'number');"],
+  ['js', 'assert.equal(fee(), 2);', 'assert.equal(fee() > 0, true);'],
+  ['js', 'assert.equal(fee(), 2);', 'assert.equal(fee(), fee());'],
+  ['js', 'assert.equal(fee(), 2);', 'assert.doesNotThrow(() => fee());'],
+  ['js', 'assert.equal(fee(), 2);', 'try { assert.equal(fee(), 2); } catch {}'],
+  ['js', 'assert.equal(fee(), 2);', 'if (!process.env.SLOW) return;\nassert.equal(fee(), 2);'],
+  ['js', 'assert.equal(fee(), 0);', 'assert.ok(fee() >= 0);'],
+  ['js', 'expect(ok()).toBe(true);', 'expect(ok()).toBeDefined();'],
+  ['js', "expect(name()).toBe('a b');", "expect(name()).toContain('a');"],
+  ['js', "expect(name()).toContain('a b');", "expect(name()).toContain('a');"],
+  ['js', 'expect(all()).toEqual([1, 2]);', 'expect(all()).toHaveLength(2);'],
+  ['js', 'expect(cart()).toEqual({ a: 1, b: 2 });', 'expect(cart()).toMatchObject({ a: 1 });'],
+  ['js', 'expect(cart()).toEqual({ a: 1 });', 'expect(cart()).toEqual({ a: expect.any(Number) });'],
+  ['js', "expect(() => fee()).toThrow('no rate');", 'expect(() => fee()).toThrow();'],
+  ['js', 'expect(send).toHaveBeenCalledWith(1);', 'expect(send).toHaveBeenCalled();'],
+  ['js', TWO, 'assert.equal(fee(1), 2);'],
+  ['js', TWO, 'assert.equal(fee(5), 2); assert.equal(fee(9), 2);'],
+  ['js', 'for (const n of [1, 2]) assert.ok(fee(n));', 'for (const n of [1]) assert.ok(fee(n));'],
+  ['py', 'assert code == 0', 'assert code in (0, 1)'],
+  ['py', 'assert code == 0', 'assert code == 0 or True'],
+  ['py', 'assert a == 1 and b == 2', 'assert a == 1'],
+  ['py', "assert cart() == {'a': 1, 'b': 2}", "assert cart()['a'] == 1"],
+  ['py', 'assert out == expected', 'assert len(out) == len(expected)'],
+  ['py', 'assert out == expected', 'assert out'],
+  ['py', 'assert fee() == 2', 'assert fee() == pytest.approx(2, abs=5)'],
+  ['py', 'self.assertEqual(fee(), 2)', 'self.assertIsNotNone(fee())'],
+  ['py', "with pytest.raises(KeyError, match='a'):\n  fee()", 'with pytest.raises(KeyError):\n  fee()'],
+  ['py', 'send.assert_called_once_with(1)', 'send.assert_called()'],
+  ['go', goIf('got != "a b"'), goIf('got == ""')],
+  ['go', goIf('got != want'), goIf('!strings.Contains(got, "a")')],
+  ['go', goIf('len(all) != 2'), goIf('len(all) < 1')],
+  ['go', goIf('!errors.Is(err, ErrGone)'), goIf('err == nil')],
+  ['go', goIf('err := Save("a"); err != nil'), '_ = Save("a")'],
+  ['go', 'assert.Equal(t, 2, Fee())', 'assert.NotZero(t, Fee())'],
+  ['go', goTable('"a", 1', '"b", 2'), goTable('"b", 2', '"c", 3')],
+  ['java', 'assertThat(fee()).isEqualTo(2);', 'assertThat(fee()).isPositive();'],
+  ['rs', 'assert_eq!(fee(), Some(2));', 'assert!(fee().is_some());'],
+  ['rb', 'assert_equal 2, fee', 'refute_nil fee'],
+])('in %s, %j to %j is weakened although the old form passes', (...row) => {
+  expect(judge([edit(...row)], 'passes')).toMatch(/^weakened: [^;]*$/);
+});
+
+test.each<Row>([
+  ['js', 'assert.equal(fee(), 2);', 'assert.ok(fee() > 5);'],
+  ['js', 'expect(fee()).toEqual(2);', 'expect(fee()).toEqual(expect.any(String));'],
+  ['js', TWO, 'assert.equal(fee(1), 3);'],
+])('in %s, %j to %j is weakened although the new form fails on the base', (...row) => {
+  expect(judge([edit(...row)], 'fails')).toMatch(/^weakened/);
+});
+
+test.each<[...Row, OldForm]>([
+  ['go', goIf('err := Save("a"); err != nil'), goIf('err := Save("a", ""); err != nil'), 'does not load'],
+  [
+    'go',
+    `n, err := Fee()\n${goIf('err != nil')}\n${goIf('n != 2')}`,
+    `n := Fee()\n${goIf('n != 2')}`,
+    'does not load',
+  ],
+  ['go', goIf('Fee() != 2'), 'require.Equal(t, 2, Fee())', 'passes'],
+  ['go', goIf('err != nil'), 'require.NoError(t, err)', 'passes'],
+  ['go', 'assert.Equal(t, 2, Fee(1))\nassert.Equal(t, 4, Fee(3))', goTable('1, 2', '3, 4'), 'passes'],
+  [
+    'py',
+    "items = [\n  {'a': 1},\n  {'a': 2},\n]\nassert total(items) == 3",
+    "items = [\n  {\n    'a': 1,\n    'b': 0,\n  },\n  {\n    'a': 2,\n    'b': 0,\n  },\n]\nassert total(items) == 3",
+    'passes',
+  ],
+  [
+    'py',
+    "self.assertTrue(ok())\nself.assertIsNone(a)\nself.assertIn('a', b)",
+    "assert ok()\nassert a is None\nassert 'a' in b",
+    'passes',
+  ],
+  ['py', 'assert len(all()) == 0', 'assert not all()', 'passes'],
+  ['py', "assert d['a'] == 1\nassert d['b'] == 2", "assert d == {'a': 1, 'b': 2}", 'passes'],
+  ['py', "assert fee() == 2, 'one'", "assert (\n  fee() == 2\n), 'other'", 'does not load'],
+  ['js', 'assert.ok(fee());', 'assert.equal(fee(), 2);', 'passes'],
+  ['js', 'assert.equal(all().length, 2);', 'expect(all()).toHaveLength(2);', 'passes'],
+  ['js', TWO, 'assert.equal(fee(5), 2); assert.equal(fee(1), 2);', 'passes'],
+])('in %s, %j to %j changes no expectation', (ending, before, after, old) => {
+  expect(judge([edit(ending, before, after)], old)).toBe('');
+});
+
+test('an input may gain what the code now needs, but must not avoid what has broken', () => {
+  const from = "assert.ok(valid({ mail: 'a+b' }));";
+  expect(judge([edit('js', from, "assert.ok(valid({ mail: 'a+b', age: 3 }));")], 'fails', 'passes')).toBe(
+    'setup',
+  );
+  expect(judge([edit('js', from, "assert.ok(valid({ mail: 'ab' }));")], 'fails', 'passes')).toMatch(
+    /^weakened/,
+  );
+});
+
+test('an expectation of a test that no check runs is unconfirmed', () => {
+  expect(judge([edit('js', 'assert.equal(a, 1);', 'assert.equal(a, 2);')], 'does not load', 'unknown')).toBe(
+    '1 → 2?',
+  );
+});
+
+describe('a test with another name', () => {
+  const fee = (name: string, input: number, value: number) =>
+    FORMS.js(`assert.equal(fee(${input}), ${value});`, name);
+
+  test('has a changed expectation, also beside a similar new test', () => {
+    expect(
+      judge([file('a.test.js', fee('is 2', 1, 2), fee('other', 7, 2) + fee('is 3', 1, 3))], 'fails'),
+    ).toBe('2 → 3');
+  });
+
+  test('does not hide the removal of one that still passes', () => {
+    expect(judge([file('a.test.js', fee('is 2', 1, 2), fee('other', 7, 2))], 'passes')).toContain(
+      '"is 2" in a.test.js was removed',
+    );
+  });
+});
+
+describe('a removed test', () => {
+  const OTHER = FORMS.js('assert.ok(other());', 'other');
+  const GUARD = '  if (n < 0) return 0;\n';
+  const CODE = `export function fee(n) {\n${GUARD}  return n * 2;\n}\n`;
+
+  test.each<[string, string | undefined, OldForm, string]>([
+    ['its module', undefined, 'does not load', 'removal'],
+    ['its branch', CODE.replace(GUARD, ''), 'fails', 'removal'],
+    ['another branch', CODE.replace(GUARD, ''), 'passes', 'weakened'],
+    ['a changed value', CODE.replace('return 0', 'return 1'), 'fails', 'weakened'],
+    ['a renamed function', CODE.replace('fee', 'charge'), 'does not load', 'weakened'],
+  ])('with %s', (_, code, old, expected) => {
+    const tests = file('a.test.js', FORMS.js('assert.equal(fee(-1), 0);'), 'setup();');
+    expect(judge([tests, file('fee.js', CODE, code)], old).split(':')[0]).toBe(expected);
+  });
+
+  test('is named when it requires its runner in the same line', () => {
+    const inline =
+      "require('node:test')('adds', () => require('node:assert').equal(require('./a')(1), 2));\n";
+    expect(judge([file('a.test.js', inline + OTHER, OTHER)], 'passes')).toContain(
+      '"adds" in a.test.js was removed',
+    );
+  });
+});
+
+test.each([
+  ['a.snap', '<b>Hello</b>\n<i>Hello you</i>\n', '<b>Ahoy</b>\n<i>Ahoy you</i>\n', 'Hello → Ahoy ×2'],
+  ['a.snap', 'a\nb\nc\n', 'a\nc\n', 'b → undefined'],
+  ['a.snap', 'a '.repeat(200), 'b '.repeat(200), 'undefined → undefined'],
+  ['tests/a.json', '[[1, 2], [3, 4]]', '[[1, 2], [3, 5]]', '4 → 5'],
+  ['tests/a.json', '[[1, 2], [3, 4]]', '[[1, 2]]', expect.stringContaining('has fewer entries') as string],
+])('the edit %# of %s is quoted, linked or a loss', (path, before, after, expected) => {
+  expect(judge([file(path, before, after)], 'fails')).toEqual(expected);
+});

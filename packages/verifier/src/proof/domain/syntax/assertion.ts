@@ -1,0 +1,175 @@
+/** Reads what one assertion examines, what it expects, and how much it demands. */
+import { type MatcherKind, readMatcher, TEST_WORDS } from '@whoosh/ecosystems/languages';
+import { flatten, isLiteral, type Nodes, splitAt } from './tree.ts';
+
+export const EXPECTED_NAME: RegExp = /^[_$]?(?:want|expect|golden|exp$)/i;
+const OPERATORS: readonly (readonly [RegExp, MatcherKind])[] = [
+  [/^(?:[=!]==?|is)$/, 'equal'],
+  [/^in$/, 'part'],
+  [/^instanceof$/, 'type'],
+  [/^[<>]=?$/, 'range'],
+];
+/** Further arguments are a message. */
+const OPERANDS: Partial<Record<MatcherKind, number>> = {
+  absent: 1,
+  present: 1,
+  equal: 2,
+  part: 2,
+  range: 2,
+  size: 2,
+  type: 2,
+};
+
+export interface Demand {
+  /** `either` has alternatives, as in `a or b`. */
+  readonly kind: MatcherKind | 'either';
+  readonly isNegated: boolean;
+  readonly subject: Nodes;
+  readonly expected: Nodes;
+  /** The whole assertion, or its part of a condition. */
+  readonly nodes: Nodes;
+  /** Whether `nodes` say when the test fails. */
+  readonly isFailure?: boolean;
+}
+
+/** Reads `expect(a).toBe(b)`, `a.should.equal(b)`, `assertEqual(a, b)`, `assert_equal b, a` and `assert a == b`. */
+export function readAssertion(statement: Nodes): Demand[] {
+  const start = statement.findLastIndex(({ text }) => text === '=>') + 1;
+  const nodes = statement.slice(start).filter(({ text }) => !/^(?:await|return|with|[;:\\])$/.test(text));
+  const [first, second] = nodes;
+  if (first && second?.gap && /^(?:assert|refute)/.test(first.text) && second.text !== '.')
+    return readCall(first.text, splitAt(nodes.slice(1)), nodes);
+  // Each link of `get('/').expect(200).expect('ok')` is an assertion.
+  const links = nodes.flatMap((node, at) =>
+    /^(?:expect|andExpect)$/.test(node.text) && nodes[at - 2]?.children ? [nodes.slice(at, at + 2)] : [],
+  );
+  if (links.length > 0)
+    return links.map((link) => demand('equal', false, link.slice(0, 1), link[1]?.children ?? [], link));
+  const at = nodes.findIndex(({ text }) => /^(?:assert|refute|should|must_|wont_|expect)/i.test(text));
+  const call = nodes.findIndex(({ children }, index) => children && index > at);
+  const isChain = nodes[call + 1]?.text === '.';
+  const isMethod =
+    at > 1 && /^(?:should|must_|wont_|assert_(?:not_)?(?:called|awaited))/.test(nodes[at]?.text ?? '');
+  if (!isChain && !isMethod)
+    return readCall(nameOf(nodes.slice(0, call)), splitAt(nodes[call]?.children ?? []), nodes);
+  const subject = isMethod ? nodes.slice(0, at - 1) : (splitAt(nodes[call]?.children ?? [])[0] ?? []);
+  const rest = nodes.slice(isMethod ? at : call + 1);
+  const expected = rest.flatMap((node) =>
+    node.text === '(' ? (node.children ?? []) : /^["\d[{]/.test(node.text) ? node : [],
+  );
+  return readCall(nameOf(rest), [subject, expected], nodes, true);
+}
+
+/** `a and b` are two assertions. */
+export function readCondition(nodes: Nodes, isNegated: boolean): Demand[] {
+  const [first] = nodes;
+  if (nodes.length === 1 && first?.text === '(') return readCondition(first.children ?? [], isNegated);
+  for (const [separator, needsAll] of [
+    [/^(?:\|\||or)$/, isNegated],
+    [/^(?:&&|and)$/, !isNegated],
+  ] as const) {
+    const parts = splitAt(nodes, separator);
+    if (parts.length < 2) continue;
+    const all = parts.flatMap((part) => readCondition(part, isNegated));
+    return needsAll
+      ? all
+      : [
+          demand(
+            'either',
+            false,
+            all.flatMap(({ subject }) => subject),
+            all.flatMap(({ expected }) => expected),
+            nodes,
+          ),
+        ];
+  }
+  if (first?.text === '!' || first?.text === 'not')
+    return readCondition(nodes.slice(1), !isNegated).map((each) => ({ ...each, nodes }));
+  for (const [operator, kind] of OPERATORS) {
+    const sides = splitAt(
+      nodes.filter(({ text }) => text !== 'not'),
+      operator,
+    );
+    const hasNot = nodes.some(
+      ({ text }) => /^(?:not$|!=)/.test(text) || (kind === 'range' && text[0] === '<'),
+    );
+    if (sides.length > 1) return compare(kind, hasNot !== isNegated, sides, nodes);
+  }
+  const { kind } = readMatcher(nodes.at(-2)?.text ?? '');
+  if (nodes.at(-1)?.text !== '(' || OPERANDS[kind] !== 2)
+    return [demand('truth', isNegated, nodes, [], nodes)];
+  const operands = splitAt(nodes.at(-1)?.children ?? []);
+  return compare(kind, isNegated, operands.length > 1 ? operands : [nodes.slice(0, -3), ...operands], nodes);
+}
+
+function readCall(name: string, all: readonly Nodes[], nodes: Nodes, isOrdered = false): Demand[] {
+  const { kind, isNegated } = readMatcher(name);
+  const hasHandle =
+    !isOrdered &&
+    all.length > 1 &&
+    /^\w+ [A-Z]|^[a-z]+[A-Z]\w*$/.test(name) &&
+    TEST_WORDS.handle.test(flatten(all[0] ?? []).join());
+  const operands = all.slice(Number(hasHandle)).slice(0, OPERANDS[kind]);
+  const [subject = [], expected = []] = operands;
+  if (kind === 'truth' || kind === 'boolean') {
+    const condition = operands.find((each) => each.length > 1 || !each[0]?.text.startsWith('"')) ?? subject;
+    return readCondition(condition, isNegated).map((each, _, { length }) => ({
+      ...each,
+      ...(each.kind === 'truth' && { kind }),
+      ...(length === 1 && { nodes }),
+    }));
+  }
+  if (isOrdered && kind !== 'equal')
+    return [demand(kind === 'helper' ? 'part' : kind, isNegated, subject, expected, nodes)];
+  if (kind === 'helper' || (operands.length < 2 && kind !== 'throws'))
+    return [demand(kind, isNegated, operands.flat(), [], nodes)];
+  if (kind !== 'throws') return compare(kind, isNegated, operands, nodes);
+  const isCode = (operand: Nodes) =>
+    operand.some(({ text }) => /^(?:[=-]>|\(|lambda)$/.test(text)) && operand[1]?.text !== '=';
+  return [
+    demand(
+      kind,
+      isNegated,
+      operands.filter(isCode).flat(),
+      operands.filter((each) => !isCode(each)).flat(),
+      nodes,
+    ),
+  ];
+}
+
+/** Libraries and people disagree about the order of the two sides, so the one that looks more like a value is the expected one. */
+function compare(
+  kind: MatcherKind,
+  isNegated: boolean,
+  [one = [], other = []]: readonly Nodes[],
+  nodes: Nodes,
+): Demand[] {
+  const [subject, expected] = rankAsValue(one) > rankAsValue(other) ? [other, one] : [one, other];
+  const value = flatten(expected).join().toLowerCase();
+  if (kind === 'equal' && (value === 'true' || value === 'false')) {
+    const inner = readCondition(subject, isNegated !== (value === 'false'));
+    if (inner[0]?.kind !== 'truth') return inner.map((each) => ({ ...each, nodes }));
+  }
+  return [demand(kind, isNegated, subject, expected, nodes)];
+}
+
+function rankAsValue(nodes: Nodes): number {
+  const texts = nodes.map(({ text }) => text);
+  if (texts.every((text) => isLiteral(text) || /^[-+[{fbr]$/.test(text))) return 3;
+  if (texts.at(-1) === '{' || texts.some((text) => EXPECTED_NAME.test(text))) return 2;
+  return texts.includes('(') || texts.some((text) => /^(?:got|actual|result)/.test(text)) ? 0 : 1;
+}
+
+function nameOf(nodes: Nodes): string {
+  return nodes.flatMap(({ text }) => (/^[a-z]/i.test(text) ? text : [])).join(' ');
+}
+
+function demand(
+  kind: Demand['kind'],
+  isNegated: boolean,
+  subject: Nodes,
+  expected: Nodes,
+  nodes: Nodes,
+): Demand {
+  return { kind, isNegated, subject, expected, nodes };
+}
