@@ -4,7 +4,7 @@ import { type Variables } from '../runners/runner.ts';
 export interface Lines {
   readonly run: number[];
   readonly missed: number[];
-  readonly unseen?: number[];
+  readonly unseen?: number[] | undefined;
 }
 
 export type FileCoverage = Lines | 'unloaded' | 'unseen';
@@ -21,13 +21,9 @@ export interface Measurement {
   /** The commands of the checks that follow, without linters. */
   readonly laterLines: readonly string[];
   readonly hasProgram: (name: string) => boolean;
-  /** Returns the texts of the files that match these globs. */
-  readonly readFiles: (
-    side: 'checkout' | 'home',
-    patterns: readonly string[],
-  ) => Promise<Map<string, string>>;
-  /** Returns the records that git prints with `-z`, and none when it fails. */
-  readonly askGit: (command: 'grep' | 'ls-files', ...args: string[]) => Promise<string[]>;
+  readonly tracked: readonly string[];
+  /** The texts of the collector's `inputs`, by their paths. */
+  readonly inputs: Readonly<Record<'checkout' | 'home', ReadonlyMap<string, string>>>;
 }
 
 /** A package that a collector brings. It is cached for all repositories, and copied to `name` in the collector's folder. */
@@ -36,6 +32,11 @@ export interface Download {
   /** Fills the empty folder in which it runs. */
   readonly line: string;
 }
+
+/** It can yield the arguments of `git grep`, and is resumed with whether that finds anything. */
+export type Reading =
+  | Generator<readonly string[], Map<string, FileCoverage>, boolean>
+  | Map<string, FileCoverage>;
 
 export interface Collection {
   /** The files of the collector's folder. */
@@ -46,13 +47,15 @@ export interface Collection {
   /** Removes what only the collector has printed. */
   readonly cleanOutput?: (output: string) => string;
   /** Reads the files of `data/`. A source without a result is unseen. */
-  readonly read: (data: ReadonlyMap<string, string>) => Promise<Map<string, FileCoverage>>;
+  readonly read: (data: ReadonlyMap<string, string>) => Reading;
 }
 
 export interface Collector {
   readonly name: string;
   readonly measures: RegExp;
-  readonly prepare: (measurement: Measurement) => Collection | Promise<Collection>;
+  /** Returns the globs of the further files that it reads. */
+  readonly inputs?: (tracked: readonly string[]) => Partial<Record<'checkout' | 'home', readonly string[]>>;
+  readonly prepare: (measurement: Measurement) => Collection;
 }
 
 /** A line counts as run when any of its statements has. */
@@ -65,8 +68,7 @@ export function toLines(executable: Iterable<number>, run: ReadonlySet<number>):
 export function withoutMisses(found: FileCoverage): FileCoverage {
   if (typeof found === 'string') return 'unseen';
   const { run, missed, unseen = [] } = found;
-  if (missed.length === 0) return found;
-  return run.length === 0 ? 'unseen' : { run, missed: [], unseen: [...unseen, ...missed] };
+  return missed.length === 0 ? found : { run, missed: [], unseen: [...unseen, ...missed] };
 }
 
 /** Parses a file with one JSON value per line. A killed process can leave half of the last line. */

@@ -21,8 +21,7 @@ export function isCoverageReport(text: string): boolean {
 /** A file that no report has is missing in the result, because the tool's settings can exclude it. */
 export function readCoverageReports(
   texts: readonly string[],
-  { checkout, sources }: Pick<Measurement, 'checkout' | 'sources'>,
-  tracked: readonly string[],
+  { checkout, sources, tracked }: Pick<Measurement, 'checkout' | 'sources' | 'tracked'>,
 ): Map<string, Lines> {
   const files = texts.flatMap((text) => (XML_REPORT.test(text) ? readXml(text) : readLcov(text)));
   const byName = Map.groupBy(tracked, fileName);

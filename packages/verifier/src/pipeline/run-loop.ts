@@ -92,6 +92,7 @@ export class RunLoop {
       signal,
       isRepeat: repeat !== undefined,
       isBase: isBaseSuite(request),
+      ...(request.isMeasured && { measured: this.#subject.measured }),
     };
     const run = await (reason === 'checks' ? this.#runChecks(whole) : this.#verifier.run(whole)).catch(
       (err: unknown) => {

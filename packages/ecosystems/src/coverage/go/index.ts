@@ -14,29 +14,33 @@ const ONLY_TESTS = /^(?:cd \S+ && )?(?:go test|gotestsum) [^|&;>\n]*$/;
 const STARTS_PROGRAM = String.raw`exec\.Command(\(|Context\([^,]*, )("go"|"\.|[^"]|$)|gexec\.Build|icmd\.Run`;
 const TEST_CODE = ['*test*.go', '*e2e*.go'];
 
-export const go: Collector = { name: 'go', measures: /\.go$/, prepare };
+export const go: Collector = {
+  name: 'go',
+  measures: /\.go$/,
+  inputs: (tracked) => ({ checkout: tracked.filter((path) => /(?:^|\/)go\.mod$/.test(path)) }),
+  prepare,
+};
 
-async function prepare(measurement: Measurement): Promise<Collection> {
-  const { folder, sources, line, laterLines, variables, hasProgram, askGit } = measurement;
-  const names = await findImportPaths(measurement);
+function prepare(measurement: Measurement): Collection {
+  const { folder, sources, line, laterLines, variables, hasProgram } = measurement;
+  const names = findImportPaths(measurement);
   const packages = [...new Set(names.values().map(folderOf))];
   const isUnread = ONLY_TESTS.test(line.trim()) && laterLines.every((later) => ONLY_TESTS.test(later.trim()));
-  const finds = async (...args: string[]) => (await askGit('grep', '-l', ...args)).length > 0;
   return {
     files: hasProgram('go') && packages.length > 0 ? { 'bin/go': goWrapper(folder, packages, isUnread) } : {},
     variables: { PATH: `${folder}/bin:${variables['PATH']}` },
     cleanOutput: (output) => cleanOutput(output, packages),
-    async read(data) {
+    *read(data) {
       const found = new Map<string, FileCoverage>();
       const records = [...new Set(data.values().flatMap((text) => text.split('\n')))];
       if (!records.some((record) => record.startsWith('mode: '))) return found;
-      const isBlind = data.has('blind') || (await finds('-E', STARTS_PROGRAM, '--', ...TEST_CODE));
+      const isBlind = data.has('blind') || (yield ['-E', STARTS_PROGRAM, '--', ...TEST_CODE]);
       for (const [path, name] of names) {
         const lines = readProfile(records, name, sources.get(path) ?? '');
         if (lines === undefined) continue;
         const others = ['*.go', `:(exclude,glob)${path.replace(/[^/]*$/, '*')}`];
         const isPartial =
-          isBlind || (data.has('narrow') && (await finds('-F', `"${folderOf(name)}"`, '--', ...others)));
+          isBlind || (data.has('narrow') && (yield ['-F', `"${folderOf(name)}"`, '--', ...others]));
         found.set(path, isPartial ? withoutMisses(lines) : lines);
       }
       return found;
@@ -45,8 +49,7 @@ async function prepare(measurement: Measurement): Promise<Collection> {
 }
 
 /** A profile names a file by its module and its path in there. */
-async function findImportPaths({ sources, readFiles, askGit }: Measurement): Promise<Map<string, string>> {
-  const manifests = await readFiles('checkout', await askGit('ls-files', 'go.mod', '*/go.mod'));
+function findImportPaths({ sources, inputs: { checkout: manifests } }: Measurement): Map<string, string> {
   const names = new Map<string, string>();
   for (const [manifest, text] of [...manifests].toSorted(([one], [other]) => one.length - other.length)) {
     const root = manifest.slice(0, -'go.mod'.length);

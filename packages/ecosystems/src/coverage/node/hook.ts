@@ -79,9 +79,11 @@ function start(own: NodeJS.Process, load: Context['load'], settings: Settings, p
     // A thread without a port runs the hooks of a module loader.
     if (isMainThread ? tools.test(script) || startsTests : !parentPort) return;
     const save = parts.openCounters(context, parts);
-    // A pool also ends workers that have had no work.
-    const pools = isMainThread ? /\/node_modules\/(?:tinypool|vitest|jest-worker)\// : /\/node_modules\/|^$/;
-    if (!pools.test(script)) record('open');
+    // A pool also ends workers that have had no work. A thread gets the name of its script only after this hook.
+    const isOfPackage = () => String(own.argv[1]).includes('/node_modules/');
+    if (!isMainThread)
+      own.nextTick(() => String(own.argv[1]).startsWith('/') && !isOfPackage() && record('open'));
+    else if (!/\/node_modules\/(?:tinypool|vitest|jest-worker)\//.test(script)) record('open');
     const end = () => attempt(() => [save(), record('closed')]);
     // The last listener also sees what the others run.
     runBefore(own, 'emit', ([event]) => event === 'exit' && own.once('exit', end));
@@ -96,12 +98,12 @@ function start(own: NodeJS.Process, load: Context['load'], settings: Settings, p
         0: code,
       } = Object(message) as Record<string, { type?: unknown } | string | number | undefined>;
       const isResult = Array.isArray(message)
-        ? script.includes('jest-worker') && code !== 3
+        ? String(own.argv[1]).includes('jest-worker') && code !== 3
         : (typeof ava === 'object' && ava.type === 'worker-finished') ||
           taskId !== undefined ||
           type === 'testfileFinished' ||
           (load('buffer').Buffer.isBuffer(message) && message.includes('testfileFinished'));
-      if (isResult) end();
+      if (isResult && isOfPackage()) end();
     };
     if (!isMainThread) runBefore(MessagePort.prototype, 'postMessage', onMessage);
     else if (own.send) runBefore(own, 'send', onMessage);
@@ -118,7 +120,7 @@ function followChildren({ load, option, record, runBefore }: Context, parts: typ
       )
     )
       record('blind');
-    if (words[1] === '-c' && words[2] && /sh$/.test(words[0] || ''))
+    if (words[1] === '-c' && words[2] && String(words[0]).endsWith('sh'))
       words[2] = parts.prefixAssignments(words[2], 'NODE_OPTIONS', parts.quote(`${option} `));
     const isNode = present || /\b(?:node|tsx|np[mx])\b|\.[cm]?js\b/.test(words.slice(0, 3).join(' '));
     return isNode && !present.includes(option) ? `${present} ${option}` : undefined;

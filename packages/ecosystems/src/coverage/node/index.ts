@@ -2,6 +2,7 @@ import { joinWords } from '../../runners/words.ts';
 import { type Collector } from '../collector.ts';
 import { prefixAssignments, quote } from '../shell.ts';
 import { hookSource } from './hook.ts';
+import { readCounts } from './read.ts';
 
 export const node: Collector = {
   name: 'node',
@@ -14,8 +15,7 @@ export const node: Collector = {
       files: { 'hook.cjs': hookSource({ checkout, folder, names, option }) },
       variables: { NODE_OPTIONS: joinWords(variables['NODE_OPTIONS'], option) },
       line: prefixAssignments(line, 'NODE_OPTIONS', quote(`${option} `)),
-      // Only a process that needs the parser loads it.
-      read: async (data) => await (await import('./read.ts')).readCounts(measurement, data),
+      read: (data) => readCounts(measurement, data),
     };
   },
 };

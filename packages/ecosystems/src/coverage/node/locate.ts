@@ -52,7 +52,10 @@ export function locateStatements(script: Script, source: Source): number[][] | u
   return statements.map(({ start, end }) => {
     for (let offset = originalOf(start); offset < originalOf(end); offset++) {
       // Compilers also map the space and the brackets around a statement to it, and those belong to other blocks.
-      const found = generated.get(offset)?.filter((at) => /[^\s;,)}]/.test(script.text[at] ?? ''));
+      const found = generated
+        .get(offset)
+        ?.map((at) => at + script.text.slice(at).search(/[^ \t]|$/))
+        .filter((at) => /[^\s;,)}]/.test(script.text[at] ?? ''));
       if (found?.length) return found;
     }
     return [];

@@ -25,10 +25,10 @@ const Records = z.array(
 type Records = z.infer<typeof Records>;
 type CountedScript = Script & { readonly states: Uint8Array };
 
-export async function readCounts(
-  { checkout, sources, askGit }: Measurement,
+export function* readCounts(
+  { checkout, sources, tracked: paths }: Measurement,
   data: ReadonlyMap<string, string>,
-): Promise<Map<string, FileCoverage>> {
+): Generator<string[], Map<string, FileCoverage>, boolean> {
   const processes = [...data].flatMap(([name, text]) =>
     name.endsWith('.log') ? [Records.parse(parseRecords(text))] : [],
   );
@@ -42,7 +42,7 @@ export async function readCounts(
     const script = Script.parse(JSON.parse(data.get(name) ?? ''));
     return Object.assign(script, { states: mergeRanges(script.text.length, records) });
   });
-  const tracked = new Set(await askGit('ls-files'));
+  const tracked = new Set(paths);
   const hasBundle = plain.some(
     ({ path }) =>
       /^[^.].*\.[cm]?js$/.test(path) && !sources.has(path) && (!tracked.has(path) || BUILT.test(path)),
@@ -58,8 +58,7 @@ export async function readCounts(
     if (statements === undefined) continue;
     const lines = readFile(scripts, { file: `${checkout}/${path}`, text, statements });
     const isNamed =
-      lines === 'unloaded' &&
-      (await askGit('grep', '-lwF', '-e', path.replace(/^.*\//, ''), '--', ...READERS)).length > 0;
+      lines === 'unloaded' && (yield ['-wF', '-e', path.replace(/^.*\//, ''), '--', ...READERS]);
     found.set(path, isPartial || isNamed ? withoutMisses(lines) : lines);
   }
   return found;

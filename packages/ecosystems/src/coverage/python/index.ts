@@ -14,7 +14,6 @@ import { HOOK, SITE_CUSTOMIZE } from './hook.ts';
 
 /** A Makefile or script can set PYTHONPATH for these programs. */
 const WRAPPED = ['python', 'python3', 'pytest', 'coverage', 'uv', 'poetry', 'pipenv', 'pdm', 'hatch'];
-const ENVIRONMENTS = '{,*/,*/*/}{.venv,venv}';
 const DOWNLOADS_MAX = 3;
 
 /**
@@ -31,9 +30,14 @@ const Records = z.array(
   ]),
 );
 
-export const python: Collector = { name: 'python', measures: /\.py$/, prepare };
+export const python: Collector = {
+  name: 'python',
+  measures: /\.py$/,
+  inputs: () => ({ checkout: ['{,*/,*/*/}{.venv,venv}/pyvenv.cfg'], home: ['.local/pyvenv.cfg'] }),
+  prepare,
+};
 
-async function prepare(measurement: Measurement): Promise<Collection> {
+function prepare(measurement: Measurement): Collection {
   const { checkout, folder, sources, line, variables, hasProgram } = measurement;
   const wrapper = wrapperScript(
     `${folder}/bin`,
@@ -46,7 +50,7 @@ async function prepare(measurement: Measurement): Promise<Collection> {
       paths: [`${checkout}/`, ...sources.keys()].join('\0'),
       ...Object.fromEntries(WRAPPED.filter(hasProgram).map((name) => [`bin/${name}`, wrapper])),
     },
-    downloads: await findDownloads(measurement),
+    downloads: findDownloads(measurement),
     variables: {
       PYTHONPATH: [folder, variables['PYTHONPATH']].filter(Boolean).join(':'),
       PATH: `${folder}/bin:${variables['PATH']}`,
@@ -54,7 +58,7 @@ async function prepare(measurement: Measurement): Promise<Collection> {
     line: prefixAssignments(line, 'PYTHONPATH', quote(`${folder}:`)),
     read: (data) => {
       const processes = [...data.values()].map((text) => Records.parse(parseRecords(text)));
-      return Promise.resolve(new Map(sources.keys().map((path) => [path, readFile(processes, path)])));
+      return new Map(sources.keys().map((path) => [path, readFile(processes, path)]));
     },
   };
 }
@@ -77,9 +81,8 @@ function readFile(processes: readonly z.infer<typeof Records>[], path: string): 
 }
 
 /** The fast tracer is compiled for one version of Python. */
-async function findDownloads({ readFiles }: Measurement): Promise<Download[]> {
-  const own = await readFiles('checkout', [`${ENVIRONMENTS}/pyvenv.cfg`]);
-  const settings = own.size > 0 ? own : await readFiles('home', ['.local/pyvenv.cfg']);
+function findDownloads({ inputs: { checkout, home } }: Measurement): Download[] {
+  const settings = checkout.size > 0 ? checkout : home;
   const versions = new Set(
     settings.values().flatMap((text) => /^version\w* = 3\.([89]|\d\d)\b/m.exec(text)?.slice(1) ?? []),
   );

@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import {
   type Collection,
-  COLLECTORS,
   type FileCoverage,
   isCoverageReport,
   type Measurement,
@@ -47,20 +46,27 @@ export async function measureCheck(
   const warn = (err: unknown): void => options.log.warn({ err, check: check.name }, 'coverage not measured');
   const patterns = [...(check.coverage ?? []), ...check.reports];
   const isWanted = check.coverage !== undefined || !isStaticCheck(check);
-  const common = await describeCheckout(place, isWanted ? paths : []);
+  const common = await describeCheckout(workspace, isWanted ? paths : []);
   const readReports = await watchReports(files, workspace.checkout, patterns, []);
   const { checks } = options.plan;
   const laterLines = checks
     .slice(checks.indexOf(check) + 1)
     .flatMap((later) => (isStaticCheck(later) ? [] : later.run));
   const collections = new Map<string, Collection>();
-  for (const { name, measures, prepare } of COLLECTORS) {
+  // They contain a parser, which most processes never need.
+  const { COLLECTORS } = await import('@whoosh/ecosystems/collectors');
+  for (const { name, measures, inputs, prepare } of COLLECTORS) {
     const sources = new Map(common.sources.entries().filter(([path]) => measures.test(path)));
     if (sources.size === 0) continue;
     const folder = join(home, '.whoosh-coverage', name);
     try {
-      const collection = await prepare({
+      const wanted = inputs?.(common.tracked);
+      const collection = prepare({
         ...common,
+        inputs: {
+          checkout: await readMatches(files, workspace.checkout, wanted?.checkout),
+          home: await readMatches(files, home, wanted?.home),
+        },
         sources,
         line,
         laterLines,
@@ -83,8 +89,7 @@ export async function measureCheck(
   const readNamed = async (): Promise<Map<string, FileCoverage>> => {
     const texts = await readReports();
     if (!texts.every((text) => text !== undefined)) throw new Error('a report is unreadable or too large');
-    const reports = texts.filter(isCoverageReport);
-    return readCoverageReports(reports, common, reports.length > 0 ? await common.askGit('ls-files') : []);
+    return readCoverageReports(texts.filter(isCoverageReport), common);
   };
   return {
     line,
@@ -94,9 +99,7 @@ export async function measureCheck(
     async finish({ gap }) {
       const results = await Promise.all([
         readNamed().catch(warn),
-        ...collections
-          .entries()
-          .map(([folder, { read }]) => readData(files, join(folder, 'data')).then(read).catch(warn)),
+        ...collections.entries().map((entry) => readCollection(workspace, ...entry).catch(warn)),
       ]);
       const entries = paths.map((path) => {
         const found = results.map((result) => result?.get(path)).find(Boolean) ?? 'unseen';
@@ -108,21 +111,46 @@ export async function measureCheck(
 }
 
 async function describeCheckout(
-  { workspace, home }: Place,
+  workspace: Workspace,
   paths: readonly string[],
-): Promise<Omit<Measurement, keyof Command | 'folder' | 'laterLines'>> {
+): Promise<Omit<Measurement, keyof Command | 'folder' | 'laterLines' | 'inputs'>> {
   const { checkout, isolation, variables } = workspace;
   const { files } = isolation;
-  const roots = { checkout, home };
+
   return {
     checkout: isolation.sandboxOf(checkout).translate(checkout),
     sources: await readTexts(files, checkout, paths),
     hasProgram: (name) => findProgram(name, variables['PATH']) !== undefined,
-    readFiles: async (side, patterns) =>
-      await readTexts(files, roots[side], await files.glob(roots[side], patterns)),
-    askGit: async (command, ...args) =>
-      (await readGit(workspace, [command, '-z', ...args]).catch(() => '')).split('\0').filter(Boolean),
+    tracked:
+      paths.length > 0 ? (await readGit(workspace, ['ls-files', '-z']).catch(() => '')).split('\0') : [],
   };
+}
+
+async function readCollection(
+  workspace: Workspace,
+  folder: string,
+  { read }: Collection,
+): Promise<Map<string, FileCoverage>> {
+  const reading = read(await readData(workspace.isolation.files, join(folder, 'data')));
+  if (reading instanceof Map) return reading;
+  let step = reading.next();
+  // git fails when it finds nothing.
+  while (!step.done)
+    step = reading.next(
+      await readGit(workspace, ['grep', '-q', ...step.value]).then(
+        () => true,
+        () => false,
+      ),
+    );
+  return step.value;
+}
+
+async function readMatches(
+  files: Files,
+  root: string,
+  patterns: readonly string[] = [],
+): Promise<Map<string, string>> {
+  return await readTexts(files, root, await files.glob(root, patterns));
 }
 
 async function readTexts(files: Files, root: string, paths: readonly string[]): Promise<Map<string, string>> {

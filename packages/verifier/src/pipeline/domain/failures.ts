@@ -1,4 +1,5 @@
 /** Runs the checks with the change, and finds out whose fault each failure is. */
+import { withoutMisses } from '@whoosh/ecosystems/coverage';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { hasNoTests, isCutShort } from '../../checks/domain/judge-run.ts';
@@ -49,7 +50,13 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
   };
   for (const check of brokenSteps(first.failedSteps, base.steps).length > 0 ? [] : failing) {
     const before = first.outcomes.get(check);
-    if (before === undefined || !isBlamed(check, before, first, base)) continue;
+    if (before === undefined) continue;
+    // Measuring takes time, which can be what the check has lacked.
+    const isSlowed =
+      before.isInstrumented &&
+      before.exitCode === null &&
+      typeof base.outcomes.get(check)?.exitCode === 'number';
+    if (!isSlowed && !isBlamed(check, before, first, base)) continue;
     const second = yield* repeatFailure(known, first, check, base);
     if (second === undefined) continue;
     // These tests behave differently alone, so their run on the base has shown nothing.
@@ -60,13 +67,20 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
     if (
       second.exitCode === null ||
       isBlamed(check, second, first, base) ||
-      !isBlamed(check, before, first, base)
+      !(isSlowed || isBlamed(check, before, first, base))
     )
       continue;
-    // Only the first run is measured.
-    head.outcomes.set(check, { ...second, coverage: before.coverage });
+    // Only the first run is measured, and its failed tests have not run all of their code.
+    const coverage =
+      before.coverage &&
+      Object.fromEntries(
+        Object.entries(before.coverage).map(([path, lines]) => [path, withoutMisses(lines)]),
+      );
+    head.outcomes.set(check, { ...second, coverage });
     head.texts.set(check, second.text);
-    head.flaky.set(check, splitFailures(reportOf(before), reportOf(second)).others);
+    const tests = splitFailures(reportOf(before), reportOf(second)).others;
+    if (!isSlowed && !(before.isInstrumented && (yield* failsWhenMeasured(known, first, check, base))))
+      head.flaky.set(check, tests);
   }
   const judged = judgeRuns(known.checks, head, base);
   const results = judged.results.map((result) => {
@@ -98,6 +112,21 @@ function* repeatFailure(known: Known, first: CommitRun, check: Check, base: Side
   const again = (yield* need(known, { ...request, ...alone(names, first), label })).outcomes.get(check);
   if (failedTests(again).some((name) => names.includes(name))) return undefined;
   return runOf(yield* need(known, { ...request, reason: 'passed_alone', start: 'new' }), check);
+}
+
+/** Tells a failure that a collector of coverage causes from one by chance. */
+function* failsWhenMeasured(known: Known, first: CommitRun, check: Check, base: Side): Rule<boolean> {
+  const run = yield* need(known, {
+    side: 'change',
+    reason: 'repeat_failure',
+    checks: [check],
+    label: `with coverage ${AGAIN}`,
+    repeat: 2,
+    start: 'new',
+    isMeasured: true,
+  });
+  const outcome = run.outcomes.get(check);
+  return outcome !== undefined && (outcome.exitCode === null || isBlamed(check, outcome, first, base));
 }
 
 /** Returns what stands for the base's outcome, or undefined when only the whole check on the base can tell. */

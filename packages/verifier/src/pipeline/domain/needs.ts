@@ -24,6 +24,8 @@ export interface NeededRun extends Pick<
   readonly edits?: Change['edits'] | undefined;
   /** The number of a repeat. */
   readonly repeat?: number;
+  /** Whether it collects coverage, as the first run of the checks does. */
+  readonly isMeasured?: boolean;
 }
 
 export interface FinishedRun {
