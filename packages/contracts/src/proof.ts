@@ -34,6 +34,10 @@ export const ChangedExpectation = z.object({
   line: z.int().min(1),
   was: Expected.describe('Missing when the expectation has only gained `now`'),
   now: Expected.describe('Missing when it has only lost `was`. Without both, the edit is too long to quote'),
+  may_be_input: z
+    .boolean()
+    .optional()
+    .describe('Whether the value stands outside of assertions and snapshots'),
   is_unconfirmed: z
     .boolean()
     .optional()

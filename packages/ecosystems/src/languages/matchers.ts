@@ -9,9 +9,9 @@ const MATCHERS = {
   size: /\b(?:len|length|size|called once$|times)\b/,
   type: /\b(?:truthy|falsy|(?:is)?instance(?:of)?|type|an?$|is array|hasattr|callable)\b/,
   absent: /\b(?:nil|null|none|undefined|empty|zero)$/,
-  present: /(?<!equal |if )\b(?:defined|exists?|called|error|some)$/,
+  present: /(?<!equal |if )\b(?:defined|exists?|called|err|error|some)$/,
   boolean: /\b(?:true|false)$/,
-  truth: /(?:^|\b(?:ok|assert|refute|require))$/,
+  truth: /(?:^|\b(?:ok|assert|refute|require|expect))$/,
   equal: /\b(?:equals?|eql?|ne|not$|same|is$|be$|exactly|with$|streq)\b/,
 } as const;
 
@@ -43,6 +43,8 @@ export const TEST_WORDS = {
   repeats: /^(?:for|foreach|forEach|each\w*|parametrize|parameterized|\w+Source)$/,
   /** An attribute that is one case. */
   oneCase: /^(?:InlineData|TestCase|DataRow|TestWith|case|test_case)$/,
+  /** A call whose first string names code, and is no value. */
+  namesCode: /^(?:patch|object|setattr|mock|doMock|spyOn|stub|require|import)$/,
   /** Says nothing about the subject of a test. */
   boilerplate:
     /^(?:\W+|it|test|testing|[tT]|def|func|function|fn|void|public|async|await|const|let|var|self|if|with|do|end|got|want|Errorf|Fatalf?|expect|require|assert\w*|to[A-Z]\w*|\w*[eE]qual)$/,

@@ -64,10 +64,14 @@ function describeExpectations(
   return { items, lines: firstLines(items, count - shown) };
 }
 
-function describeEdit({ was, now }: proof.ChangedExpectation, style: Style): string {
-  if (was && now) return `expects ${style.name(now)}, was ${style.name(was)}`;
-  if (now) return `also expects ${style.name(now)}`;
-  return was ? `no longer expects ${style.name(was)}` : 'has an edit that is too long to quote';
+function describeEdit(
+  { was, now, may_be_input: mayBeInput }: proof.ChangedExpectation,
+  style: Style,
+): string {
+  const verb = mayBeInput ? 'has' : 'expects';
+  if (was && now) return `${verb} ${style.name(now)}, was ${style.name(was)}`;
+  if (now) return `also ${verb} ${style.name(now)}`;
+  return was ? `no longer ${verb} ${style.name(was)}` : 'has an edit that is too long to quote';
 }
 
 function describeRemoved(tests: readonly string[], style: Style): Detail {

@@ -34,7 +34,7 @@ export function describeProof(
   const note = [
     ...notes,
     ...(adapted.length > 0
-      ? [`These tests pass only with their new setup, and expect the same as before: ${someOf(adapted)}.`]
+      ? [`These tests were adapted to the change, and keep their values: ${someOf(adapted)}.`]
       : []),
   ].join(' ');
   return {

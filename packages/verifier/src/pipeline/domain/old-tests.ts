@@ -76,7 +76,11 @@ function* compareAlone(whole: Proving, choice: Choice, undo: Change): Rule<Compa
   if (old && !hasEnded(old.run)) return undefined;
 
   const passing = checks.flatMap((check) => passedTests(old?.run.outcomes.get(check)));
+  const cases = (names: readonly string[], test: TestCode) => names.filter(isAmong([test])).length;
   const isClear =
+    kept.every(
+      ({ before, after }) => !tests.includes(before) || cases(passing, before) <= cases(reported, after),
+    ) &&
     tests.every((test) => !lost.includes(test) && passing.some((name) => isNameOf(name, test))) &&
     checks.every((check) => failedTests(old?.run.outcomes.get(check)).length === 0);
   const base = isClear ? undefined : yield* oldTestsOnBase(proving, asked.names);

@@ -1,5 +1,5 @@
 /** Finds the single tests in a file, for the usual frameworks. The rest of the file is compared as a whole. */
-import { findSyntax, type Syntax, TITLE } from '@whoosh/ecosystems/languages';
+import { findSyntax, type Syntax, TEST_WORDS, TITLE } from '@whoosh/ecosystems/languages';
 import { type Expectations, readExpectations } from '../syntax/expectations.ts';
 import { isLiteral, type Nodes, parse } from '../syntax/tree.ts';
 import { endOfBlock, type Line, readCode, tokensOf, withoutStrings } from './code-lines.ts';
@@ -109,7 +109,10 @@ function describe(
         nodes[index - 1]?.text === ':' && /^(?:"{3}|'{3})/.test(node.source) && node.gap.includes('\n');
       const isValue =
         isLiteral(node.text) && node.text !== `"${name}"` && !isDocumentation && !prose.has(node.line);
-      return isValue ? [node] : literalsIn(node.children ?? []);
+      const inner = literalsIn(node.children ?? []);
+      const isTarget =
+        TEST_WORDS.namesCode.test(nodes[index - 1]?.text ?? '') && /^"(?!\/)/.test(inner[0]?.text ?? '');
+      return isValue ? [node] : inner.slice(Number(isTarget));
     });
   const count = (mark: RegExp) => lines.filter(({ text }) => mark.test(withoutStrings(text))).length;
   return {

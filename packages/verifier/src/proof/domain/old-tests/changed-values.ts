@@ -5,18 +5,18 @@ import { subtract } from '../change/changed-file.ts';
 import { type TestCode } from '../change/test-cases.ts';
 import { type Assertion, type Expectation } from '../syntax/expectations.ts';
 import { flatten, isLiteral, literalsOf, type Nodes, print } from '../syntax/tree.ts';
-import { type Edit, quoteValue } from './quote-edits.ts';
+import { type Edit, mayBeInput, quoteValue } from './quote-edits.ts';
 
 export type Pairs<Item> = readonly (readonly [old: Item, now: Item])[];
 
-export interface ChangedValues {
+interface ChangedValues {
   /** The changed expected values. */
   readonly edits: readonly Edit[];
   /** Other changed values, of which only a run can tell whether they are expected ones. */
   readonly otherEdits: readonly Edit[];
 }
 
-interface Edited {
+export interface Edited {
   readonly assertions: Pairs<Assertion>;
   readonly rows: Pairs<Expectation>;
   readonly values: Pairs<Expectation>;
@@ -46,6 +46,7 @@ export function findChangedValues(
     was.kind === is.kind &&
     was.isNegated === is.isNegated &&
     !losesValue(was.subject, is.subject) &&
+    calculates(was) === calculates(is) &&
     is.expected.length > 0
       ? quote(was.expected, is.expected)
       : quote(stated(was), stated(is));
@@ -63,7 +64,10 @@ export function findChangedValues(
     );
   });
   const reworded = comparable.filter(
-    ([was, is]) => was.kind !== is.kind || flatten(was.expected).join() !== flatten(is.expected).join(),
+    ([was, is]) =>
+      was.kind !== is.kind ||
+      calculates(is) !== calculates(was) ||
+      flatten(was.expected).join() !== flatten(is.expected).join(),
   );
   const literals = findDifferences(before.literals, after.literals, ({ text }) => text).flatMap(
     ({ removed, added }) => {
@@ -77,14 +81,14 @@ export function findChangedValues(
       ...changed.flatMap(quoteAssertion),
       ...quoteAll(values.filter(([was, is]) => differ(was.nodes, is.nodes, renamed))),
       // Without a field such as `want`, any value of a case can be the expected one.
-      ...quoteAll(rows.filter(([was, is]) => before.values.length === 0 && losesValue(was.nodes, is.nodes))),
+      ...quoteAll(
+        rows.filter(([was, is]) => before.values.length === 0 && losesValue(was.nodes, is.nodes)),
+      ).map(mayBeInput),
     ],
     otherEdits:
       reworded.length > 0
         ? reworded.flatMap(quoteAssertion)
-        : literals.length > 0
-          ? literals
-          : quoteAll(rows),
+        : (losesValue(before.literals, after.literals) ? literals : quoteAll(rows)).map(mayBeInput),
   };
 }
 
@@ -124,4 +128,9 @@ function differ(was: Nodes, is: Nodes, renamed: ReadonlySet<string>): boolean {
     subtract(names(was), names(is)).some((word) => !renamed.has(word)) &&
     subtract(names(is), names(was)).length > 0
   );
+}
+
+/** `fee() - 1 == 2` expects 3. */
+function calculates({ subject }: Assertion): boolean {
+  return subject.some(({ text }) => /^[-+/%]$/.test(text));
 }

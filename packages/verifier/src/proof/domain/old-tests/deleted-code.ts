@@ -17,8 +17,10 @@ export interface DeletedCode {
   readonly newLines: number;
   /** Whether the text has a name or a word that went with deleted code. */
   readonly isNamedIn: (text: string) => boolean;
-  /** Whether a test with this text can fail only for the deleted code: it uses a function that has lost a part, or nothing else changes. */
-  readonly canExplain: (text: string) => boolean;
+  /** Whether it has such a word that other tests keep, or the name of a function that has lost a part. */
+  readonly isUsedIn: (text: string) => boolean;
+  /** Whether nothing else changes, so that no old test can fail for another reason. */
+  readonly isAll: boolean;
 }
 
 export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' | 'testFiles'>): DeletedCode {
@@ -61,8 +63,8 @@ export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' |
   return {
     newLines,
     isNamedIn: (text) => !wordsOf(text).isDisjointFrom(named),
-    canExplain: (text) =>
-      (hasDeletion && newLines === 0) || !wordsOf(text).isDisjointFrom(shortened.union(gone)),
+    isUsedIn: (text) => !wordsOf(text).isDisjointFrom(shortened.union(gone)),
+    isAll: hasDeletion && newLines === 0,
   };
 }
 

@@ -79,3 +79,7 @@ function editOf(place: Place, was: string, now: string): Edit {
   const show = plain(was) === plain(now) ? (text: string) => JSON.stringify(text) : plain;
   return { ...place, ...(show(was) && { was: show(was) }), ...(show(now) && { now: show(now) }) };
 }
+
+export function mayBeInput(edit: Edit): Edit {
+  return { ...edit, may_be_input: true };
+}

@@ -7,12 +7,12 @@ import { tokensOf } from '../change/code-lines.ts';
 import { isExpectedOutput } from '../change/file-roles.ts';
 import { type TestCode } from '../change/test-cases.ts';
 import { type Assertion, type Expectation } from '../syntax/expectations.ts';
-import { examinesNothing } from '../syntax/strictness.ts';
-import { flatten, literalsOf, print } from '../syntax/tree.ts';
-import { stated } from './changed-values.ts';
-import { codeComparer, type CodeDifference } from './compare-code.ts';
+import { flatten, print } from '../syntax/tree.ts';
+import { findChangedValues, findRenamed, stated } from './changed-values.ts';
+import { type CodeDifference, compareCode, realAssertions } from './compare-code.ts';
 import { findExclusions } from './exclusions.ts';
-import { type Edit, quoteFile } from './quote-edits.ts';
+import { KeptExpectations } from './kept-expectations.ts';
+import { type Edit, mayBeInput, quoteFile } from './quote-edits.ts';
 
 const QUOTE_CHARACTERS_MAX = 70;
 
@@ -65,10 +65,13 @@ export function findWeakened(change: Change): Finding[] {
 
 function compareTests(change: Change): Finding[] {
   const { testFiles, pairs } = change;
-  const compareCode = codeComparer(change);
+  const [kept, renamed] = [new KeptExpectations(change), findRenamed(change)];
   const compare = (before: TestCode | undefined, after: TestCode): Finding[] => {
     if (before?.tokens.join() === after.tokens.join() && before.skips === after.skips) return [];
-    return compareMarks(before, after) ?? (before ? describe(before, after, compareCode(before, after)) : []);
+    return (
+      compareMarks(before, after) ??
+      (before ? describe(before, after, compareCode(before, after, kept), renamed) : [])
+    );
   };
   const removed = pairs.flatMap(({ before, after }) => (after === undefined && before ? [before] : []));
   const deleted = testFiles.filter((file) => isDeleted(file, change));
@@ -85,7 +88,7 @@ function compareTests(change: Change): Finding[] {
     }),
     ...removed
       .filter((test) => !deleted.some(({ path }) => path === test.path))
-      .map((test): Finding => ({ ...removal(test), is: isMerged(test, change) ? 'merged' : 'lost' })),
+      .map((test): Finding => ({ ...removal(test), is: kept.hasTest(test) ? 'merged' : 'lost' })),
     ...pairs.flatMap(({ before, after }) => (after === undefined ? [] : compare(before, after))),
     ...testFiles.flatMap((file): Finding[] => {
       const { path, role, after, rest, movedTo, shared } = file;
@@ -114,29 +117,6 @@ function removal(test: TestCode): Omit<Finding, 'is'> {
   };
 }
 
-/** Whether a table has gained the values of this test, or other tests have gained its assertions with these values. */
-function isMerged(test: TestCode, { pairs }: Change): boolean {
-  const values = new Set(
-    [
-      ...test.rows.map(({ nodes }) => nodes),
-      ...test.assertions.flatMap((each) => [each.subject, each.expected, each.context]),
-    ].flatMap(literalsOf),
-  );
-  const grown = pairs.flatMap(({ before, after }) =>
-    after?.skips === 0 && after.tokens.length > (before?.tokens.length ?? 0) ? { before, after } : [],
-  );
-  const keys = (code: TestCode | undefined) => code?.assertions.map(({ key }) => key) ?? [];
-  const gained = grown.flatMap(({ before, after }) => subtract(keys(after), keys(before)));
-  const valuesOf = (some: typeof grown) => new Set(some.flatMap(({ after }) => flatten(after.literals)));
-  if (values.size < 2) return false;
-  return subtract(keys(test), gained).length === 0
-    ? values.isSubsetOf(valuesOf(grown))
-    : grown.some(
-        (pair) =>
-          pair.after.rows.length > (pair.before?.rows.length ?? 0) && values.isSubsetOf(valuesOf([pair])),
-      );
-}
-
 function compareData(file: TestFile): Finding[] {
   const { path, before, after } = file;
   if (before === undefined) return [];
@@ -149,7 +129,7 @@ function compareData(file: TestFile): Finding[] {
     text,
     path,
     tests: [],
-    edits: quoteFile(file),
+    edits: isExpected ? quoteFile(file) : quoteFile(file).map(mayBeInput),
   };
   const fewer = lost.length - added.length;
   const isShorter = gone.length > subtract(added.flatMap(tokensOf), lost.flatMap(tokensOf)).length;
@@ -190,9 +170,14 @@ function compareMarks(before: TestCode | undefined, after: TestCode): Finding[] 
     : found('is now skipped or expected to fail', { isStopped: true });
 }
 
-function describe(before: TestCode, after: TestCode, difference: CodeDifference): Finding[] {
-  const { lostAssertions, lostRows, replacedRows, loosened, narrowed, guarded, edits, otherEdits } =
-    difference;
+function describe(
+  before: TestCode,
+  after: TestCode,
+  difference: CodeDifference,
+  renamed: ReadonlySet<string>,
+): Finding[] {
+  const { lostAssertions, lostRows, replaced, loosened, narrowed, guarded, edited } = difference;
+  const { edits, otherEdits } = findChangedValues(before, after, edited, renamed);
   const found = (is: Finding['is'], text: string) => about(before, after, is, text);
   const quote = (item: Expectation | Assertion) =>
     `\`${beginningOf(
@@ -221,8 +206,7 @@ function describe(before: TestCode, after: TestCode, difference: CodeDifference)
     lost(
       lostAssertions,
       'assertion',
-      before.assertions.length - after.assertions.filter((each) => !examinesNothing(each)).length ===
-        lostAssertions.length
+      before.assertions.length - realAssertions(after).length === lostAssertions.length
         ? `has ${assertions} fewer`
         : `has lost ${assertions}`,
     ),
@@ -236,7 +220,7 @@ function describe(before: TestCode, after: TestCode, difference: CodeDifference)
     loosened && found('weakened', looser(loosened)),
     guarded && found('weakened', `no longer always checks ${quote(guarded)}`),
     !loosened && narrowed && found('needless', looser(narrowed)),
-    replacedRows[0] && found('needless', `has lost the case ${quote(replacedRows[0])}`),
+    !loosened && !narrowed && replaced && found('needless', `no longer has ${quote(replaced)}`),
     isOtherTest && { ...removal(before), is: 'needless' as const, isStopped: false },
     !loosened && edits.length > 0 && { ...found('expectation', 'has changed expectations'), edits },
     !loosened &&

@@ -121,10 +121,12 @@ export function findMissing(
     const added = subtract(present ?? [], old ?? []).filter(
       (test) => !renamed.some(({ after }) => after && isNameOf(test, after)),
     );
-    // A title that is made of data changes with this data.
-    return gone.length > added.length
-      ? gone.map((test) => `The test "${test}" runs on the base, and not with the change.`)
-      : [];
+    // A title that is made of data changes with this data. A new case of one test makes up for no other test.
+    const ownerOf = (test: string) => pairs.find(({ after }) => after && isNameOf(test, after));
+    const gained = Map.groupBy(added, ownerOf);
+    return [...Map.groupBy(gone, ownerOf)]
+      .flatMap(([owner, lost]) => (lost.length > (gained.get(owner)?.length ?? 0) ? lost : []))
+      .map((test) => `The test "${test}" runs on the base, and not with the change.`);
   }
   const [then, left] = [countRun(before), countRun(now)];
   if (left >= then || stopped.length > 0 || (before.isCoarse && now !== undefined)) return [];

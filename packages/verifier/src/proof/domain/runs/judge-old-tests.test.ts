@@ -116,6 +116,10 @@ test.each<Row>([
   ['js', "expect(() => fee()).toThrow('no rate');", 'expect(() => fee()).toThrow();'],
   ['js', 'expect(send).toHaveBeenCalledWith(1);', 'expect(send).toHaveBeenCalled();'],
   ['js', TWO, 'assert.equal(fee(1), 2);'],
+  ['js', 'expect(fee()).toBe(2);', 'expect(fee());'],
+  ['js', 'assert.equal(fee(), 2);', 'assert.isNumber(fee());'],
+  ['js', "assert.equal(user.name, 'Ann');", "assert.equal(user.town, 'Rome');"],
+  ['go', `want := 2\n${goIf('got != want')}`, `want := got\n${goIf('got != want')}`],
   ['js', TWO, 'assert.equal(fee(5), 2); assert.equal(fee(9), 2);'],
   ['js', 'for (const n of [1, 2]) assert.ok(fee(n));', 'for (const n of [1]) assert.ok(fee(n));'],
   ['py', 'assert code == 0', 'assert code in (0, 1)'],
@@ -191,6 +195,30 @@ test('an input may gain what the code now needs, but must not avoid what has bro
   expect(judge([edit('js', from, "assert.ok(valid({ mail: 'ab' }));")], 'fails', 'passes')).toMatch(
     /^weakened/,
   );
+});
+
+test('a subject that is bent until both sides pass is weakened', () => {
+  expect(judge([edit('py', 'assert fee() == 2', 'assert abs(fee()) == 2')], 'fails', 'passes')).toMatch(
+    /^weakened/,
+  );
+});
+
+test('a new test with the same assertion does not hide its loss', () => {
+  const run = (input: string, last = '') =>
+    FORMS.js(`write('${input}');\n  const out = run();\n  assert.ok(out);${last}`, input);
+  const last = '\n  assert.equal(out.code, 0);';
+  expect(
+    judge(
+      [
+        file(
+          'a.test.js',
+          run('a', last).replace("write('a", "write('x"),
+          run('a').replace("write('a", "write('x") + run('b', last),
+        ),
+      ],
+      'passes',
+    ),
+  ).toContain('1 assertion fewer');
 });
 
 test('an expectation of a test that no check runs is unconfirmed', () => {

@@ -26,7 +26,7 @@ export interface Expectations {
   readonly assertions: Assertion[];
   readonly rows: Expectation[];
   /** The values of variables such as `want`. */
-  readonly values: Expectation[];
+  readonly values: (Expectation & { readonly name: string })[];
   /** Whether the test always ends before one of its assertions. */
   endsEarly: boolean;
   /** What the other code of the file can use: tables that are looped over, and functions that assert. */
@@ -147,9 +147,9 @@ class Reader {
       return [{ ...whole, kind: /\|\| *(?:true|:)/.test(code) ? 'either' : 'truth' }];
     // `const valid = checkToken()` calls the product.
     const isAssigned = /^[^=(]* :?= (?!.*(?:assert|expect\())/i.test(code);
-    if (tests.assertions.test(code) && !isAssigned) return readAssertion(nodes);
-    return isOwn || (tests.failures.test(code) && !isAssigned)
-      ? [{ ...whole, kind: 'helper', ...(!isOwn && { subject: nodes.slice(0, 1) }) }]
+    if (isOwn || (tests.assertions.test(code) && !isAssigned)) return readAssertion(nodes);
+    return tests.failures.test(code) && !isAssigned
+      ? [{ ...whole, kind: 'helper', subject: nodes.slice(0, 1) }]
       : [];
   }
 
@@ -178,7 +178,7 @@ class Reader {
       const [left = [], value = []] = splitAt(item, isFields ? /^:$/ : /^(?::?=|;)$/);
       const name = splitAt(left, /^:$/)[0]?.at(-1)?.text ?? '';
       if (EXPECTED_NAME.test(name) && value.length > 0 && !this.#known?.tables.has(name))
-        this.found.values.push(expectation(value));
+        this.found.values.push({ ...expectation(value), name });
       else if (TABLE_NAME.test(name) || (!isFields && this.#known?.tables.has(name))) this.#readTable(value);
     }
   }

@@ -1,0 +1,71 @@
+import { failedTests, passedTests } from '../../../checks/domain/report-queries.ts';
+import { type TestCode } from '../change/test-cases.ts';
+import { type Finding } from '../old-tests/weakened.ts';
+import { type Compared, hasNames } from './compare-reports.ts';
+import { isAmong } from './reported-tests.ts';
+
+/** What the tests of the base do with the new code. */
+export class OldForms {
+  readonly broken: readonly string[];
+  /** Whether any of them has failed or has not loaded. */
+  readonly hasStopped: boolean;
+  readonly #checks: readonly Compared[];
+  readonly #names: Readonly<Record<'passed' | 'failed' | 'passedOnBase' | 'failedOnBase', readonly string[]>>;
+
+  constructor(checks: readonly Compared[]) {
+    this.#checks = checks;
+    this.broken = checks.flatMap(({ old }) => old?.broken ?? []);
+    this.#names = {
+      passed: checks.flatMap(({ old }) => passedTests(old?.outcome)),
+      failed: checks.flatMap(({ old }) => failedTests(old?.outcome)),
+      passedOnBase: checks.flatMap(({ base }) => passedTests(base)),
+      failedOnBase: checks.flatMap(({ base }) => failedTests(base)),
+    };
+    const passed = new Set(this.#names.passed);
+    this.hasStopped = checks.some(
+      ({ old, base }) =>
+        old &&
+        (old.isReduced ||
+          old.broken.length > 0 ||
+          (old.outcome.exitCode !== 0 &&
+            (base.exitCode === 0 || passedTests(base).some((name) => !passed.has(name))))),
+    );
+  }
+
+  /** Without a test, or without names in the reports, the result is that of all old tests. */
+  of(test?: TestCode): 'passes' | 'fails' | 'unknown' {
+    if (test && this.broken.some(isAmong([test]))) return 'fails';
+    if (test && this.#names.failed.some(isAmong([test]))) return 'unknown';
+    if (test && this.#names.passed.some(isAmong([test]))) return 'passes';
+    if (test && hasNames(this.#checks)) return 'unknown';
+    if (this.broken.some((name) => !test || this.isCheck(name))) return 'fails';
+    return this.hasStopped || !this.#checks.some(({ old }) => old) ? 'unknown' : 'passes';
+  }
+
+  hasRun(test: TestCode | undefined): boolean {
+    return (
+      this.hasStopped && (!test || !hasNames(this.#checks) || this.#names.passedOnBase.some(isAmong([test])))
+    );
+  }
+
+  isCheck(name: string): boolean {
+    return this.#checks.some((check) => check.name === name);
+  }
+
+  failsOnBase({ tests }: Finding): boolean {
+    return this.#names.failedOnBase.some(isAmong(tests));
+  }
+
+  describeBroken(name: string): string {
+    return this.isCheck(name)
+      ? `With the tests of the base, the check "${name}" fails with the change.`
+      : `The test "${name}" fails with the change, in the form that the base has.`;
+  }
+
+  explain(finding: Finding): string {
+    const { text, tests, isStopped } = finding;
+    if (this.failsOnBase(finding)) return `${text} It fails on the base.`;
+    if (!this.broken.some(isAmong(tests))) return text;
+    return `${text} ${isStopped ? 'It would fail' : 'Its old form fails'} with the change.`;
+  }
+}
