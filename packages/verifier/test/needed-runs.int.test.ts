@@ -71,7 +71,8 @@ describe('the runs', () => {
     expect(await verify(NEW_TAX, {}, { setup: 'git describe --always --dirty' })).toMatchObject({
       ...ONCE,
       verdict: 'proven',
-      weakened: [expect.stringContaining('"taxes" fails with the change')],
+      weakened: [],
+      expectations: { items: [{ test: 'taxes' }] },
     });
   });
 
@@ -168,7 +169,7 @@ describe('tests that behave differently alone', () => {
     );
     expect(found).toMatchObject({
       verdict: 'proven',
-      weakened: [expect.stringContaining('"uses" fails with the change')],
+      expectations: { items: [{ test: 'uses', was: '0', now: '5' }] },
     });
   });
 });
@@ -204,7 +205,8 @@ describe('leftovers', () => {
     ['a new test on a red base', FIX, file('rates', `throw new Error('connect ECONNREFUSED')`), 0],
   ])('a setup that builds the tests runs again for %s', async (_, change, base, length) => {
     const plan = { setup: 'cp -r test out', checks: [CHECK.replace("'test/", "'out/")] };
-    expect(await verify(change, base, plan)).toMatchObject({ verdict: 'proven', weakened: { length } });
+    const { verdict, weakened, expectations } = await verify(change, base, plan);
+    expect([verdict, weakened, expectations?.count ?? 0]).toEqual(['proven', [], length]);
   });
 });
 

@@ -152,8 +152,15 @@ describe('with node:test', () => {
     const BROKEN = { 'abs.mjs': 'export const abs = (n) => n * n;\n' };
     const FAILS = note('"has a table" fails with the change');
 
+    test('and show a changed value, also when a new test is the proof', async () => {
+      expect(await prove({ ...BROKEN, ...NEW, ...table('[1, 1],\n[2, 4]') }, base)).toMatchObject({
+        weakened: [],
+        expectations: { items: [{ path: 'test/cases.json', line: 3, was: '2', now: '4' }] },
+      });
+    });
+
     test.each([
-      ['a changed value', { ...BROKEN, ...table('[1, 1],\n[2, 4]') }, [FAILS]],
+      ['a value that avoids the bug', { ...BROKEN, ...table('[1, 1],\n[0, 0]') }, [FAILS]],
       ['a deleted row', { ...BROKEN, ...table('[1, 1]') }, [FAILS, note('1 line fewer')]],
       ['a stricter assertion', { ...FIX, 'test/abs.test.mjs': OLD.replace('.equal', '.strictEqual') }, []],
       [

@@ -34,7 +34,7 @@ export function describeProof(
   const note = [
     ...notes,
     ...(adapted.length > 0
-      ? [`These tests were adapted to the change, and keep their values: ${someOf(adapted)}.`]
+      ? [`These tests were adapted to the change, and keep their expected values: ${someOf(adapted)}.`]
       : []),
   ].join(' ');
   return {

@@ -69,13 +69,26 @@ export function findChangedValues(
       calculates(is) !== calculates(was) ||
       flatten(was.expected).join() !== flatten(is.expected).join(),
   );
-  const literals = findDifferences(before.literals, after.literals, ({ text }) => text).flatMap(
-    ({ removed, added }) => {
-      if (removed.length === added.length)
-        return removed.flatMap((node, index) => quote([node], added.slice(index, index + 1)));
-      return removed.length > 0 ? quote(removed, added) : [];
-    },
+  const replaced = losesValue(before.literals, after.literals)
+    ? findDifferences(before.literals, after.literals, ({ text }) => text).filter(
+        ({ removed }) => removed.length > 0,
+      )
+    : [];
+  const literals = replaced.flatMap(({ removed, added }) =>
+    removed.length === added.length
+      ? removed.flatMap((node, index) => quote([node], added.slice(index, index + 1)))
+      : quote(removed, added),
   );
+  // Where the assertions have all expected values, the others are input. Only one that replaces another can bend the test.
+  const isRebuiltInput =
+    after.name !== '' &&
+    after.assertions.length > 0 &&
+    after.assertions.every(
+      ({ kind, expected }) =>
+        kind !== 'helper' && flatten(expected).every((token) => isLiteral(token) || /^\W/.test(token)),
+    ) &&
+    replaced.some(({ removed, added }) => removed.length !== added.length);
+  const others = isRebuiltInput ? [] : literals.length > 0 ? literals : quoteAll(rows);
   return {
     edits: [
       ...changed.flatMap(quoteAssertion),
@@ -85,10 +98,7 @@ export function findChangedValues(
         rows.filter(([was, is]) => before.values.length === 0 && losesValue(was.nodes, is.nodes)),
       ).map(mayBeInput),
     ],
-    otherEdits:
-      reworded.length > 0
-        ? reworded.flatMap(quoteAssertion)
-        : (losesValue(before.literals, after.literals) ? literals : quoteAll(rows)).map(mayBeInput),
+    otherEdits: reworded.length > 0 ? reworded.flatMap(quoteAssertion) : others.map(mayBeInput),
   };
 }
 

@@ -26,7 +26,12 @@ export interface CodeDifference {
 export function compareCode(before: TestCode, after: TestCode, kept: KeptExpectations): CodeDifference {
   const assertions = align(realAssertions(before), realAssertions(after), scoreAssertions);
   const rows = align(before.rows, after.rows);
-  const rewrite = { before, after, assertions: assertions.added, rows: rows.added };
+  const rewrite = {
+    before,
+    after,
+    assertions: assertions.added,
+    rows: rows.added.filter((row) => !rows.pairs.some(([, is]) => is === row)),
+  };
   const isLost = (old: Assertion) => !kept.hasMoved(old, rewrite) && !kept.hasAssertion(old, rewrite);
   const isLostRow = (old: Expectation) => !kept.hasMoved(old, rewrite) && !kept.hasRow(old, rewrite);
   const pairs = assertions.pairs.filter(

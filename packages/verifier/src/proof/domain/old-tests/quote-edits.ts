@@ -11,7 +11,8 @@ const WORD = /["']\w+["']:|-?\d[\d.]*\w*|[\p{L}\d_]+|\s+|./gsu;
 /** A snapshot begins with the version of its format, such as `// Runner Snapshot v1`. */
 const SNAPSHOT_HEADER = /^\/\/ \w+ Snapshot v/;
 
-export type Edit = Omit<proofs.ChangedExpectation, 'count'>;
+/** `content` tells equal edits that are too long to quote. */
+export type Edit = Omit<proofs.ChangedExpectation, 'count'> & { readonly content?: string };
 type Place = Omit<Edit, 'was' | 'now'>;
 
 export function quoteValue(place: Place, was: string, now: string): Edit[] {
@@ -43,11 +44,12 @@ export function quoteFile({ path, before, after, isOpaque }: ChangedFile): Edit[
 export function groupEdits(edits: readonly Edit[]): proofs.ChangedExpectation[] {
   return [...Map.groupBy(edits, keyOfEdit).values()]
     .flatMap((same) => (same[0] ? { ...same[0], count: same.length } : []))
+    .map(({ content: _content, ...item }) => item)
     .toSorted((one, other) => other.count - one.count);
 }
 
-export function keyOfEdit({ path, line, was, now }: Edit): string {
-  return JSON.stringify((was ?? now) ? [was, now] : [path, line]);
+export function keyOfEdit({ path, line, was, now, content }: Edit): string {
+  return content || JSON.stringify((was ?? now) ? [was, now] : [path, line]);
 }
 
 /** Changed words that are close together are one edit. */
@@ -70,7 +72,9 @@ function orLink(place: Place, edits: Edit[]): Edit[] {
   const isLong = edits.some(
     ({ was = '', now = '' }) => Math.max(was.length, now.length) > proofs.EXPECTED_CHARACTERS_MAX,
   );
-  return isLong || edits.length === 0 || groupEdits(edits).length > EDITS_MAX ? [place] : edits;
+  return isLong || edits.length === 0 || groupEdits(edits).length > EDITS_MAX
+    ? [{ ...place, content: edits.map(keyOfEdit).join() }]
+    : edits;
 }
 
 /** An edit of white space gets quotes and escapes, so that it can be seen. */

@@ -200,7 +200,6 @@ function describe(
   const assertions = count(lostAssertions.length, 'assertion');
   const isOtherTest =
     before.name !== after.name &&
-    edits.length + otherEdits.length > 0 &&
     subtract(flatten(before.literals), flatten(after.literals)).some((value) => !/^[a-z]/i.test(value));
   return [
     lost(

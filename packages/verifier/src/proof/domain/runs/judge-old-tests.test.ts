@@ -197,6 +197,16 @@ test('an input may gain what the code now needs, but must not avoid what has bro
   );
 });
 
+test('a replaced input is shown, and a rebuilt one is not', () => {
+  expect(judge([edit('py', 'assert adult(18)', 'assert adult(19)')], 'fails')).toBe('18 → 19');
+  expect(
+    judge(
+      [edit('py', "a = fee('x', 'y')\nassert a == 2", "a = fee({'z': 1, 'w': 3})\nassert a == 2")],
+      'fails',
+    ),
+  ).toBe('setup');
+});
+
 test('a subject that is bent until both sides pass is weakened', () => {
   expect(judge([edit('py', 'assert fee() == 2', 'assert abs(fee()) == 2')], 'fails', 'passes')).toMatch(
     /^weakened/,

@@ -105,14 +105,17 @@ function judgeBroken(
   const hasOnlyGained =
     !causes.some(isSure) &&
     edits.every(({ was, now }) => now && !was) &&
-    subtract(subjectsOf(before), subjectsOf(after)).length === 0;
+    subtract(substanceOf(before), substanceOf(after)).length === 0;
   const isSetup = result === 'fails' || (result === 'passes' && hasOnlyGained);
   return isSetup && !weakened.some(isShared) ? { ...about, is: 'setup' } : text;
 }
 
-/** What the assertions examine, without the arguments of calls. */
-function subjectsOf(test: TestCode | undefined): string[] {
-  return test?.assertions.map(({ subject }) => subject.map(({ text }) => text).join()) ?? [];
+/** The values of a test, and what its assertions examine, without the arguments of calls. */
+function substanceOf({ literals = [], assertions = [] }: Partial<TestCode> = {}): string[] {
+  return [
+    ...literals.map(({ text }) => text),
+    ...assertions.map(({ subject }) => subject.map(({ text }) => text).join()),
+  ];
 }
 
 /** Judges a changed expectation whose old form does not load, or that no check runs. An equal edit that is `shown` confirms it. */

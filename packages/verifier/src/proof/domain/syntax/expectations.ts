@@ -41,10 +41,9 @@ export function readExpectations(tree: Nodes, syntax: Syntax, known?: Expectatio
 }
 
 /** Example: `if err != nil`. Most of these only guard the preparation of a test. */
-export function isErrorCheck({ subject, expected, kind, isNegated }: Demand): boolean {
-  return kind === 'present'
-    ? isNegated
-    : !isNegated && /^\w*err\d?(?:,nil)?$/i.test(flatten([...subject, ...expected]).join());
+export function isErrorCheck({ subject, expected, kind, isNegated, nodes }: Demand): boolean {
+  if (kind === 'present') return isNegated && nodes.some(({ text }) => /Err/.test(text));
+  return !isNegated && /^\w*err\d?(?:,nil)?$/i.test(flatten([...subject, ...expected]).join());
 }
 
 class Reader {
@@ -135,7 +134,10 @@ class Reader {
     this.readBlock([...(inline ? statementsOf(nodes.slice(2)) : []), ...body], guards);
     const asserts = assertions.slice(length).some((each) => !isErrorCheck(each));
     if (defined && asserts && !tests.declarations.test(code)) names.helpers.add(defined);
-    if (isLoop && (asserts || tests.attributes.test(code) || tests.curriedCalls.test(code)))
+    if (
+      isLoop &&
+      (asserts || code.includes(']struct') || tests.attributes.test(code) || tests.curriedCalls.test(code))
+    )
       this.#readLoop(nodes);
   }
 
