@@ -82,9 +82,15 @@ export class KeptExpectations {
         [after],
         wanted.filter((value) => !this.#sharedValues.has(value)),
       );
-    // A call that returns no error any more, or that is gone, needs no check of it.
-    if (isErrorCheck(lost))
-      return !subtract(after.tokens, before.tokens).includes('_') && !contains(after, lost.context);
+    if (isErrorCheck(lost)) {
+      // A call that returns no error any more, or that another one replaces, needs no check of it.
+      const call =
+        [...lost.subject, ...lost.context].find((_, at, all) => all[at + 1]?.text === '(')?.text ?? '';
+      const isDropped = gained.size === 0 && subtract(before.tokens, after.tokens).includes(call);
+      return (
+        !isDropped && !subtract(after.tokens, before.tokens).includes('_') && !contains(after, lost.context)
+      );
+    }
     // The whole of a value includes its size and its parts.
     const isIncluded = assertions.some(
       ({ kind, isNegated, subject }) =>

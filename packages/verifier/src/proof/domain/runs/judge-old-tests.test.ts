@@ -137,6 +137,7 @@ test.each<Row>([
   ['go', goIf('len(all) != 2'), goIf('len(all) < 1')],
   ['go', goIf('!errors.Is(err, ErrGone)'), goIf('err == nil')],
   ['go', goIf('err := Save("a"); err != nil'), '_ = Save("a")'],
+  ['go', `Open()\n${goIf('err := Save("a"); err != nil')}`, 'Open()'],
   ['go', 'assert.Equal(t, 2, Fee())', 'assert.NotZero(t, Fee())'],
   ['go', goTable('"a", 1', '"b", 2'), goTable('"b", 2', '"c", 3')],
   ['java', 'assertThat(fee()).isEqualTo(2);', 'assertThat(fee()).isPositive();'],
