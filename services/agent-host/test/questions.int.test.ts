@@ -80,7 +80,7 @@ test('a task needs consent only for the files that lose a test, its question off
   gateway.task = { ...gateway.task, rounds: [record(1, { head: done.head, proof: done.proof })] };
   const grown = await playRound(gateway, [{ files: { [a]: inline('adds') + inline('counts') } }]);
   expect(grown.proof?.weakened_again).toBeUndefined();
-  const again = await playRound(gateway, [{ files: { [a]: inline('counts') } }]);
+  const again = await playRound(gateway, [{ files: { [a]: '\n' } }]);
   expect(again.proof?.weakened_again).toEqual({
     files: [a],
     tests: [`The test "adds" in ${a} was removed.`],

@@ -97,7 +97,9 @@ test('a changed expectation needs consent only when no reviewer has read it', as
 
   const unread = await on.commit('unread');
   await on.submit({ ...result, round: 3, head: unread }, { round: 4, role: 'reviewer' });
-  expect((await untilSaid(on, 'has ended without a result')).body).toContain(`\n${LINE}\n`);
+  expect((await untilSaid(on, 'is a draft, because the last round of the reviewer')).body).toContain(
+    `\n${LINE}\n`,
+  );
   expect((await statuses(on, unread))[1]).toMatch(/failure$/);
   await on.dev.comment(REPO, 2, LINE);
   await until(async () => (await statuses(on, unread))[1]?.endsWith('failure success'));

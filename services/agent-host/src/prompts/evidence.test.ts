@@ -33,3 +33,18 @@ test.for([
   });
   expect(prompt !== undefined).toBe(hasTurn);
 });
+
+test.for([
+  ['other', 'no_test', false, true],
+  ['refactoring', 'no_test', false, true],
+  ['refactoring', 'no_test', true, false],
+  ['feature', 'proven', false, false],
+] as const)(
+  'a change (%s, %s) with a missed block (moved: %s) gets a turn that names it: %s',
+  ([kind, verdict, isMoved, hasTurn]) => {
+    const blocks = [{ path: 'cart.js', line: 2, end_line: 4, lines: 3, code: 'retry()', is_moved: isMoved }];
+    const coverage = { lines: 4, run: 1, blocks, unknown: [] };
+    const prompt = proofPrompt({ verdict, kind, is_kind_claimed: false, tests: [], weakened: [], coverage });
+    expect(prompt?.includes('cart.js:2')).toBe(hasTurn || undefined);
+  },
+);

@@ -119,3 +119,19 @@ test('the reviewer gets the places that no test needs, but not those of another 
   expect(promptFor([record(1, { untested }), record(2, {})])).toMatch(/<places-\w+>\n- cart.js:2/);
   expect(promptFor([record(1, { untested, head: 'a' }), record(2, {})])).not.toContain('cart.js');
 });
+
+test('the reviewer gets all changed expectations, the removed tests and the blocks that no test runs', () => {
+  const items = [1, 2, 3, 4, 5, 6].map((line) => ({ path: 'a.snap', line, was: '1', now: '2', count: 1 }));
+  const blocks = [{ path: 'cart.js', line: 2, end_line: 4, lines: 3, code: 'retry()' }];
+  const found = { verdict: 'proven', kind: 'other', is_kind_claimed: false } as const;
+  const details = {
+    expectations: { count: 6, items },
+    removed: ['exports'],
+    coverage: { lines: 4, run: 1, blocks, unknown: [] },
+  };
+  const prompt = promptFor([record(1, { proof: { ...found, tests: [], weakened: [], ...details } })]);
+  expect(prompt).toMatch(
+    /is a blocking finding.\n\n<expectations-[^]*`a.snap:6` expects `2`, was `1`\n<\/expectations-/,
+  );
+  expect(prompt).toMatch(/<removed-\w+>\n1: `exports`[^]*No test runs 3 lines at `cart.js:2`/);
+});
