@@ -290,7 +290,8 @@ export class Verification {
     const merged = await repository.merge(commit, base);
     const tree = merged.conflicts.length === 0 ? merged.tree : await repository.treeOf(commit);
     if (!(await repository.changes(tree, head)).some(({ path }) => paths.includes(path))) return none;
-    const found = await this.#compareWith(tree, final);
+    const isReproduction = paths.some((path) => this.#lostFiles.includes(path));
+    const found = await this.#compareWith(tree, isReproduction ? { ...final, isStrict: true } : final);
     const files = found.files.filter((path) => paths.includes(path));
     return files.length === 0 ? none : { ...found, files };
   }

@@ -115,9 +115,22 @@ export function endRenewal(
 ): Renewal {
   const ended = { ...renewal, notices: report?.notices ?? [] };
   if (earlier === undefined) return ended;
-  const { finding: _finding, cause: _cause, note: _note, coverage: _coverage, ...kept } = earlier;
+  const {
+    finding: _finding,
+    cause: _cause,
+    note: _note,
+    is_removal: _isRemoval,
+    coverage,
+    ...kept
+  } = earlier;
   const note = 'The base or its environment has changed, and no run has found the proof again.';
-  const withdrawn: proof.Proof = { ...kept, verdict: 'unknown', tests: [], note };
+  const withdrawn: proof.Proof = {
+    ...kept,
+    ...(coverage && { coverage }),
+    verdict: 'unknown',
+    tests: [],
+    note,
+  };
   const found = (isSameChange ? report?.proof : undefined) ?? renewal.proof ?? withdrawn;
   // No consent covers what only this run has found.
   if (earlier.weakened_files !== undefined && found.weakened.length > earlier.weakened.length)
