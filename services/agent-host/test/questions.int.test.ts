@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { playRound, TASK } from './play-round.ts';
+import { DONE, playRound, TASK } from './play-round.ts';
 import { record } from './earlier-work.ts';
 import { TestGateway } from './test-gateway.ts';
 
@@ -78,9 +78,9 @@ test('a task needs consent only for the files that lose a test, its question off
   expect(done.prompts[0]).toContain('The maintainer ada allows you');
 
   gateway.task = { ...gateway.task, rounds: [record(1, { head: done.head, proof: done.proof })] };
-  const grown = await playRound(gateway, [{ files: { [a]: inline('adds') + inline('counts') } }]);
-  expect(grown.proof?.weakened_again).toBeUndefined();
-  const again = await playRound(gateway, [{ files: { [a]: '\n' } }]);
+  const grown = await playRound(gateway, [{ files: { [a]: inline('adds') + inline('counts') }, says: DONE }]);
+  expect([grown.outcome, grown.proof?.weakened_again]).toEqual(['done', undefined]);
+  const again = await playRound(gateway, [{ files: { [a]: '\n' }, says: DONE }]);
   expect(again.proof?.weakened_again).toEqual({
     files: [a],
     tests: [`The test "adds" in ${a} was removed.`],

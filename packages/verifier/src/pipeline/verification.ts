@@ -17,9 +17,8 @@ import { type ChangedCode, findChangedCode } from '../coverage/domain/changed-co
 import { listMeasured, summariseLines } from '../coverage/domain/changed-lines.ts';
 import { measureChange } from '../coverage/measure-change.ts';
 import { type Change } from '../proof/domain/change/change.ts';
-import { type ConsentRule, listWeakened } from '../proof/domain/consent.ts';
+import { type ConsentRule } from '../proof/domain/consent.ts';
 import { readFindings } from '../proof/domain/old-tests/weakened.ts';
-import { findWeakeningFiles } from '../proof/domain/old-tests/weakening-files.ts';
 import { type Claim, type Kind, kindOf, type Purpose } from '../proof/domain/kind.ts';
 import { unknown } from '../proof/domain/runs/verdict.ts';
 import { type Commits, readChange } from '../proof/read-change.ts';
@@ -31,6 +30,7 @@ import { changeNotices, describeProof, resultSoFar, unfinished, unrunTests } fro
 import { type Answers, withoutRuns } from './domain/next-runs.ts';
 import { runGuards } from './run-guards.ts';
 import { RunLoop } from './run-loop.ts';
+import { Weakening } from './weakening.ts';
 
 const NOT_ENDED = 'The runs of the proof have not come to their end.';
 
@@ -68,12 +68,6 @@ export interface Evidence {
   readonly notices: readonly string[];
   /** The run on the head. It is undefined when there are neither checks nor acceptance tests. */
   readonly run: CommitRun | undefined;
-}
-
-interface WeakenedFiles {
-  readonly weakened: readonly string[];
-  /** The changed files that can have caused them. */
-  readonly files: string[];
 }
 
 /** The way from one commit to its verdict: `check`, and then `prove`. An author can have a turn between them. */
@@ -261,54 +255,25 @@ export class Verification {
     )[0];
   }
 
-  /** Compares the head with a base that has the allowed files already. Returns what is weakened then, and all files that need consent. */
-  async findWeakening(final: ProofRequest, allowedPaths: readonly string[]): Promise<WeakenedFiles> {
-    const { repository } = this.verifier;
+  /** Returns undefined when no test is weakened. */
+  findWeakening(final: ProofRequest): Weakening | undefined {
     const { base, head } = this.request;
-    const all = this.evidence(final).proof?.weakened ?? [];
-    const allowed = (await repository.changes(base, head)).filter(({ path }) => allowedPaths.includes(path));
-    if (allowed.length + this.#lostFiles.length === 0)
-      return { weakened: all, files: findWeakeningFiles(await this.#read(this.request)) };
-    const rest = await this.#compareWith(
-      allowed.length > 0 ? await repository.apply(base, allowed) : undefined,
-      final,
-    );
-    const files = [...allowed.map(({ path }) => path), ...this.#lostFiles, ...rest.files];
-    return { weakened: this.#lostFiles.length > 0 ? all : rest.weakened, files: [...new Set(files)] };
-  }
-
-  /** Returns those of the files in which the head weakens tests further than an earlier commit of the same change. */
-  async findWeakeningSince(
-    commit: string,
-    final: ProofRequest,
-    paths: readonly string[],
-  ): Promise<WeakenedFiles> {
-    const { repository } = this.verifier;
-    const { base, head } = this.request;
-    const none = { weakened: [], files: [] };
-    // What the base has changed since then is not the work of the author.
-    const merged = await repository.merge(commit, base);
-    const tree = merged.conflicts.length === 0 ? merged.tree : await repository.treeOf(commit);
-    if (!(await repository.changes(tree, head)).some(({ path }) => paths.includes(path))) return none;
-    const isReproduction = paths.some((path) => this.#lostFiles.includes(path));
-    const found = await this.#compareWith(tree, isReproduction ? { ...final, isStrict: true } : final);
-    const files = found.files.filter((path) => paths.includes(path));
-    return files.length === 0 ? none : { ...found, files };
-  }
-
-  /** @param tree replaces the files of the base */
-  async #compareWith(tree: string | undefined, final: ProofRequest): Promise<WeakenedFiles> {
-    const { head } = this.request;
-    let { base } = this.request;
-    if (tree)
-      base = await this.verifier.repository.line(['commit-tree', tree, '-p', base], {
-        input: 'With the allowed files',
-      });
-    const change = await this.#read({ base, head });
-    const loop = tree ? this.#loop && this.#openLoop(base) : this.#loop;
-    const answers = await this.#orUnknown(change, () => this.#answer(loop, change, this.#answers.proof));
-    const weakened = listWeakened(answers, this.#consentRule(final));
-    return { weakened, files: weakened.length === 0 ? [] : findWeakeningFiles(change) };
+    if (!this.#change || !this.evidence(final).proof?.weakened.length) return undefined;
+    return new Weakening({
+      base,
+      head,
+      repository: this.verifier.repository,
+      change: this.#change,
+      answers: this.#answers.weakened ? this.#answers : withoutRuns(this.#change, NOT_ENDED),
+      rule: this.#consentRule(final),
+      lostFiles: this.#lostFiles,
+      judge: async (other) => {
+        const change = await this.#read({ base: other, head });
+        const loop = other === base ? this.#loop : this.#loop && this.#openLoop(other);
+        const answers = await this.#orUnknown(change, () => this.#answer(loop, change, this.#answers.proof));
+        return { change, answers };
+      },
+    });
   }
 
   #consentRule(wanted: ProofRequest): ConsentRule {

@@ -167,22 +167,15 @@ export class RoundEvidence {
     const { head } = this.#prepared.branch;
     const { consents = [] } = task;
     const verification = await this.#find(head, task);
-    const final = this.#proofRequest(task);
-    if (!verification.evidence(final).proof?.weakened.length) return undefined;
-    const { weakened, files } = await verification.findWeakening(
-      final,
-      consents.flatMap(({ paths }) => paths),
-    );
+    const weakening = verification.findWeakening(this.#proofRequest(task));
+    if (weakening === undefined) return undefined;
+    const { weakened, files } = await weakening.beyond(consents.flatMap(({ paths }) => paths));
     const again = { files: new Array<string>(), tests: new Array<string>() };
     const { repository } = this.#round.git;
     for (const [commit, named] of groupByNamingCommit(files, task.rounds)) {
       // After a rebase, only its id names the commit. When it is gone, everything counts as new.
       const isThere = (await repository.has(commit)) || (await repository.fetchCommit(commit));
-      const found = await verification.findWeakeningSince(
-        isThere ? commit : verification.request.base,
-        final,
-        named,
-      );
+      const found = await weakening.since(isThere ? commit : verification.request.base, named);
       again.files.push(...found.files);
       again.tests.push(...found.weakened.filter((test) => !again.tests.includes(test)));
     }

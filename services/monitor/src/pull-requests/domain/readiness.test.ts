@@ -259,7 +259,11 @@ describe('a row and its status', () => {
     ['**Fails before and passes now:** `adds`', 'failure', { weakened: ['`a.test.ts` was deleted.'] }],
     ['**No proof:** the tests also pass without the change', 'failure', { verdict: 'passes_without' }],
     ['**No proof:** no test', 'failure', { verdict: 'no_test', kind: 'feature' }],
-    ['**No proof:** no test', 'failure', { verdict: 'no_test', kind: 'other' }],
+    [
+      '**No new test:** it is unknown whether the old tests run the changed code',
+      'pending',
+      { verdict: 'no_test', kind: 'other' },
+    ],
     [
       '**Unknown:** the tests could not decide<br>The base does not build',
       'pending',
@@ -272,12 +276,12 @@ describe('a row and its status', () => {
       { verdict: 'no_test', kind: 'documentation', is_kind_claimed: false },
     ],
     [
-      "**Needs none:** a refactoring, which is only the agent's word; no test",
+      "**A refactoring, which is only the agent's word**. The old tests pass",
       'success',
       { verdict: 'no_test', kind: 'refactoring' },
     ],
     [
-      '**Needs none:** only tests change; the tests also pass without the change',
+      '**Needs none:** only tests change',
       'success',
       { verdict: 'passes_without', kind: 'tests', is_kind_claimed: false },
     ],
