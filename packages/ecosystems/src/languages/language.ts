@@ -87,6 +87,8 @@ export interface TestSyntax {
   readonly assertingCommands?: Patterns;
   /** A statement that makes a test fail. The condition above it is the assertion. */
   readonly failures?: Patterns;
+  /** The beginning of a comment that has the expected output of its test. */
+  readonly outputComments?: Patterns;
   /** An import, which is no assertion even when it names one. */
   readonly imports?: Patterns;
   /** A whole import that can fail at run time, with the group `module`. The statement can have several lines. */

@@ -66,6 +66,7 @@ function joinSyntax({
       earlyEnds: join('earlyEnds'),
       assertions: join('assertions'),
       assertingCommands: hasCommands ? join('assertingCommands') : anyOf([]),
+      outputComments: join('outputComments'),
       failures: join('failures'),
       imports: join('imports'),
       importStatements: join('importStatements'),

@@ -15,7 +15,7 @@ export const go: Language = {
   },
   comments: {
     ...SLASH_COMMENTS,
-    directives: [[/\/\/(?:go:|export | ?\+build| ?@| ?Output:)/, '//go:embed page.html']],
+    directives: [[/\/\/(?:go:|export | ?\+build| ?@)/, '//go:embed page.html']],
   },
   literals: anyOf(
     [

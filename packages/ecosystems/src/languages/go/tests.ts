@@ -22,6 +22,7 @@ export const tests: TestSyntax = {
     ],
     [/^(?:g\.)?Expect\(/, 'Expect(total).To(Equal(3))'],
   ],
+  outputComments: [[/^\/\/ ?(?:Unordered o|O)utput:/, '// Output: 3']],
   failures: [[/\b[tb]\.(?:Error|Fatal|Fail)\w*\(/, 't.Errorf("got %d", total)']],
   compileErrors: [[/\.go:\d+:\d+: /, './cart_test.go:3:5: undefined: Total']],
 };

@@ -29,6 +29,7 @@ test.each<[keyof typeof FILES, string, string[], Claim[], string]>([
   ['code', 'Totals', [], [{ kind: 'refactoring' }, {}], 'claimed refactoring'],
   ['code', 'Totals', [], [{ kind: 'documentation' }], 'other'],
   ['code', 'Fixed-width columns', ['not a bug', 'debug', 'wontfix'], [], 'other'],
+  ['code', 'fix: all new lint issues, update the linter', [], [], 'other'],
   ['code', 'fix: lint', [], [], 'other'],
   ['code', 'Fix the mypy errors (#12)', [], [], 'other'],
   ['code', 'Fix the build of carts', [], [], 'fix'],

@@ -2,6 +2,7 @@
 import { type proof as proofs } from '@whoosh/contracts';
 import { namesStaticTool } from '@whoosh/ecosystems/languages';
 import { type Change } from './change/change.ts';
+import { mentions } from './change/changed-file.ts';
 import { codeLines } from './change/code-lines.ts';
 import { isConfiguration } from './change/product-files.ts';
 import { assertsSomething } from './change/test-facts.ts';
@@ -16,18 +17,21 @@ const BUG_TITLE =
 const ABOUT_TEXT =
   /\b(?:typos?|spelling|wording|grammar|comments?|docs?|documentation|docstrings?|\w+doc|links?|licen[sc]e|format\w*)\b/i;
 /** Example: "Fix the flaky test". */
-const ABOUT_TESTS = /\b(?:tests?|specs?|flaky|coverage|CI)\b/i;
+const ABOUT_TESTS = /\b(?:tests?|test_\w+|specs?|flaky|coverage|CI|lint\w*|warnings?)\b/i;
 /** What a title can fix that is no bug of the product. */
 const CHORE = String.raw`(?:\w*lint\w*|deps(?:-dev)?|dependenc(?:y|ies)|ci|build|workflows?|release|packaging|tooling|types|typings?|type (?:hints?|annotations?|checks?)|typos?|spelling|style|formatting|imports|docs?|comments?|tests?)`;
 const FILLER =
-  'a|an|the|some|more|new|and|in|of|for|code|failing|broken|flaky|errors?|warnings?|issues?|findings?|\\d+';
+  'a|an|all|few|minor|remaining|the|some|more|new|and|in|of|for|code|failing|broken|flaky|errors?|warnings?|issues?|findings?|\\d+';
 /** Matches `fix(deps): …`, `fix: lint` and "Fix the lint errors (#3)", but not "Fix the build of carts". */
 const CHORE_TITLE = new RegExp(
-  String.raw`^\W*fix\w*(?:\(${CHORE}\)|(?=.*\b${CHORE}\b)(?:\W+(?:${CHORE}|${FILLER}))+\W*$)`,
+  String.raw`^\W*fix\w*(?:\(${CHORE}\)|(?:\W+(?:${FILLER}))*\W+lint (?:errors|warnings|issues|findings)\b|(?=.*\b${CHORE}\b)(?:\W+(?:${CHORE}|${FILLER}))+\W*$)`,
   'i',
 );
 /** Where only configuration changes, one such word is enough. */
-const ABOUT_CHORE = new RegExp(String.raw`\b(?:${CHORE}|bump|upgrade|actions?|publish\w*)\b`, 'i');
+const ABOUT_CHORE = new RegExp(
+  String.raw`\b(?:${CHORE}|bump|upgrade|lock ?file|warnings?|actions?|publish\w*)\b`,
+  'i',
+);
 /** Each matches a label such as `Kind/Feature`, and a title such as `feat(cart): …`. With `!`, a refactoring announces other behaviour. */
 const REFACTORING = /^(?:\w+[/:] ?|\W*)refactor(?:ing|ed|s)?\b(?!(?:\(.*\))?!)/i;
 const FEATURE = /^(?:\w+[/:] ?|\W*)(?:feat(?:ure)?|enhancement)(?:$|[(:!\]])/i;
@@ -63,11 +67,18 @@ export function kindOf(
 ): Kind {
   const known = (kind: proofs.Proof['kind']): Kind => ({ kind, is_kind_claimed: false });
   const isChore = change.product.length > 0 && change.product.every(({ path }) => isConfiguration(path));
+  // Example: "Fix the hooks" with `.hooks/pre-commit`.
+  const namesTool = (text: string) =>
+    change.product.some(({ path }) => mentions(text.toLowerCase(), /^\.([a-z]+)/.exec(path)?.[1] ?? ''));
   const namesBug = (text = ''): boolean => {
     const plain = text
       .replace(/^\W*(?:WIP|Draft)\b/i, '')
       .replaceAll(/\w+/g, (word) => (namesStaticTool(word) ? 'lint' : word));
-    return BUG_TITLE.test(plain) && !CHORE_TITLE.test(plain) && !(isChore && ABOUT_CHORE.test(plain));
+    return (
+      BUG_TITLE.test(plain) &&
+      !CHORE_TITLE.test(plain) &&
+      !(isChore && (ABOUT_CHORE.test(plain) || namesTool(text)))
+    );
   };
   const isBug =
     isRepair || statedKind === 'fix' || labels.some((label) => BUG_LABEL.test(label)) || namesBug(title);

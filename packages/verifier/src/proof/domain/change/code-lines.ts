@@ -32,15 +32,24 @@ export function readLines(path: string, text = ''): Line[] {
   }));
 }
 
-/** The lines without those that are blank, are only a comment, or lie in a block comment. */
+/** The lines without those that are blank, are only a comment, or lie in a block comment. A comment with expected output becomes a variable. */
 export function readCode(path: string, text: string | undefined): Line[] {
-  const { comments } = findSyntax(path);
+  const { comments, tests } = findSyntax(path);
   const lines: Line[] = [];
   let endOfComment: RegExp | undefined;
+  let output: string[] | undefined;
   for (const line of readLines(path, text)) {
     const code = line.text.trimStart();
     if (!line.isInLiteral) endOfComment ??= comments.blocks.find(({ start }) => start.test(code))?.end;
     const isComment = !line.isInLiteral && code.startsWith(comments.line) && !comments.directives.test(code);
+    if (isComment && (output || tests.outputComments.test(code))) {
+      const first = (output && lines.pop()) ?? line;
+      (output ??= []).push(code.replace(output.length > 0 ? comments.line : tests.outputComments, '').trim());
+      lines.push({
+        ...first,
+        text: `${first.text.slice(0, indentOf(first.text))}expected = ${JSON.stringify(output.join('\n').trim())}`,
+      });
+    } else output = undefined;
     if (endOfComment === undefined && !isComment && code !== '') lines.push(line);
     if (endOfComment?.test(code)) endOfComment = undefined;
   }

@@ -34,7 +34,7 @@ const ABOUT =
   /^(?:README|CHANGE(?:S|LOG)|HISTORY|NEWS|LICEN[CS]E|COPYING|NOTICE|AUTHORS|CONTRIBUT(?:ING|ORS))(?:\.(?:md|rst|txt|adoc))?$/i;
 /** Examples: `guide.md` and `docs/cart.png`. */
 const DOCUMENTATION =
-  /\.(?:mdx?|markdown|rst|adoc|rdoc|pod)$|(?:^|\/)(?:docs?|documentation|man)\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf|[1-9])$/i;
+  /\.(?:mdx?|markdown|rst|adoc|rdoc|pod)$|^(?:changelog(?:\.d)?|newsfragments)\/[^]*(?<!\.[a-z]{1,3})$|(?:^|\/)(?:docs?|documentation|man)\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf|[1-9])$/i;
 
 /**
  * The first rule that applies decides. A well-known name comes first, except in a folder of helpers, which can hold a whole sample project.

@@ -9,9 +9,9 @@ const CONFIGURATION = [
   // Examples: `.gitignore`, `.ci/run`, `Dockerfile` and `compose.yaml`.
   /^\.|(?:^|\/)(?:\.[^/]+|(?:Docker|Container)file[^/]*|(?:docker-)?compose[^/]*\.ya?ml|CODEOWNERS|VERSION)$/,
   // Examples: `lint.toml`, `config/mail.yaml` and `web/build.config.js`, but neither `prices.json` nor `src/app.config.ts`.
-  /\.(?:ini|cfg|conf)$|^[^/]+\.(?:toml|ya?ml)$|(?:config|settings|deploy|charts?\/).*\.(?:json[c5]?|ya?ml|toml|properties)$/,
+  /\.(?:ini|cfg|conf|example|sample)$|^[^/]+\.(?:toml|ya?ml)$|(?:config|settings|deploy|k8s|kustomize|charts?\/).*\.(?:json[c5]?|ya?ml|toml|properties)$/,
   /^(?!(?:.*\/)?(?:src|lib|app)\/).*\.config\.\w+$/,
-  /^(?:docs?|_?examples?|bench(?:es|marks?)?|scripts|hack|ci|vendor|third_party)\//,
+  /^(?:docs?|_?examples?|bench(?:es|marks?)?|scripts|hack|ci|contrib|vendor|third_party)\//,
 ];
 const GENERATED = /^\W.*(?:@generated|\bauto-?generated|\bgenerated (?:by|from|with|file)\b|do not edit)/im;
 const HEADER_CHARACTERS = 500;

@@ -7,7 +7,7 @@ import { type ChangedFile, linesOf } from '../change/changed-file.ts';
 const WHOLE_CHARACTERS_MAX = 40;
 /** With more different edits in one value or file, a link says more. */
 const EDITS_MAX = 5;
-const WORD = /["']\w+["']:|-?\d[\d.]*\w*|[\p{L}\d_]+|\s+|./gsu;
+const WORD = /\\.|["']\w+["']:|-?\d[\d.]*\w*|[\p{L}\d_]+|\s+|./gsu;
 /** A snapshot begins with the version of its format, such as `// Runner Snapshot v1`. */
 const SNAPSHOT_HEADER = /^\/\/ \w+ Snapshot v/;
 

@@ -1,5 +1,5 @@
 /** Reads from the files of a change what it does to the old tests. That also covers tests that no check runs, and lost assertions. */
-import { isTestName } from '@whoosh/ecosystems/languages';
+import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { beginningOf } from '@whoosh/stdx';
 import { type Change, type TestFile } from '../change/change.ts';
 import { baseName, linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
@@ -90,6 +90,7 @@ function compareTests(change: Change): Finding[] {
       .filter((test) => !deleted.some(({ path }) => path === test.path))
       .map((test): Finding => ({ ...removal(test), is: kept.hasTest(test) ? 'merged' : 'lost' })),
     ...pairs.flatMap(({ before, after }) => (after === undefined ? [] : compare(before, after))),
+    ...compareExamples(change),
     ...testFiles.flatMap((file): Finding[] => {
       const { path, role, after, rest, movedTo, shared } = file;
       if (movedTo && role === 'test' && isTestName(baseName(path)) && !isTestName(baseName(movedTo))) {
@@ -105,6 +106,21 @@ function compareTests(change: Change): Finding[] {
       );
     }),
   ];
+}
+
+/** The examples in documentation that a runner checks only when it is asked to. */
+function compareExamples({ files, edits }: Change): Finding[] {
+  return files.flatMap(({ path, before }) => {
+    const after = edits.get(path);
+    if (typeof after !== 'string' || findLanguage(path)?.docExamples?.runByDefault !== false) return [];
+    return {
+      is: 'value',
+      text: `The examples in ${path} were changed.`,
+      path,
+      tests: [],
+      edits: quoteFile({ path, before, after }),
+    };
+  });
 }
 
 function removal(test: TestCode): Omit<Finding, 'is'> {

@@ -87,6 +87,12 @@ describe.each<OldForm>(['fails', 'does not load'])('when the old form %s', (old)
     ['go', `want := 119\n${goIf('got != want')}`, `want := 116\n${goIf('got != want')}`, '119 → 116'],
     ['go', goIf('err != nil'), goIf('err == nil'), 'err == nil → err != nil'],
     ['go', goTable('in: 1, want: 2'), goTable('in: 1, want: 3'), '2 → 3'],
+    [
+      'go',
+      'Show()\n// Output:\n// fee\n// 2',
+      'Show()\n// Output:\n// fee\n// 3',
+      String.raw`fee\n2 → fee\n3`,
+    ],
     ['java', 'assertEquals(2, fee(1));', 'assertEquals(3, fee(1));', '2 → 3'],
     ['rs', 'assert_eq!(fee(1), Some(2));', 'assert_eq!(fee(1), Some(3));', 'Some(2) → Some(3)'],
     ['rb', 'expect(fee(1)).to eq 2', 'expect(fee(1)).to eq 3', '2 → 3'],
@@ -284,6 +290,12 @@ test.each([
   ['a.snap', '<b>Hello</b>\n<i>Hello you</i>\n', '<b>Ahoy</b>\n<i>Ahoy you</i>\n', 'Hello → Ahoy ×2'],
   ['a.snap', 'a\nb\nc\n', 'a\nc\n', 'b → undefined'],
   ['a.snap', 'a '.repeat(200), 'b '.repeat(200), 'undefined → undefined'],
+  [
+    'a.py',
+    'def f():\n  """\n  >>> f()\n  1\n  """\n  return 1\n',
+    'def f():\n  """\n  >>> f()\n  2\n  """\n  return 2\n',
+    '1 → 2',
+  ],
   ['tests/a.json', '[[1, 2], [3, 4]]', '[[1, 2], [3, 5]]', '4 → 5'],
   ['tests/a.json', '[[1, 2], [3, 4]]', '[[1, 2]]', expect.stringContaining('has fewer entries') as string],
 ])('the edit %# of %s is quoted, linked or a loss', (path, before, after, expected) => {
