@@ -25,7 +25,7 @@ async function measure(
 test('Node: children count, another collector keeps its numbers, and what it cannot see is not missed', async () => {
   const lines = [
     'NODE_OPTIONS= node --test',
-    'node --test --experimental-test-coverage | grep "abs.js .* 4-5"',
+    'node --test --experimental-test-coverage > out && grep "abs.js .* 4-5" out && ! grep hook out',
     'node child.js',
     `node --test; node -e 'require("child_process").execSync("kill -9 " + process.pid)'; true`,
     'node dist/all.js',
@@ -93,7 +93,11 @@ test.each([
   const files = { 'abs.js': '', 'test.sh': `case $NODE_OPTIONS in *coverage*) ${action};; esac` };
   await using origin = await TestRepository.create({ checks: checksOf(['sh test.sh']) }, files);
   const reasons: string[] = [];
-  const verifier = verifierOf(origin, { timeoutMs: 3_000, onRun: ({ reason }) => reasons.push(reason) });
+  const verifier = verifierOf(origin, {
+    hasCoverage: true,
+    timeoutMs: 3_000,
+    onRun: ({ reason }) => reasons.push(reason),
+  });
   const { checks } = await verifyChange(verifier, {
     base: origin.main,
     head: origin.commit({ 'abs.js': ABS }),

@@ -55,6 +55,8 @@ export interface Collector {
   readonly measures: RegExp;
   /** Returns the globs of the further files that it reads. */
   readonly inputs?: (tracked: readonly string[]) => Partial<Record<'checkout' | 'home', readonly string[]>>;
+  /** Compiles what only a measured run needs, in the checkout that fills the build caches. */
+  readonly fillLine?: string;
   readonly prepare: (measurement: Measurement) => Collection;
 }
 

@@ -8,6 +8,7 @@ import { type Repository } from '@whoosh/workspace/git';
 import { CheckoutRuns } from './checkout-runs.ts';
 import { hasPassed } from './domain/judge-run.ts';
 import { isStaticCheck } from './domain/static-checks.ts';
+import { buildCollectors } from './measure/fill-builds.ts';
 import { StoredResults } from './stored-results.ts';
 import { type CommitRun, type RunRequest, type VerifierOptions } from './types.ts';
 
@@ -66,6 +67,9 @@ export class Verifier implements AsyncDisposable {
         preparedMs = performance.now();
         run = await this.#runFirst(runs, request);
       }
+      const { hasCoverage, defaultBranch } = this.options;
+      if (hasCoverage && !only && commit === defaultBranch?.commit && runs?.checkout.workspace.lacksBuilds)
+        await buildCollectors(runs.checkout.workspace);
       // Only the first run of a checkout can fill a cache, so no file of a change has run before it.
       const isSpent =
         preparedMs !== startMs && run.outcomes.size > 0 && (await runs?.checkout.workspace.saveBuilds());

@@ -16,6 +16,8 @@ const TEST_CODE = ['*test*.go', '*e2e*.go'];
 
 export const go: Collector = {
   name: 'go',
+  // Only a variant of the standard library that the checks have built is of use.
+  fillLine: `test -d "$GOCACHE" && for flag in -race=false -race; do test "$(go list $flag -f '{{.Stale}}' testing)" = false && go build $flag runtime/coverage; done`,
   measures: /\.go$/,
   inputs: (tracked) => ({ checkout: tracked.filter((path) => /(?:^|\/)go\.mod$/.test(path)) }),
   prepare,

@@ -11,6 +11,8 @@ interface Settings {
   readonly names: readonly string[];
   /** The option that loads the hook. */
   readonly option: string;
+  /** Whether Vitest runs all code of the repository through `vm`, so that its own start needs no counters. */
+  readonly mayWait: boolean;
 }
 
 interface Script {
@@ -78,7 +80,11 @@ function start(own: NodeJS.Process, load: Context['load'], settings: Settings, p
     const startsTests = own.execArgv.includes('--test') && !/isolation[=,]none/.test(own.execArgv.join());
     // A thread without a port runs the hooks of a module loader.
     if (isMainThread ? tools.test(script) || startsTests : !parentPort) return;
-    const save = parts.openCounters(context, parts);
+    const save = parts.openCounters(
+      context,
+      parts,
+      settings.mayWait && /\/node_modules\/(?:tinypool|vitest)\//.test(script),
+    );
     // A pool also ends workers that have had no work. A thread gets the name of its script only after this hook.
     const isOfPackage = () => String(own.argv[1]).includes('/node_modules/');
     if (!isMainThread)
@@ -140,7 +146,7 @@ function followChildren({ load, option, record, runBefore }: Context, parts: typ
 }
 
 /** Returns a function that saves the counters. Reading resets them, so where the repository has its own collector, the hook only listens. */
-function openCounters(context: Context, parts: typeof PARTS): () => void {
+function openCounters(context: Context, parts: typeof PARTS, waits: boolean): () => void {
   const { process: own, load, attempt, runBefore } = context;
   const { readdirSync, readFileSync } = load('fs');
   const { Session } = load('inspector');
@@ -155,15 +161,21 @@ function openCounters(context: Context, parts: typeof PARTS): () => void {
   };
   const keep = parts.openRecorder(context, ask);
   const shared = own.env['NODE_V8_COVERAGE'];
-  let isOwn = !shared;
+  let [isOwn, hasStarted] = [false, Boolean(shared)];
+  const begin = () => {
+    if (hasStarted) return;
+    isOwn = hasStarted = true;
+    ask('Profiler.enable');
+    ask('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+  };
   const save = () => {
     if (isOwn) keep(ask('Profiler.takePreciseCoverage').result);
   };
   runBefore(Session.prototype, 'post', (args) => {
-    if (args[0] === 'Profiler.startPreciseCoverage' && isOwn) {
+    if (args[0] === 'Profiler.startPreciseCoverage') {
       save();
-      isOwn = false;
-      ask('Profiler.stopPreciseCoverage');
+      if (isOwn) ask('Profiler.stopPreciseCoverage');
+      [isOwn, hasStarted] = [false, true];
     }
     const callback = args[args.length - 1];
     if (args[0] === 'Profiler.takePreciseCoverage' && typeof callback === 'function')
@@ -172,11 +184,14 @@ function openCounters(context: Context, parts: typeof PARTS): () => void {
         Reflect.apply(callback, undefined, [error, answer]);
       };
   });
-  if (!shared) {
-    ask('Profiler.enable');
-    ask('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-    return save;
-  }
+  if (waits)
+    for (const method of ['runInThisContext', 'runInContext'])
+      runBefore(load('vm'), method, (args) => {
+        const { filename } = Object(args[args.length - 1]) as { filename?: string };
+        if (filename && !filename.includes('/node_modules/')) begin();
+      });
+  else begin();
+  if (!shared) return save;
   const folder = load('path').resolve(shared);
   const ownFile = new RegExp(`^coverage-${own.pid}-\\d+-${load('worker_threads').threadId}\\.json$`);
   const known = new Set<string>();
