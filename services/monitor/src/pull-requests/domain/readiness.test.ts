@@ -280,11 +280,7 @@ describe('a row and its status', () => {
       'success',
       { verdict: 'no_test', kind: 'refactoring' },
     ],
-    [
-      '**Needs none:** only tests change',
-      'success',
-      { verdict: 'passes_without', kind: 'tests', is_kind_claimed: false },
-    ],
+    ['**Needs none:** only tests change', 'success', { verdict: 'passes_without', kind: 'tests' }],
   ])('the proof %s is %s', (text, state, found) => {
     const { row, status } = show({ rounds: [{ proof: found && { ...PROVEN, ...found } }] });
     expect([row('Proof'), status('proof')?.state]).toEqual([text, state]);
