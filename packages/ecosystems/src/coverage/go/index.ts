@@ -40,10 +40,16 @@ function prepare(measurement: Measurement): Collection {
       for (const [path, name] of names) {
         const lines = readProfile(records, name, sources.get(path) ?? '');
         if (lines === undefined) continue;
-        const others = ['*.go', `:(exclude,glob)${path.replace(/[^/]*$/, '*')}`];
-        const isPartial =
-          isBlind || (data.has('narrow') && (yield ['-F', `"${folderOf(name)}"`, '--', ...others]));
-        found.set(path, isPartial ? withoutMisses(lines) : lines);
+        const own = path.replace(/[^/]*$/, '*');
+        const importers = ['-F', `"${folderOf(name)}"`, '--', '*.go', `:(exclude,glob)${own}`];
+        const isPartial = isBlind || (data.has('narrow') && (yield importers));
+        // A profile has no constants, so it cannot show that nothing loads them.
+        const isLoaded =
+          lines.run.length > 0 ||
+          (yield ['-F', 'package', '--', `:(glob)${own}_test.go`]) ||
+          (yield importers);
+        const seen = isLoaded ? lines : 'unloaded';
+        found.set(path, isPartial ? withoutMisses(seen) : seen);
       }
       return found;
     },
