@@ -70,6 +70,10 @@ export const COMMON_SYNTAX: TestSyntax = {
     [/(?<![\w'"])(?:expect\w*(?:\.\w+)? ?[({]|(?:verify|check)\w*\()/, 'expect(total).toBe(3);'],
     [/(?<![\w'"])[A-Z_]*(?:ASSERT|EXPECT|CHECK|REQUIRE)[A-Z_\d]*\(/, 'EXPECT_EQ(3, total);'],
     [/(?<![\w'"])(?:[A-Z]\w*Test\( ?"|t\.\w*[eE]qual\()/, 'XMLTest("adds", 3, total);'],
+    [
+      /^(?:await )?(?:\w*[eE]quals?|eq_?|ok_?|match|throws|rejects|is(?:True|False|Nil|NoErr\w*))\((?:"")?\)$/,
+      'strictEqual()',
+    ],
     [/\.(?:should|must_|wont_)/, 'total.should.equal(3)'],
   ],
   failures: [

@@ -60,7 +60,8 @@ function judgeTests(found: proof.Proof, checks: Verdict['state'], style: Style):
   // A failure is only what the author could have done better.
   if (cause !== undefined) return say('pending', 'No proof', PROOF_CAUSES[cause]);
   if (result === 'unknown') return say('pending', 'Unknown', LACKS.unknown);
-  if (found.finding !== undefined || kind !== 'other') return say('failure', 'No proof', LACKS[result]);
+  if (found.finding !== undefined || kind !== 'other' || (result === 'passes_without' && !found.coverage))
+    return say('failure', 'No proof', LACKS[result]);
 
   const { lines = 0, run = 0, blocks = [], unknown } = found.coverage ?? {};
   const label = result === 'no_test' ? 'No new test' : 'Its tests also pass without the change';

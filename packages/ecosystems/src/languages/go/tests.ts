@@ -23,6 +23,6 @@ export const tests: TestSyntax = {
     [/^(?:g\.)?Expect\(/, 'Expect(total).To(Equal(3))'],
   ],
   outputComments: [[/^\/\/ ?(?:Unordered o|O)utput:/, '// Output: 3']],
-  failures: [[/\b[tb]\.(?:Error|Fatal|Fail)\w*\(/, 't.Errorf("got %d", total)']],
+  failures: [[/\b(?:[tbf]|t[bt\d])\.(?:Error|Fatal|Fail)\w*\(/, 't.Errorf("got %d", total)']],
   compileErrors: [[/\.go:\d+:\d+: /, './cart_test.go:3:5: undefined: Total']],
 };

@@ -98,7 +98,8 @@ export function kindOf(
     if (hasOnlyExamples && change.pairs.length === 0) return known(isExcuse ? 'fix' : 'documentation');
     // Tests alone repair no bug of the product.
     const isWanted = ABOUT_TESTS.test(title) || (!isBug && !isClaimedFix);
-    if (isWanted && assertsSomething(change)) return known('tests');
+    const addsNone = change.pairs.every(({ before }) => before !== undefined);
+    if (isWanted && (addsNone || assertsSomething(change))) return known('tests');
   }
   if (isBug) return known('fix');
   if (isClaimedFix) return { kind: 'fix', is_kind_claimed: true };

@@ -123,6 +123,8 @@ test.each<Row>([
   ['js', 'expect(send).toHaveBeenCalledWith(1);', 'expect(send).toHaveBeenCalled();'],
   ['js', TWO, 'assert.equal(fee(1), 2);'],
   ['js', 'expect(fee()).toBe(2);', 'expect(fee());'],
+  ['js', 'strictEqual(fee(), 2);', 'ok(fee());'],
+  ['go', 'isEqual(t, 2, Fee())', 'isTrue(t, Fee() > 0)'],
   ['js', 'assert.equal(fee(), 2);', 'assert.isNumber(fee());'],
   ['js', "assert.equal(user.name, 'Ann');", "assert.equal(user.town, 'Rome');"],
   ['go', `want := 2\n${goIf('got != want')}`, `want := got\n${goIf('got != want')}`],

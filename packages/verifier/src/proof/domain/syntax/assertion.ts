@@ -107,7 +107,7 @@ function readCall(name: string, all: readonly Nodes[], nodes: Nodes, isOrdered =
   const hasHandle =
     !isOrdered &&
     all.length > 1 &&
-    /^\w+ [A-Z]|^[a-z]+[A-Z]\w*$/.test(name) &&
+    /^\w+ [A-Z]|^\w+$/.test(name) &&
     TEST_WORDS.handle.test(flatten(all[0] ?? []).join());
   const operands = all.slice(Number(hasHandle)).slice(0, OPERANDS[kind]);
   const [subject = [], expected = []] = operands;
