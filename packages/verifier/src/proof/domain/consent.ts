@@ -20,6 +20,7 @@ export function listWeakened(
   const needs = {
     expectation: rule.keepsExpectations || rule.isRefactoring,
     setup: rule.keepsExpectations,
+    unchecked: false,
     removal: false,
   };
   const named = altered.filter(

@@ -107,8 +107,18 @@ function describe(
     nodes.flatMap((node, index) => {
       const isDocumentation =
         nodes[index - 1]?.text === ':' && /^(?:"{3}|'{3})/.test(node.source) && node.gap.includes('\n');
+      const isMessage =
+        nodes[index - 1]?.text === ',' &&
+        assertions.some(
+          (each) =>
+            each.nodes.at(-1) === node && !each.subject.includes(node) && !each.expected.includes(node),
+        );
       const isValue =
-        isLiteral(node.text) && node.text !== `"${name}"` && !isDocumentation && !prose.has(node.line);
+        !isMessage &&
+        isLiteral(node.text) &&
+        node.text !== `"${name}"` &&
+        !isDocumentation &&
+        !prose.has(node.line);
       const inner = literalsIn(node.children ?? []);
       const isTarget =
         TEST_WORDS.namesCode.test(nodes[index - 1]?.text ?? '') && /^"(?!\/)/.test(inner[0]?.text ?? '');

@@ -93,6 +93,7 @@ describe.each<OldForm>(['fails', 'does not load'])('when the old form %s', (old)
       'Show()\n// Output:\n// fee\n// 3',
       String.raw`fee\n2 → fee\n3`,
     ],
+    ['go', goIf('d := cmp.Diff(2, Fee()); d != ""'), goIf('d := cmp.Diff(3, Fee()); d != ""'), '2 → 3'],
     ['java', 'assertEquals(2, fee(1));', 'assertEquals(3, fee(1));', '2 → 3'],
     ['rs', 'assert_eq!(fee(1), Some(2));', 'assert_eq!(fee(1), Some(3));', 'Some(2) → Some(3)'],
     ['rb', 'expect(fee(1)).to eq 2', 'expect(fee(1)).to eq 3', '2 → 3'],

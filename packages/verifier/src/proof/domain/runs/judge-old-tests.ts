@@ -12,8 +12,8 @@ import { isAmong } from './reported-tests.ts';
 
 /** What a change may do to an old test, unless a rule asks for consent. */
 export interface Alteration {
-  /** With `setup`, the old form fails, but the new one has all its values. */
-  readonly is: 'expectation' | 'setup' | 'removal';
+  /** With `setup`, the old form fails, but the new one expects the same. `unchecked`: it has other values, and no run tells more. */
+  readonly is: 'expectation' | 'setup' | 'unchecked' | 'removal';
   readonly name: string;
   readonly path: string;
   /** Its line among the weakened tests, if it needs consent. */
@@ -118,7 +118,7 @@ function substanceOf({ literals = [], assertions = [] }: Partial<TestCode> = {})
   ];
 }
 
-/** Judges a changed expectation whose old form does not load, or that no check runs. An equal edit that is `shown` confirms it. */
+/** Judges the changed values of a test whose old form does not load, or that no check runs. An equal edit that is `shown` confirms it. */
 function judgeUnrun(
   finding: Finding,
   shown: ReadonlySet<Edit>,
@@ -127,11 +127,15 @@ function judgeUnrun(
   const { is, tests, path, text, edits = [] } = finding;
   const [test] = tests;
   const isSettled = test ? forms.of(test) !== 'unknown' : forms.of() === 'passes';
-  if (is !== 'expectation' || isSettled || edits.some((edit) => shown.has(edit))) return undefined;
+  if (isSettled || edits.some((edit) => shown.has(edit))) return undefined;
+  const about = { name: test?.name ?? path, path, text };
+  const isReplacement =
+    test && forms.hasRun(test) && edits.every((edit) => edit.was && edit.now && edit.may_be_input);
+  if (is === 'value' && !isReplacement) return test && { ...about, is: 'unchecked' };
   const result = onBase?.(test ?? '');
   if (result === 'passes' || forms.failsOnBase(finding)) return forms.explain(finding);
   const confirmed = new Set([...shown].map(keyOfEdit));
   const mark = (edit: Edit): Edit =>
     result === 'unknown' && !confirmed.has(keyOfEdit(edit)) ? { ...edit, is_unconfirmed: true } : edit;
-  return { is, name: test?.name ?? path, path, text, edits: edits.map(mark) };
+  return { ...about, is: 'expectation', edits: edits.map(mark) };
 }
