@@ -198,6 +198,7 @@ test('people can read what the agent said, changed and checked, although the gat
     { title: 'Checks', status: 'done' },
     { title: 'Proof' },
     { title: 'Tests removed or weakened', status: 'done' },
+    { title: 'Changed lines', text: expect.stringContaining('Unknown: greeting') },
   ]);
 });
 
