@@ -16,6 +16,7 @@ import { TestGateway } from './test-gateway.ts';
 
 type Files = Record<string, string | null>;
 const TITLE = 'Fix the fee';
+const REVIEWED = { takes_candidate: true, takes_expectations: true };
 const CHECK = `${JSON.stringify(process.execPath)} --test '*.test.mjs'`;
 const code = (fee: number, tax = 1) => ({ 'fee.mjs': `export const fee = ${fee}, tax = ${tax};\n` });
 const file = (name: string, body: string, mark = '') => ({
@@ -59,7 +60,7 @@ function summary(
 }
 
 async function inHost(base: Record<string, string>, files: Files, author: 'agent' | 'person') {
-  await using gateway = await TestGateway.start({ title: TITLE, body: 'It is 5.' }, base);
+  await using gateway = await TestGateway.start({ title: TITLE, body: 'It is 5.', ...REVIEWED }, base);
   const id = randomUUID();
   if (author === 'person') {
     const commit = gateway.commit('theirs', files);
@@ -140,7 +141,7 @@ test.each<[string, Record<string, string>, Files, string]>([
     'a changed expectation',
     RULES,
     { ...code(0, 2), ...file('taxes', 'assert.equal(shop.tax, 2)') },
-    'success success failure',
+    'success success success',
   ],
   [
     'a skipped test',
@@ -160,7 +161,7 @@ test.each<[string, Record<string, string>, Files, string]>([
 ])('%s is verified in one way', async (_, more, files, states) => {
   const base = { ...SHOP, ...more };
   const local = await inCheckout(base, files);
-  expect(local.rows.map(({ state }) => state).join(' ')).toBe(states);
+  expect(local.rows.flatMap(({ state }) => (state === 'info' ? [] : state)).join(' ')).toBe(states);
   expect(local.plan.size).toBeGreaterThan(1);
   expect(await inHost(base, files, 'agent')).toEqual(local);
   // A run keeps its commands out of the transcript. Its checks and preparations are in `runs`.
