@@ -29,6 +29,7 @@ export function judgeProof(found: proof.Proof | undefined, checks: Verdict['stat
 
 function judgeTests(found: proof.Proof, checks: Verdict['state'], style: Style): Verdict {
   const { tests, kind, cause } = found;
+  const needsTest = ['fix', 'feature'].includes(kind);
   const say = (state: Verdict['state'], label: string, text: string) =>
     verdict(state, `${style.strong(`${label}:`)} ${text}`);
   const result = found.verdict === 'proven' ? 'proven' : (found.finding ?? found.verdict);
@@ -60,7 +61,7 @@ function judgeTests(found: proof.Proof, checks: Verdict['state'], style: Style):
   // A failure is only what the author could have done better.
   if (cause !== undefined) return say('pending', 'No proof', PROOF_CAUSES[cause]);
   if (result === 'unknown') return say('pending', 'Unknown', LACKS.unknown);
-  if (found.finding !== undefined || kind !== 'other' || (result === 'passes_without' && !found.coverage))
+  if (found.finding !== undefined || needsTest || (result === 'passes_without' && !found.coverage))
     return say('failure', 'No proof', LACKS[result]);
 
   const { lines = 0, run = 0, blocks = [], unknown } = found.coverage ?? {};

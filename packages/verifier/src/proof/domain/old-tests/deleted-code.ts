@@ -63,7 +63,7 @@ export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' |
   return {
     newLines,
     isNamedIn: (text) => !wordsOf(text).isDisjointFrom(named),
-    isUsedIn: (text) => !wordsOf(text).isDisjointFrom(shortened.union(gone)),
+    isUsedIn: (text) => !wordsOf(text).isDisjointFrom(newLines === 0 ? shortened.union(gone) : gone),
     isAll: hasDeletion && newLines === 0,
   };
 }
