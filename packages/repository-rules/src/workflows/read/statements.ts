@@ -5,6 +5,8 @@ import { pathInRepository } from './paths.ts';
 
 const REACHED_MAX = 500;
 const SCRIPT_CHARACTERS_MAX = 100_000;
+/** These commands only ask something. */
+export const CONDITION = /^(?:! )?(?:\[\[?|test|grep|which|type|command -v) /;
 
 export interface Statement {
   /** The text can stand between `&&` and `&&`. */
@@ -12,6 +14,8 @@ export interface Statement {
   /** The words of each command in it, without assignments and redirections. */
   readonly commands: readonly (readonly string[])[];
   readonly form: 'command' | 'function' | 'compound';
+  /** Whether it has a loop or a list of commands. Only `set -e` makes it stop at a failure. */
+  readonly hasBlock?: boolean;
 }
 
 export interface ReachedCommand {
@@ -27,12 +31,22 @@ export interface ReachedCommand {
 export function splitStatements(script: string): Statement[] | undefined {
   const parsed = parse(script);
   if ((parsed.errors ?? []).length > 0) return undefined;
-  return parsed.commands.flatMap(({ command, background }) => {
+  return parsed.commands.flatMap(({ command, background }, index) => {
     const ends = [...descend(command)].flatMap((it) =>
       it.type === 'HereDoc' ? (it.closing ?? it.body).end : [],
     );
     const isChain =
       command.type === 'AndOr' && !background && ends.length === 0 && !command.operators.includes('||');
+    const [guard = '', ...guarded] = isChain
+      ? command.commands.map(({ pos, end }) => script.slice(pos, end))
+      : [];
+    // `[ -f a ] && cp a b` fails a script only as its last statement.
+    if (
+      CONDITION.test(guard) &&
+      index < parsed.commands.length - 1 &&
+      !guarded.some((it) => it.startsWith('cd '))
+    )
+      return splitStatements(`if ${guard}; then ${guarded.join(' && ')}; fi`) ?? [];
     return (isChain ? command.commands : [command]).map((node): Statement => {
       const source = script.slice(node.pos, Math.max(node.end, ...ends));
       const commands = [...descend(node)].flatMap((it) =>
@@ -40,17 +54,31 @@ export function splitStatements(script: string): Statement[] | undefined {
           ? [[it.name, ...it.args].map((word) => (word.type === 'Word' ? word.value : word.text))]
           : [],
       );
-      if (ends.length > 0) return { text: `{ ${source.trimEnd()}\n}`, commands, form: 'compound' };
+      const hasBlock = descend(node).some(isBlock);
+      if (ends.length > 0) return { text: `{ ${source.trimEnd()}\n}`, commands, form: 'compound', hasBlock };
       const text = source.includes("'") ? source : source.replaceAll(/ +\\\n */g, ' ');
       if (background || node.type === 'AndOr')
-        return { text: `{ ${text}${background ? ' &' : ';'} }`, commands, form: 'compound' };
+        return { text: `{ ${text}${background ? ' &' : ';'} }`, commands, form: 'compound', hasBlock };
       return {
         text,
         commands,
+        hasBlock,
         form: node.type === 'Command' ? 'command' : node.type === 'Function' ? 'function' : 'compound',
       };
     });
   });
+}
+
+/** Makes one statement of several that must share a shell. */
+export function joinStatements(first: Statement, rest: readonly Statement[]): Statement {
+  if (rest.length === 0) return first;
+  const all = [first, ...rest];
+  const text = `{ ${all.map((it) => it.text).join('; ')}; }`;
+  return { text, commands: all.flatMap(({ commands }) => commands), form: 'compound', hasBlock: true };
+}
+
+function isBlock(node: SyntaxNode): boolean {
+  return node.type === 'CompoundList' ? node.commands.length > 1 : /For$|^While$/.test(node.type);
 }
 
 /** Yields a node and all nodes below it, but does not enter words. */

@@ -20,7 +20,13 @@ import { type Container, findContainers } from '../read/containers.ts';
 import { findMissing, type Texts } from '../read/expressions.ts';
 import { type Job } from '../read/jobs.ts';
 import { pathInRepository } from '../read/paths.ts';
-import { reachCommands, type ReachedCommand, splitStatements, type Statement } from '../read/statements.ts';
+import {
+  joinStatements,
+  reachCommands,
+  type ReachedCommand,
+  splitStatements,
+  type Statement,
+} from '../read/statements.ts';
 import { type Step } from '../read/steps.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { type Line } from './lines.ts';
@@ -36,6 +42,9 @@ const SHARD = / --shard[= ]\d+\/\d+| --(?:splits|group|shard-id|num-shards)[= ]\
 
 /** Only the action that restores a cache asks for its folder. */
 const CACHE_FOLDER = /\$\(\w+ (?:store path|cache dir|config get cache\w*)\b.*_ENV\b/;
+
+/** Such a statement can fail a step for a failure that an earlier one has caught. */
+const DECIDES = /\bexit\b|\bfalse\b|^(?:! )?(?:wait\b|test |grep |\[|\(\()/;
 
 export interface RepositoryView {
   readonly folderAt: (name: string) => Folder;
@@ -165,17 +174,41 @@ class JobTranslation implements TranslatedJob {
       step,
       Object.fromEntries(all.filter(([name]) => !lacking.has(name))),
       this.#handedOn,
+      this.job.image !== '',
     );
-    for (const statement of statements) {
-      const used = [...statement.text.matchAll(/\$\{?(\w+)\b(?!:?-)/g)].map(([, name = '']) =>
-        lacking.get(name),
-      );
-      const missing = findMissing(statement.text + step.folder) ?? used.find((it) => it && it !== 'machine');
-      if (missing !== undefined) this.#leave(statement.text, step, missing);
-      else if (CACHE_FOLDER.test(statement.text)) this.#leave(statement.text, step, 'not_needed');
-      else if (!shell.absorb(statement) && !this.#addToMachine(statement, step))
-        this.#addStatement(statement, shell.line(statement), step);
+    const findLack = ({ text }: Statement): LeftOutReason | undefined => {
+      const used = [...text.matchAll(/\$\{?(\w+)\b(?!:?-)/g)].map(([, name = '']) => lacking.get(name));
+      const missing = findMissing(text + step.folder) ?? used.find((it) => it && it !== 'machine');
+      return missing ?? (CACHE_FOLDER.test(text) ? 'not_needed' : undefined);
+    };
+    for (let next = statements.shift(); next !== undefined; next = statements.shift()) {
+      const lack = findLack(next);
+      if (lack !== undefined) this.#leave(next.text, step, lack);
+      else if (!shell.absorb(next) && !this.#addToMachine(next, step)) {
+        const { folder } = shell.line(next);
+        const role = roleOf(this.#reach(next.text, folder).reached);
+        const isOpen = role === 'tests' && shell.canHideFailure(next);
+        const end = isOpen ? statements.findLastIndex(({ text }) => DECIDES.test(text)) + 1 : 0;
+        const rest = statements.splice(0, end).filter((it) => {
+          // A statement can write a summary for CI, and then exit.
+          const reason = findLack(it) ?? this.#reach(it.text.replaceAll('GITHUB_', ''), folder).obstacle;
+          if (reason !== undefined) this.#leave(it.text, step, reason);
+          return reason === undefined;
+        });
+        const statement = joinStatements(next, rest);
+        const isIgnored =
+          role === 'setup' && !shell.hasErrexit && statements.length > 0 && !step.run.includes('$?');
+        this.#addStatement(statement, shell.line(statement), { ...step, mayFail: step.mayFail || isIgnored });
+        for (const each of rest) shell.absorb(each);
+      }
     }
+  }
+
+  #reach(text: string, folder: string | undefined) {
+    const statements = splitStatements(text) ?? [];
+    const reached = statements.flatMap((it) => reachCommands(it, folder, this.#view.folderAt));
+    const own = reached.filter(({ words }) => statements.some(({ commands }) => commands.includes(words)));
+    return { reached, obstacle: findObstacle(text, own, reached) };
   }
 
   #addSystemPackages(names: readonly string[], file: string): void {
@@ -243,11 +276,9 @@ class JobTranslation implements TranslatedJob {
     step: Step,
     knownRole: JobLine['role'] | undefined,
   ): void {
-    const statements = splitStatements(line.text) ?? [];
-    const reached = statements.flatMap((it) => reachCommands(it, line.folder, this.#view.folderAt));
-    const own = reached.filter(({ words }) => statements.some(({ commands }) => commands.includes(words)));
+    const { reached, obstacle: found } = this.#reach(line.text, line.folder);
     const role = knownRole ?? roleOf(reached);
-    const obstacle = knownRole ? undefined : findObstacle(line.text, own, reached);
+    const obstacle = knownRole ? undefined : found;
     // WHOOSH waits for its servers itself, but not for a process in the background.
     const waitsInVain = /^sleep \S+$/.test(line.text) && !this.lines.some(({ text }) => text.endsWith('& }'));
     if (obstacle === 'docker' && role !== 'tests') this.#addContainerCommand(line, reached);

@@ -49,9 +49,56 @@ test.each([
   ['the syntax of bash works', ['if [[ -f test.sh ]]; then\n  echo {1,2} > out\nfi'], '1 2'],
   ['an alternative does not hide an earlier failure', ['false', 'rm none || touch other'], 'failed'],
   ['a step may fail where CI allows it', [{ run: 'false', 'continue-on-error': true }, 'echo 1 > out'], '1'],
+  ['a guard that does not hold fails nothing', ['[ -f none ] && cp none out\necho 1 >> out'], '1'],
+  ['a guarded command can fail', ['[ -f test.sh ] && cp none out\necho 1 >> out'], 'failed'],
+  ['a loop stops at a failure', ['for a in false true; do $a; done', 'cd .\ntouch out'], 'failed'],
+  ['a setup goes on after `set +e`', ['set +e\nrm none\necho 1 > out'], '1'],
+  ['an endless pipe passes', ['yes | head -n 1 > out'], 'y'],
   ['a pipe fails as in CI', [{ run: 'false | sort', shell: 'bash' }], 'failed'],
 ])('%s', (_, steps, expected) => {
   expect(printed(steps)).toBe(expected);
+});
+
+test.each([
+  'sh test.sh | tee log',
+  'set +o pipefail\nsh test.sh | tee log',
+  'set +o pipefail\nsh test.sh | tee log\nexit ${PIPESTATUS[0]}',
+  'set +e\nsh test.sh | tee log\nrc=$?\nrm log\nexit $rc',
+  'set +e\nsh test.sh\nrc=$?\necho done\nexit $rc',
+  'if [ -d . ]; then\n  sh test.sh\n  echo done\nfi',
+  'for a in $CODE 0; do CODE=$a sh test.sh; done',
+  '(sh test.sh; echo done)',
+  'rc=0\nsh test.sh || rc=$?\necho done\nexit $rc',
+  'if ! sh test.sh; then bad=1; fi\n[ -z "$bad" ]',
+  'sh test.sh || bad=1\n[ -n "$bad" ] && exit 1\necho done',
+  'sh test.sh || bad=1\nif [ "$bad" ]; then echo red >> $GITHUB_STEP_SUMMARY; exit 1; fi',
+  'sh test.sh &\npid=$!\nwait $pid',
+  '[ -d . ] && export CODE=0\nsh test.sh',
+  'sh test.sh || true',
+])("the check for %j ends as in the runner's shell", (script) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-lines-'));
+  writeFileSync(join(folder.path, 'test.sh'), 'exit $CODE');
+  const { plan } = translate(workflow({ test: job([script]) }));
+  const codes = (shell: string, ...options: string[]) =>
+    ['0', '3'].map(
+      (CODE) =>
+        spawnSync(shell, options, {
+          cwd: folder.path,
+          env: { PATH: process.env['PATH'], ...plan?.env, CODE },
+        }).status,
+    );
+  expect(codes('sh', '-c', plan?.checks[0]?.run ?? 'false')).toEqual(
+    codes('bash', '--norc', '-eo', 'pipefail', '-c', script),
+  );
+});
+
+test('a container has no pipefail, and an upload before the exit stays out', () => {
+  const steps = ['pytest a | tee log', 'pytest b || rc=$?\ncodecov\nexit $rc'];
+  const { plan } = translate(workflow({ test: job(steps, { container: 'python:3.13' }) }));
+  expect(plan?.checks.map(({ run }) => run)).toEqual([
+    'pytest a | tee log',
+    "sh -ec '{ { pytest b || rc=$?; }; exit $rc; }'",
+  ]);
 });
 
 test('a script can probe a port, also on a machine without netcat', async () => {

@@ -11,11 +11,13 @@ export interface Line {
   readonly env: Texts;
   /** The earlier statements that have changed its shell, such as `cd web`. */
   readonly prelude: readonly string[];
+  /** Whether a failure inside of it counts only with `set -e`. */
+  readonly needsErrexit?: boolean;
 }
 
 /** Matches what only bash understands, such as `[[`, `<(…)`, `{a,b}` and `${NAME/a/b}`. */
 const BASH =
-  /\[\[|[<>=]\(|<<<|&>|\|&|\$'|\{[^\s{}]*(?:,|\.\.)[^\s{}]*\}|\$\{\w+[/^,[]|\$\{\w+:\d| == |(?:^|[\s(])(?:source|pushd|popd|shopt|declare|mapfile|function|time|echo -e|set -o pipefail) |\$RANDOM|(?<!\$)\(\(/;
+  /\[\[|[<>=]\(|<<<|&>|\|&|\$'|\{[^\s{}]*(?:,|\.\.)[^\s{}]*\}|\$\{\w+[/^,[]|\$\{\w+:\d| == |(?:^|[\s(])(?:source|pushd|popd|shopt|declare|mapfile|function|time|echo -e) |\bset .*pipefail|\$RANDOM|\$PIPESTATUS|(?<!\$)\(\(/;
 /** The folders of CI, which a value may name although the shell does not expand it otherwise. */
 export const CI_FOLDER = /\$\{(GITHUB_WORKSPACE|RUNNER_TEMP)\}/g;
 
@@ -25,23 +27,29 @@ export const CI_FOLDER = /\$\{(GITHUB_WORKSPACE|RUNNER_TEMP)\}/g;
  * @param common the variables that all commands get from the environment plan
  */
 export function joinLines(lines: readonly Line[], common: Texts): string {
-  const shells: { prelude: readonly string[]; texts: string[] }[] = [];
+  const shells: { prelude: readonly string[]; texts: string[]; needsErrexit: boolean }[] = [];
   for (const line of lines) {
     const own = Object.entries(line.env).filter(([name, value]) => common[name] !== value);
     const prelude = [
       ...own.map(([name, value]) => `export ${name}=${quote(value).replaceAll(CI_FOLDER, `'"$&"'`)}`),
       ...line.prelude,
     ];
+    const { needsErrexit = false } = line;
     const last = shells.at(-1);
     if (last?.prelude.every((text, index) => prelude[index] === text)) {
       last.texts.push(...prelude.slice(last.prelude.length), line.text);
       last.prelude = prelude;
-    } else shells.push({ prelude, texts: [...prelude, line.text] });
+      last.needsErrexit ||= needsErrexit;
+    } else shells.push({ prelude, texts: [...prelude, line.text], needsErrexit });
   }
   return shells
-    .map(({ texts }, index) => {
+    .map(({ texts, needsErrexit }, index) => {
       const script = texts.join(' && ');
-      if (BASH.test(script.replaceAll(/'[^']*'|"[^"$]*"/g, "''"))) return `bash -c ${quote(script)}`;
+      const isBash = BASH.test(script.replaceAll(/'[^']*'|"[^"$]*"/g, "''"));
+      // A shell ignores `set -e` after `!`, and anywhere to the left of `&&`, also in a subshell.
+      if (needsErrexit)
+        return `${isBash ? 'bash' : 'sh'} -ec ${quote(texts.map((it) => (it.startsWith('! ') ? `${it} || exit` : it)).join('\n'))}`;
+      if (isBash) return `bash -c ${quote(script)}`;
       return index === shells.length - 1 ? script : `( ${script} )`;
     })
     .join(' && ');

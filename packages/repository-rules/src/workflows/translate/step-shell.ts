@@ -1,12 +1,15 @@
 import { quote } from '@whoosh/ecosystems';
 import { type Texts } from '../read/expressions.ts';
 import { pathInRepository } from '../read/paths.ts';
-import { type Statement } from '../read/statements.ts';
+import { CONDITION, type Statement } from '../read/statements.ts';
 import { type Step } from '../read/steps.ts';
 import { type Line } from './lines.ts';
 
 const FOR_LATER_STEPS = /^(.*?) *(?:>>|\| *tee -a) *"?\$\{?(?:GITHUB|GITEA|FORGEJO)_(ENV|PATH)\}?"?$/s;
 const CHANGES_SHELL = /^(?:export|unset|\.|source|eval|shopt|ulimit|umask)$/;
+const PIPE = /[^|]\|[^|]/;
+/** Such a pipe always fails with pipefail, so it was written for GitHub's default shell, which has none. */
+const BROKEN_PIPE = /\byes\b[^|]*\||\| *head\b/;
 /** Makes shell text of lines such as `NAME=value`. */
 const AS_EXPORTS = String.raw`sed -n "s/^\([A-Za-z0-9_]*\)=\([^']*\)$/export \1='\2'/p"`;
 
@@ -22,26 +25,49 @@ export class StepShell {
   readonly #handedOn: HandedOn;
   readonly #pushed: (string | undefined)[] = [];
   #state: Omit<Line, 'text'>;
-  #hasPipefail: boolean;
+  #pipefail: boolean | 'default';
+  #hasErrexit: boolean;
 
-  constructor(step: Step, env: Texts, handedOn: HandedOn) {
+  /** Gitea's runner starts `bash -e -o pipefail` by default, and `sh -e` in a job with a container. */
+  constructor(step: Step, env: Texts, handedOn: HandedOn, isInContainer: boolean) {
     this.#handedOn = handedOn;
-    this.#hasPipefail = step.shell === 'bash' || step.shell.includes('pipefail');
+    this.#pipefail = step.shell === '' && !isInContainer ? 'default' : /^bash$|pipefail/.test(step.shell);
+    this.#hasErrexit = !step.shell.includes('{0}') || / -[a-z]*e|errexit/.test(step.shell);
     const folder = pathInRepository('', step.folder);
     const enter =
       folder === '' ? [] : [`cd ${folder === undefined ? JSON.stringify(step.folder) : quote(folder)}`];
     this.#state = { file: step.file, folder, env, prelude: [...handedOn.prelude, ...enter] };
   }
 
-  line({ text, form }: Statement): Line {
+  get hasErrexit(): boolean {
+    return this.#hasErrexit;
+  }
+
+  line({ text, form, hasBlock = false }: Statement): Line {
     const { prelude } = this.#state;
-    const isPipe = this.#hasPipefail && form === 'compound' && /[^|]\|[^|]/.test(text);
-    return { ...this.#state, text, prelude: isPipe ? [...prelude, 'set -o pipefail'] : prelude };
+    const isPipe = form === 'compound' && PIPE.test(text) && this.#hasPipefail(text);
+    return {
+      ...this.#state,
+      text,
+      prelude: isPipe ? [...prelude, 'set -o pipefail'] : prelude,
+      needsErrexit: this.#hasErrexit && hasBlock,
+    };
+  }
+
+  /** Whether the shell can go on after a failure inside of the statement, as with `npm test || rc=$?`. */
+  canHideFailure({ text, form }: Statement): boolean {
+    const catches = /\|\||\bif |& \}$/.test(text) || (PIPE.test(text) && !this.#hasPipefail(text));
+    return form === 'compound' && (catches || !this.#hasErrexit);
+  }
+
+  #hasPipefail(text: string): boolean {
+    return this.#pipefail === 'default' ? !BROKEN_PIPE.test(text) : this.#pipefail;
   }
 
   /** Returns true when the statement only changes this shell, or those of later steps. */
-  absorb({ text, commands: [words = []], form }: Statement): boolean {
-    const [program = '', ...values] = words;
+  absorb({ text, commands, form }: Statement): boolean {
+    const [program = '', ...values] = commands[0] ?? [];
+    const actions = commands.flatMap((words) => (CONDITION.test(words.join(' ')) ? [] : words.slice(0, 1)));
     const [, writer, target] = FOR_LATER_STEPS.exec(text) ?? [];
     if (writer !== undefined)
       this.#handOn(
@@ -49,10 +75,12 @@ export class StepShell {
         target === 'PATH',
         program === 'echo' && form === 'command' ? values.join(' ') : '',
       );
+    else if (text.startsWith('if ') && actions.every((it) => CHANGES_SHELL.test(it))) this.#add(text);
     else if (form === 'compound') return false;
     else if (form === 'function' || program === '') this.#add(text);
     else if (program === 'set') {
-      this.#hasPipefail ||= values.includes('pipefail');
+      this.#pipefail = readFlag(text, / ([-+])[a-zA-Z]*o pipefail/) ?? this.#pipefail;
+      this.#hasErrexit = readFlag(text, / ([-+])[a-zA-Z]*(?:e|o errexit)/) ?? this.#hasErrexit;
       if (/^[-+]a$|allexport/.test(values.join(' '))) this.#add(text);
     } else if (program === 'popd' || text === 'cd -') this.#add(text, { folder: this.#pushed.pop() });
     else if (program === 'cd' || program === 'pushd') {
@@ -83,6 +111,11 @@ export class StepShell {
     else
       prelude.push(/^\w+=/.test(printed) ? `export "$( ${line} )"` : `eval "$( ${line} | ${AS_EXPORTS} )"`);
   }
+}
+
+function readFlag(text: string, pattern: RegExp): boolean | undefined {
+  const sign = pattern.exec(text)?.[1];
+  return sign === undefined ? undefined : sign === '-';
 }
 
 /** Reads `NAME=value` when the shell would expand nothing in it. */
