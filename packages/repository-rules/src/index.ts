@@ -1,4 +1,10 @@
-export { type Candidates, digestOfPlans, planCandidates, WORKFLOW_FOLDERS } from './choice/candidates.ts';
+export {
+  type Candidates,
+  digestOfPlans,
+  extraChecks,
+  planCandidates,
+  WORKFLOW_FOLDERS,
+} from './choice/candidates.ts';
 export * from './choice/choose.ts';
 export * from './choice/describe.ts';
 export { proposedRulesFile } from './file/proposed-rules-file.ts';

@@ -1,7 +1,10 @@
+export const MATRIX_ENTRIES_MAX = 4;
+
 /** Why a part of a workflow is left out. Each clause can follow the word "because". */
 export const LEFT_OUT_REASONS = {
   docker: 'it needs Docker, which WHOOSH does not give to tests',
   browser: 'it needs a browser, and WHOOSH takes no such step from a workflow',
+  matrix_entry: `WHOOSH runs at most ${MATRIX_ENTRIES_MAX} entries of a matrix, and in one folder only those with the same install and servers`,
   secret: 'it needs a secret',
   publishes: 'it deploys or publishes',
   action: 'WHOOSH does not run this action',
@@ -18,7 +21,7 @@ export const LEFT_OUT_REASONS = {
   optional: 'its failure does not count in CI',
   repeated: 'WHOOSH runs each test command once, with the servers and variables of one job',
   second_build: 'another job tests this folder with the build tool that WHOOSH installs for',
-  matrix: 'WHOOSH takes one entry of a matrix',
+  matrix: 'WHOOSH takes one version and one system of a matrix',
   no_tests: 'WHOOSH finds no tests in it that it can run',
   after_tests: 'it comes after the tests',
   not_needed: 'the tests do not need it',

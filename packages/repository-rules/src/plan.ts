@@ -46,8 +46,10 @@ export interface Check extends Command {
   readonly reports: readonly string[];
   /** Glob patterns of the LCOV, Cobertura or JaCoCo files that it writes. */
   readonly coverage?: readonly string[];
-  /** True for a recognised lint or type check. It runs no test, so it proves nothing. */
+  /** True for a recognised lint or type check, or a build. It runs no test, so it proves nothing. */
   readonly isLinter?: boolean;
+  /** CI runs it beside the main tests, as a build or a further entry of a matrix. Where it cannot run on the base either, it is only named. */
+  readonly isExtra?: boolean;
   /** Glob patterns from the root. A pattern with `!` excludes, and the last match counts. A change of other files does not need this check. */
   readonly paths?: readonly string[];
   /** The folder of its project, when WHOOSH has found that beside the main projects. A check that cannot run there blocks only changes of this folder. */

@@ -36,3 +36,9 @@ test.each([
 ])('%s gets %j', (line, added) => {
   expect(withRunnerOptions(line, REPEAT)).toBe(line + added);
 });
+
+test('a runner in an inner shell gets its options, unless the outer shell expands the script', () => {
+  const line = (options: string) => String.raw`bash -c 'python -m unittest${options} | tee '\''a b'\'''`;
+  expect(withRunnerOptions(line(''), REPEAT)).toBe(line(' -v -k test_adds'));
+  expect(withRunnerOptions('sh -c "mvn test $A"', REPEAT)).toBe('sh -c "mvn test $A"');
+});

@@ -54,7 +54,29 @@ export function withRunnerOptions(line: string, request: RunnerRequest): string 
   // The last command changes first, so that the earlier positions stay valid.
   return script.commands
     .flatMap(simpleCommands)
-    .reduceRight((text, command) => withOptions(text, command, options), line);
+    .reduceRight(
+      (text, command) => inInnerShell(text, command, request) ?? withOptions(text, command, options),
+      line,
+    );
+}
+
+/** Adds the options inside of `bash -c '…'`. Returns undefined for any other command. */
+function inInnerShell(
+  line: string,
+  { name, args: [flags, script] }: Command,
+  request: RunnerRequest,
+): string | undefined {
+  const isShell = /^(?:ba)?sh -e?c$/.test(`${name?.text} ${flags?.text}`);
+  if (!isShell || script?.type !== 'Word' || script.text !== singleQuoted(script.value)) return undefined;
+  return (
+    line.slice(0, script.pos) +
+    singleQuoted(withRunnerOptions(script.value, request)) +
+    line.slice(script.end)
+  );
+}
+
+function singleQuoted(text: string): string {
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 function simpleCommands(node: SyntaxNode | undefined): Command[] {

@@ -20,6 +20,13 @@ export function planCandidates(file: RulesFile, files: RepositoryFiles, today: s
   return { guess: planEnvironment(file, files, today), translation, leftOut };
 }
 
+/** Returns the names of the builds and further tests that only the translation has. */
+export function extraChecks({ guess, translation }: Candidates): string[] {
+  return (translation?.checks ?? []).flatMap(({ name, run, isExtra }) =>
+    isExtra && !guess.checks.some((it) => it.run === run) ? name : [],
+  );
+}
+
 /** The digest changes with what the plans run, but not with names, sources or left-out steps. */
 export function digestOfPlans(...plans: readonly EnvironmentPlan[]): string {
   const steps = plans.map(({ tools, install, services, setup, checks, env, path }) => [

@@ -68,3 +68,13 @@ test('a fallback counts for one commit when nothing passes, or when the translat
   expect(chooseByRuns(score(0, 1), score(0, 1), undefined)).toMatchObject(fallback);
   expect(chooseByRuns(score(5), score(0, 1), WORKFLOW)).toMatchObject(fallback);
 });
+
+test.each([
+  ['workflow', score(9), score(9)],
+  ['workflow', score(8, 1), score(8, 1)],
+  ['guess', score(9), score(8)],
+  ['guess', score(9), score(9, 1)],
+  ['guess', score(0, 1), score(0, 1)],
+])('extra checks decide only a tie: %s', (uses, one, other) => {
+  expect(chooseByRuns(one, other, GUESS, true).choice.uses).toBe(uses);
+});

@@ -50,13 +50,20 @@ export function mayMissTests({ guess, translation = guess }: Candidates, score: 
  *
  * @param translation is undefined when the guess misses no tests
  * @param before the choice so far, perhaps between earlier plans
+ * @param hasExtras whether the translation checks more than its tests show, so that it wins a tie
  */
 export function chooseByRuns(
   guess: Score,
   translation: Score | undefined,
   before: Choice | undefined,
+  hasExtras: boolean = false,
 ): { readonly choice: Choice; readonly isFinal: boolean } {
   if (translation === undefined) return { choice: { uses: 'guess', reason: 'guess_passes' }, isFinal: true };
+  const isAsGood = translation.passed > 0 && !translation.isBlocked && translation.failed === guess.failed;
+  if (hasExtras && isAsGood && !isBetter(guess, translation)) {
+    const finding = 'A build or further tests of the workflow do not run.';
+    return { choice: { uses: 'workflow', reason: 'guess_incomplete', finding }, isFinal: true };
+  }
   const found = compare(guess, translation);
   const isFinal = guess.passed + translation.passed > 0;
   if (before === undefined || isGreen(translation)) {

@@ -4,7 +4,7 @@ import { groupLeftOut } from '@whoosh/contracts/plan-words';
 import { beginningOf, pathList } from '@whoosh/stdx';
 import { type EnvironmentPlan, type LeftOut } from '../plan.ts';
 import { LEFT_OUT_REASONS } from '../left-out.ts';
-import { type Candidates } from './candidates.ts';
+import { type Candidates, extraChecks } from './candidates.ts';
 
 export interface ChosenPlan {
   readonly candidates: Candidates;
@@ -68,18 +68,22 @@ export function planView(chosen: ChosenPlan): planChoices.PlanView {
 export function planWarnings(chosen: ChosenPlan): string[] {
   const notRun = (
     [
-      ['docker', 'Docker'],
-      ['browser', 'a browser'],
+      ['docker', 'what needs Docker'],
+      ['browser', 'what needs a browser'],
+      ['matrix_entry', 'these entries of a matrix'],
     ] as const
-  ).flatMap(([wanted, need]) => {
+  ).flatMap(([wanted, what]) => {
     const items = chosen.candidates.leftOut.filter(({ reason }) => reason === wanted);
     const files = pathList([...new Set(items.map(({ file }) => file))]);
     const names = [...new Set(items.map(shortLine))];
     const more = names.length > NAMES_PER_LINE ? ` and ${names.length - NAMES_PER_LINE} more` : '';
     return items.length === 0
       ? []
-      : `WHOOSH does not run what needs ${need}: ${codeList(names.slice(0, NAMES_PER_LINE))}${more} in ${files}.`;
+      : `WHOOSH does not run ${what}: ${codeList(names.slice(0, NAMES_PER_LINE))}${more} in ${files}.`;
   });
+  const extras = chosen.choice.uses === 'guess' ? extraChecks(chosen.candidates) : [];
+  if (extras.length > 0)
+    notRun.push(`The guessed steps do not include these checks of the workflow: ${pathList(extras)}.`);
   return [...(chosen.choice.reason === 'translation_fails' ? [describeChoice(chosen)] : []), ...notRun];
 }
 

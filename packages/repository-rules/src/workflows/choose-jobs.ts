@@ -1,35 +1,28 @@
-/** Chooses the jobs whose tests can share one checkout, and sorts their lines into install, setup and checks. */
-import { listsDependencies, runnerCommand } from '@whoosh/ecosystems';
+/** Chooses the jobs whose tests can share one checkout. */
+import { runnerCommand } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type LeftOut } from '../plan.ts';
-import { type LeftOutReason } from '../left-out.ts';
+import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../left-out.ts';
+import { findFurtherEntries, fitEntry } from './matrix-entries.ts';
 import { type Job, type JobVariants, readJobs } from './read/jobs.ts';
+import { type ChosenJob, sortLines } from './sort-lines.ts';
 import { type JobLine, type RepositoryView, type TranslatedJob, translateJob } from './translate/job.ts';
-import { testSignature } from './translate/roles.ts';
 import { portOf, type Server } from './translate/servers.ts';
 
 const JOBS_USED_MAX = 8;
-const CHECKS_OF_JOB_MAX = 6;
 /** With these reasons, a job that seems to run no tests may run some. */
 const HIDES_TESTS: readonly LeftOutReason[] = ['docker', 'browser'];
 const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:docs?|documentation)(?![a-z])/i;
 
-export interface JobCheck {
-  readonly line: JobLine;
-  /** The lines between the check before it and this one. */
-  readonly before: readonly JobLine[];
-}
-
-export interface ChosenJob extends Pick<TranslatedJob, 'job' | 'tools' | 'servers' | 'env'> {
-  readonly install: readonly JobLine[];
-  readonly setup: readonly JobLine[];
-  readonly checks: readonly JobCheck[];
+interface Candidate extends TranslatedJob {
+  /** The entries of its matrix that run other tests. */
+  readonly further: readonly TranslatedJob[];
 }
 
 /** Of two jobs with the same tests, one with servers is better, because tests often skip without them. A job that lacks something comes last. */
 export function chooseJobs(view: RepositoryView): { jobs: ChosenJob[]; leftOut: LeftOut[] } {
   const leftOut: LeftOut[] = [];
-  const candidates: TranslatedJob[] = [];
+  const candidates: Candidate[] = [];
   for (const found of readJobs(view.folderAt(''))) {
     const result = 'reason' in found ? [found] : findTestJob(found, view);
     if (Array.isArray(result)) leftOut.push(...result);
@@ -48,29 +41,48 @@ export function chooseJobs(view: RepositoryView): { jobs: ChosenJob[]; leftOut: 
       leftOut.push(...candidate.leftOut, ...dropped);
     } else if (reason !== 'repeated' || !isUsed) leftOut.push(wholeJob(candidate.job, reason));
   }
+  // Further entries come last, so that they do not use up the limit of jobs.
+  for (const { job, further } of candidates) {
+    const first = jobs.find((it) => it.job === job);
+    const limit = jobs.length + MATRIX_ENTRIES_MAX - 1;
+    for (const entry of further) {
+      const { chosen, dropped } = fitEntry(entry, first, jobs, view);
+      const reason =
+        chosen === undefined || jobs.length === limit ? 'matrix_entry' : whyUnused(chosen, undefined, jobs);
+      if (chosen === undefined || reason !== undefined) {
+        const name = `${job.name} (${entry.job.entry})`;
+        leftOut.push(wholeJob({ ...job, name }, reason === 'repeated' ? reason : 'matrix_entry'));
+      } else {
+        jobs.push(chosen);
+        leftOut.push(...entry.leftOut, ...dropped);
+      }
+    }
+  }
   return { jobs, leftOut };
 }
 
-function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): TranslatedJob | LeftOut[] {
+function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): Candidate | LeftOut[] {
   const [first] = variants;
   const hidden: LeftOut[] = [];
   for (const variant of variants) {
     const translated = translateJob(variant, view);
     if (translated === 'publishes') return [wholeJob(first, translated)];
-    const others: LeftOut[] =
-      entries > 1
-        ? [
-            {
-              text: `${entries - 1} of ${entries} variants of job ${first.name}`,
-              file: first.file,
-              reason: 'matrix',
-            },
-          ]
-        : [];
     const tests = translated.lines.filter(({ role }) => role === 'tests');
     // In a job for the documentation, a script such as `test-links` is no test of the code.
-    if (DOCUMENTATION_JOB.test(first.name) ? tests.some(startsRunner) : tests.length > 0)
-      return { ...translated, leftOut: [...translated.leftOut, ...others] };
+    if (DOCUMENTATION_JOB.test(first.name) ? tests.some(startsRunner) : tests.length > 0) {
+      const further = findFurtherEntries(
+        translated,
+        variants.filter((it) => it !== variant),
+        view,
+      );
+      const count = entries - 1 - further.length;
+      const others: LeftOut = {
+        text: `${count} of ${entries} variants of job ${first.name}`,
+        file: first.file,
+        reason: 'matrix',
+      };
+      return { ...translated, further, leftOut: [...translated.leftOut, ...(count > 0 ? [others] : [])] };
+    }
     if (variant === first)
       hidden.push(
         ...translated.leftOut.filter(
@@ -113,66 +125,4 @@ function whyUnused(
   )
     return 'conflict';
   return earlier.length === JOBS_USED_MAX ? 'limit' : undefined;
-}
-
-/**
- * What precedes the first tests is install or setup, and what stands between two checks belongs to the second. An install moves before the
- * setup, and so into the cache, unless it can depend on a line of the setup.
- */
-function sortLines(
-  translated: TranslatedJob,
-  earlier: readonly ChosenJob[],
-  view: RepositoryView,
-): { chosen: ChosenJob; dropped: LeftOut[] } {
-  const [install, setup, checks, dropped]: [JobLine[], JobLine[], JobCheck[], LeftOut[]] = [[], [], [], []];
-  const drop = (lines: readonly JobLine[], reason: LeftOutReason) =>
-    dropped.push(...lines.map(({ text, file }) => ({ text, file, reason })));
-  const signatures = new Set(
-    earlier.flatMap((job) => job.checks.map(({ line }) => testSignature(line.reached))),
-  );
-  const first = translated.lines.findIndex(({ role }) => role === 'tests');
-  let pending: JobLine[] = [];
-  for (const [index, line] of translated.lines.entries()) {
-    if (line.role === 'install' || line.role === 'setup') {
-      (index > first
-        ? pending
-        : line.role === 'install' && isIndependent(line, setup, view)
-          ? install
-          : setup
-      ).push(line);
-    } else if (signatures.has(testSignature(line.reached))) drop([line], 'repeated');
-    else if (checks.filter((it) => it.line.role === line.role).length === CHECKS_OF_JOB_MAX)
-      drop([line], 'limit');
-    else {
-      signatures.add(testSignature(line.reached));
-      checks.push({
-        line,
-        before: line.role === 'tests' ? pending : pending.filter(({ role }) => role === 'install'),
-      });
-      if (line.role === 'tests') pending = [];
-    }
-  }
-  drop(
-    pending.filter((line) => !checks.some(({ before }) => before.includes(line))),
-    'after_tests',
-  );
-  return { chosen: { ...translated, install, setup, checks }, dropped };
-}
-
-function isIndependent(
-  { folder = '', prelude }: JobLine,
-  setup: readonly JobLine[],
-  { folderAt }: RepositoryView,
-): boolean {
-  const earlier = setup.filter(({ role, installs }) => role === 'install' || installs === undefined);
-  const canAffect = ({ role, text }: JobLine): boolean =>
-    role === 'install' ||
-    /venv|\bconfig (?:set|--)|\.\w+rc\b|^\w+ (?:lock|add|mod) /.test(text) ||
-    text.split(/[\s>"']+/).some(listsDependencies);
-  return (
-    earlier.length === 0 ||
-    (folderAt(folder).paths.length > 0 &&
-      prelude.every((it) => /^cd |\/activate$/.test(it)) &&
-      !earlier.some(canAffect))
-  );
 }

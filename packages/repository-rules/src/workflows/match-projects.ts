@@ -3,7 +3,7 @@ import { choosesMembers, findLanguage, runnerCommand } from '@whoosh/ecosystems'
 import { type CheckedProject } from '../plan.ts';
 import { type FoundProject, hasCheck, isMemberOf } from '../recognise/find-projects.ts';
 import { isWithin } from '../recognise/repository-folder.ts';
-import { type ChosenJob } from './choose-jobs.ts';
+import { type ChosenJob } from './sort-lines.ts';
 import { pathInRepository } from './read/paths.ts';
 import { reachCommands, type ReachedCommand, splitStatements } from './read/statements.ts';
 import { type JobLine, type RepositoryView } from './translate/job.ts';
@@ -63,7 +63,9 @@ export function remainingProjects(
   const lines = jobs.flatMap((job) => [
     ...job.install,
     ...job.setup,
-    ...job.checks.flatMap(({ line, before }) => [...before, line]),
+    ...job.checks.flatMap(({ line, before, isExtra }) =>
+      isExtra && line.role === 'lint' ? [] : [...before, line],
+    ),
   ]);
   const tests = jobs.flatMap((job) =>
     job.checks.flatMap(({ line }) =>

@@ -1,6 +1,6 @@
 import { type RulesFile } from '../file/rules-file.ts';
 import { type LeftOut } from '../plan.ts';
-import { type ChosenJob } from './choose-jobs.ts';
+import { type ChosenJob } from './sort-lines.ts';
 import { type JobLine } from './translate/job.ts';
 
 interface Chosen {
@@ -46,7 +46,8 @@ export function withoutOverridden(file: RulesFile, chosen: Chosen): Chosen {
         job.setup,
         ({ installs }) => file.setup !== undefined || (hasInstall && installs !== undefined),
       ),
-      checks: job.checks.map(({ line, before }) => ({
+      checks: job.checks.map(({ line, before, isExtra }) => ({
+        isExtra,
         line: withOwnVariables(line),
         before: before.map(withOwnVariables),
       })),

@@ -12,10 +12,11 @@ import { joinIndependent, planProjects } from '../plan-environment.ts';
 import { planServices } from '../plan-services.ts';
 import { findProjects, type FoundProject } from '../recognise/find-projects.ts';
 import { RepositoryFolder } from '../recognise/repository-folder.ts';
-import { chooseJobs, type ChosenJob } from './choose-jobs.ts';
+import { chooseJobs } from './choose-jobs.ts';
 import { remainingProjects, testedPlaces } from './match-projects.ts';
 import { type Texts, withoutMarks } from './read/expressions.ts';
 import { pathInRepository } from './read/paths.ts';
+import { type ChosenJob } from './sort-lines.ts';
 import { type JobLine, type RepositoryView } from './translate/job.ts';
 import { asWritten, describeLine, joinLines } from './translate/lines.ts';
 import { portOf, type Server } from './translate/servers.ts';
@@ -103,9 +104,7 @@ function planJobs(
     }),
     ...(setup.length > 0 && { setup: { run: join(rest.setup?.run, setup), isGuessed: true } }),
     services: [...rest.services, ...started.services],
-    checks: [...own.map(({ check }) => check), ...guessed].toSorted(
-      (one, other) => Number(one.isLinter ?? false) - Number(other.isLinter ?? false),
-    ),
+    checks: [...own.map(({ check }) => check), ...guessed].toSorted((one, other) => rank(one) - rank(other)),
     projects: [
       ...tests.flatMap(({ check, line, job }) =>
         distinct(testedPlaces(line, job, projects)).map((place) => ({ ...place, checks: [check.name] })),
@@ -145,11 +144,20 @@ function planJobs(
   };
 }
 
+/** An extra check comes late, so that the files that it leaves cannot disturb the others. */
+function rank({ isLinter, isExtra }: Check): number {
+  return (isLinter ? 2 : 0) + (isExtra ? 1 : 0);
+}
+
 function planChecks(jobs: readonly ChosenJob[], common: Texts) {
   const counts = new Map<string, number>();
   return jobs.flatMap((job) =>
-    job.checks.map(({ line, before }) => {
-      const name = describeLine(line, NAME_CHARACTERS_MAX).replaceAll('`', "'");
+    job.checks.map(({ line, before, isExtra }) => {
+      const command = describeLine(line, NAME_CHARACTERS_MAX);
+      const entry = isExtra && counts.has(command) ? job.job.entry : undefined;
+      const name = (
+        entry ? describeLine({ text: command, folder: entry }, NAME_CHARACTERS_MAX) : command
+      ).replaceAll('`', "'");
       const count = counts.set(name, (counts.get(name) ?? 0) + 1).get(name);
       const check: Check = {
         name: count === 1 ? name : `${name} #${count}`,
@@ -157,6 +165,7 @@ function planChecks(jobs: readonly ChosenJob[], common: Texts) {
         reports: [],
         isGuessed: true,
         ...(line.role === 'lint' && { isLinter: true }),
+        ...(isExtra && { isExtra }),
         ...(job.job.paths.length > 0 && { paths: job.job.paths }),
       };
       return { check, line, before, job };

@@ -1,7 +1,7 @@
 /** Decides which variables of the jobs all commands get, also those of an agent. Each line sets the others for itself. */
 import { VariableName } from '../file/rules-file.ts';
 import { type StepSource } from '../plan.ts';
-import { type ChosenJob } from './choose-jobs.ts';
+import { type ChosenJob } from './sort-lines.ts';
 import { type Texts } from './read/expressions.ts';
 import { CI_FOLDER } from './translate/lines.ts';
 

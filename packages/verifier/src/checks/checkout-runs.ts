@@ -83,7 +83,9 @@ export class CheckoutRuns {
       );
       if (side && !isStaticCheck(check)) this.#reset ??= await this.#save();
       const { text, ...ended } = unprepared ?? (await runCheck(this.#options, this.checkout, check, request));
-      const outcome = { ...ended, rewritten: await tracked.readRewritten() };
+      // CI does not demand that the output of a build is committed.
+      const rewritten = await tracked.readRewritten();
+      const outcome = { ...ended, rewritten: check.isExtra && check.isLinter ? undefined : rewritten };
       outcomes.set(check, outcome);
       texts.set(check, text);
       this.#built.set(check, commit);

@@ -5,6 +5,7 @@ import {
   chooseWithoutRuns,
   digestOfPlans,
   type EnvironmentPlan,
+  extraChecks,
   mayMissTests,
 } from '@whoosh/repository-rules';
 import { type CommitRules, withChoice } from '@whoosh/workspace';
@@ -30,6 +31,8 @@ export interface ChoiceRequest {
 
 /** Without its server, each test can wait for a connection. So a translation with servers runs first, and the guess gets twice its time and this. */
 const GUESS_EXTRA_MS = 30_000;
+/** For its extra checks alone, a translation may take three times as long as the guess, and this. */
+const EXTRAS_MS = 60_000;
 const NO_RUN = { outcomes: new Map(), texts: new Map(), missing: [], failedSteps: [] };
 
 /** Applies the stored choice, and runs nothing. Without one, the guess stands in. */
@@ -55,8 +58,10 @@ export async function choosePlan(
   const early = translation.services.length > guess.services.length ? await tryTranslation() : undefined;
   const timeoutMs = early?.passed ? 2 * Math.ceil(performance.now() - startMs) + GUESS_EXTRA_MS : Infinity;
   const first = await tryPlan(await verifierOf(guess), commit, 'on the base, as guessed', timeoutMs);
-  const second = early ?? (mayMissTests(candidates, first) ? await tryTranslation() : undefined);
-  const { choice, isFinal } = chooseByRuns(first, second, stored?.choice);
+  const hasExtras = extraChecks(candidates).length > 0;
+  const second = early ?? (hasExtras || mayMissTests(candidates, first) ? await tryTranslation() : undefined);
+  const isAffordable = stored?.choice.uses === 'workflow' || (second?.ms ?? 0) <= 3 * first.ms + EXTRAS_MS;
+  const { choice, isFinal } = chooseByRuns(first, second, stored?.choice, hasExtras && isAffordable);
   // A base that stays broken for several commits must not make its fallback final.
   const isStillBroken = stored?.only_for != null && choice.reason === 'translation_fails';
   await choices.write({ digest, choice, only_for: isFinal && !isStillBroken ? null : commit });
@@ -73,8 +78,9 @@ async function lookUp({ candidates }: CommitRules, choices: PlanChoices) {
 /** The verifier keeps the outcomes, so that the first change need not repeat them on its base. */
 async function tryPlan(verifier: Verifier, commit: string, label: string, timeoutMs: number = Infinity) {
   const { all: checks, repository, options } = verifier;
-  if (checks.every(({ isLinter }) => isLinter)) return scoreRun([], NO_RUN, []);
+  if (checks.every(({ isLinter }) => isLinter)) return { ...scoreRun([], NO_RUN, []), ms: 0 };
   const run = await verifier.run({ commit, checks, label, timeoutMs, reason: 'plan_choice', isBase: true });
   options.signal.throwIfAborted();
-  return scoreRun(checks, run, listUncovered(options.plan, await repository.paths(commit), run));
+  const uncovered = listUncovered(options.plan, await repository.paths(commit), run);
+  return { ...scoreRun(checks, run, uncovered), ms: run.durationMs ?? 0 };
 }

@@ -248,7 +248,12 @@ async function checkAlone(pipeline: Pipeline): Promise<Found> {
       output: '',
     }),
   );
-  return { checks: [...results.map(withoutExcuse), ...uncovered], proof: null, notices: run.missing };
+  const unusable = results.filter(({ status }, at) => plan.checks[at]?.isExtra && status === 'could_not_run');
+  return {
+    checks: [...results.filter((it) => !unusable.includes(it)).map(withoutExcuse), ...uncovered],
+    proof: null,
+    notices: [...run.missing, ...unusable.map(({ name, note = '' }) => `Not checked: \`${name}\`. ${note}`)],
+  };
 }
 
 /** A check in which nothing passes has failed on this commit, unless the environment explains that. */

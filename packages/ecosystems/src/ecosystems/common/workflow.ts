@@ -17,6 +17,8 @@ export interface WorkflowFacts {
   readonly testsAndLints?: RegExp;
   /** Matches a command that looks like a run of tests, and runs none. */
   readonly skipsTests?: RegExp;
+  /** Matches the beginning of a command that builds the project, and has no word such as `build`. */
+  readonly builds?: RegExp;
   /** Matches a command that tests only some members of a workspace. */
   readonly choosesMembers?: RegExp;
   /** Matches the beginning of a command that publishes a package. */

@@ -13,6 +13,7 @@ export const workflow: WorkflowFacts = {
   ],
   image: { name: /^(?:openjdk|eclipse-temurin)$/, program: 'openjdk' },
   testsAndLints: /mvnw? (?:.* )?(?:test|verify|package|install)|gradlew? (?:.* )?(?:test|check|build)/,
+  builds: /mvnw? (?:.* )?(?:compile|package|verify|install)|gradlew? (?:.* )?(?:build|assemble|\w*[jJ]ar)/,
   skipsTests: / -D(?:skipTests|maven\.test\.skip)(?!=false)| -x (?:test|check)\b/,
   choosesMembers: /^mvnw? .*-(?:pl|-projects)\b|^gradlew? .*\w:\w/,
   publishes:

@@ -36,6 +36,7 @@ export const workflow: WorkflowFacts = {
     },
     { uses: /^borales\/actions-yarn@/i, translate: ({ cmd = '' }) => ({ run: `yarn ${cmd}` }) },
   ],
+  builds: /tsc|webpack|rollup|tsup|esbuild/,
   image: { name: /^node$/, program: 'nodejs' },
   tests:
     /(?:react-scripts|craco|next|node ace) test|jasmine|tap|borp|uvu|_mocha|tsx .*--test|npm t|node .*\/(?:jest|_?mocha|vitest)(?:\.m?js)?|(?:turbo|nx|lerna) .*\btest\S*/,

@@ -8,12 +8,18 @@ import { LINT_RULES } from './lint-commands.ts';
 
 const ALL = collectFacts((it) => it.workflow);
 const any = (
-  fact: 'tests' | 'testsAndLints' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper',
+  fact: 'tests' | 'builds' | 'testsAndLints' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper',
 ): RegExp => anyPattern(ALL.map((it) => it[fact]));
 const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
 const WRAPPER = new RegExp(`^${any('wrapper').source} +`);
 const RUNNER = beginning(anyPattern([any('tests'), ...RUNNERS.map(({ command }) => command), 'tox']));
 const TESTS_AND_LINTS = beginning(any('testsAndLints'));
+const BUILDS = beginning(
+  anyPattern([
+    any('builds'),
+    /(?:(?!(?:cd|ls|rm|mkdir|cp|mv|du|find|tree|echo|rmdir|pushd) )\S+ (?:-m |--)?)?build/,
+  ]),
+);
 const PUBLISHES = beginning(any('publishes'));
 const [SKIPS_TESTS, CHOOSES_MEMBERS] = [any('skipsTests'), any('choosesMembers')];
 const TASK_RUNNERS = collectFacts((it) => it.commands?.taskRunners);
@@ -37,6 +43,12 @@ export function findLanguage(command: string): WorkflowFacts | undefined {
 export function runnerCommand(bare: string): string | undefined {
   const isRunner = TESTS_AND_LINTS.test(bare) || (RUNNER.test(bare) && !LINT_RULES.isLintCommand(bare));
   return isRunner && !skipsTests(bare) ? bare.replace(/^\S*\//, '') : undefined;
+}
+
+/** An optimised build does not count: it compiles the tested code again, which can take many times as long as the tests. */
+export function buildsProject(bare: string): boolean {
+  const isNamed = taskNames(bare).some((name) => /(?:^|[-_:])(?:build|compile)(?:$|[-_:])/.test(name));
+  return (isNamed || BUILDS.test(bare)) && !bare.includes(' --release');
 }
 
 export function skipsTests(bare: string): boolean {

@@ -4,14 +4,12 @@ import { type LeftOut } from '../../plan.ts';
 import { WORKFLOWS } from '../../recognise/find-linters.ts';
 import { type Container } from './containers.ts';
 import { type Contexts, fillText, fillTexts, fillValue, holds, type Texts } from './expressions.ts';
-import { listEntries } from './matrix.ts';
+import { describeEntry, entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from './paths.ts';
 import { DEPTH_MAX, inputDefaults, readSteps, type Step, STEPS_MAX } from './steps.ts';
 
 const JOBS_MAX = 50;
 const WORKFLOWS_MAX = 50;
-/** A later entry of a matrix counts only when the earlier ones run no tests. */
-const ENTRIES_TRIED_MAX = 8;
 const OTHER_SYSTEM = /windows|macos|darwin|bsd/i;
 
 export interface Job {
@@ -19,6 +17,8 @@ export interface Job {
   readonly file: string;
   /** Its own name and title, and those of the jobs that call it. */
   readonly titles: string;
+  /** The result of `describeEntry` for its entry of the matrix. */
+  readonly entry: string | undefined;
   readonly environment: string;
   /** The workflow runs only for changes of these files. */
   readonly paths: readonly string[];
@@ -34,7 +34,7 @@ export interface JobVariants {
   readonly entries: number;
 }
 
-interface Scope extends Pick<Job, 'file' | 'paths' | 'titles'> {
+interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry'> {
   readonly root: Folder;
   readonly workflow: unknown;
   readonly contexts: Contexts;
@@ -79,7 +79,17 @@ function* readWorkflow(root: Folder, file: string): Generator<JobVariants | Left
       const contexts =
         started.map(contextsOf).find((it) => holds(valueAt(workflow, 'jobs', name, 'if') ?? true, it)) ??
         contextsOf(event);
-      yield* readJob(name, { root, file, workflow, paths, contexts, titles: '', depth: 0, entries: 1 });
+      yield* readJob(name, {
+        root,
+        file,
+        workflow,
+        paths,
+        contexts,
+        titles: '',
+        entry: '',
+        depth: 0,
+        entries: 1,
+      });
     }
   } else if (!events.includes('workflow_call')) yield { file, text: 'all jobs', reason: 'condition' };
 }
@@ -118,23 +128,43 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
     const labels = [valueAt(job, 'runs-on') ?? contexts.matrix].flat().map((it) => fillValue(it, contexts));
     return !OTHER_SYSTEM.test(JSON.stringify(labels));
   });
-  const [first, ...others] = onLinux
-    .filter((contexts) => !holds(valueAt(job, 'continue-on-error'), contexts))
-    .slice(0, ENTRIES_TRIED_MAX);
+  const required = onLinux.filter((contexts) => !holds(valueAt(job, 'continue-on-error'), contexts));
   const own = {
     ...scope,
     titles: `${scope.titles} ${name} ${textAt(job, 'name') ?? ''}`,
     entries: scope.entries * all.length,
   };
+  const [first, ...others] = entriesToTry(required.map(({ matrix }) => matrix)).map((matrix): Scope => {
+    const parts = [scope.entry, describeEntry(matrix)];
+    const entry = parts.includes(undefined) ? undefined : parts.filter(Boolean).join(', ');
+    return { ...own, entry, contexts: { ...scope.contexts, matrix } };
+  });
   if (!holds(valueAt(job, 'if') ?? true, scope.contexts)) yield { ...named, reason: 'condition' };
   else if (first === undefined) yield { ...named, reason: onLinux.length === 0 ? 'machine' : 'optional' };
   else if (textAt(job, 'uses') === undefined) {
-    const read = (contexts: Contexts): Job => readVariant(name, { ...own, contexts });
+    const read = (variant: Scope): Job => readVariant(name, variant);
     const best = read(first);
     yield best.steps.length > STEPS_MAX
       ? { ...named, reason: 'limit' }
       : { variants: [best, ...others.map(read)], entries: own.entries };
-  } else yield* readCall(job, named, { ...own, contexts: first });
+  } else {
+    // Only the outermost matrix counts, because each level would multiply the work.
+    const further = others
+      .filter(({ entry }) => scope.depth === 0 && entry !== first.entry)
+      .flatMap((it) => readCall(job, named, it).take(JOBS_MAX).toArray())
+      .flatMap((it) => ('reason' in it ? [] : it.variants[0]));
+    for (const found of readCall(job, named, first)) {
+      if ('reason' in found) yield found;
+      else
+        yield {
+          ...found,
+          variants: [
+            ...found.variants,
+            ...further.filter(({ titles }) => titles === found.variants[0].titles),
+          ],
+        };
+    }
+  }
 }
 
 function* readCall(
@@ -164,7 +194,7 @@ function* readCall(
 }
 
 function readVariant(name: string, scope: Scope): Job {
-  const { root, file, workflow, paths, titles } = scope;
+  const { root, file, workflow, paths, titles, entry } = scope;
   const job = valueAt(workflow, 'jobs', name);
   let env: Texts = {};
   for (const owner of [workflow, valueAt(job, 'container'), job])
@@ -208,6 +238,7 @@ function readVariant(name: string, scope: Scope): Job {
     name,
     file,
     titles,
+    entry,
     paths,
     env,
     services,

@@ -3,10 +3,20 @@ import { type Contexts, fillValue } from './expressions.ts';
 
 /** GitHub has the same limit. */
 const ENTRIES_MAX = 256;
+/** A further version counts only when the earlier ones run no tests. */
+const VERSIONS_TRIED_MAX = 8;
+const ENTRIES_TRIED_MAX = 20;
 const VERSION = /^\d+(?:\.\d+)*(?:\.x)?$/;
 /** Matches entries such as `{"version":"3.15-dev"}`, whose tools conda-forge lacks. */
 const UNSTABLE =
   /nightly|beta|alpha|canary|pypy|-dev"|-rc|\dt"|"(?:head|main|master|tip|next)"|"experimental":true/;
+
+const VERSION_KEY =
+  /version|^(?:os|platform|system|arch\w*|runner|runs-on|image|container|distribution|experimental)$/i;
+const VERSION_VALUE =
+  /^(?:\D*\d+\.[\dx*].*|(?:\w+:|py|node|jdk|[v^~<>=]*)\d+(?:-\w+)?|(?:\w+:)?(?:latest|lts.*)|(?:old)?stable|current|node|\*|(?:ubuntu|linux).*)$/i;
+/** The numbers of such a key are no versions. */
+const PART_KEY = /shard|part|group|chunk|index|suite|split/i;
 
 type Entry = Readonly<Record<string, unknown>>;
 
@@ -42,6 +52,34 @@ export function listEntries(written: unknown, contexts: Contexts): Entry[] {
   const risk = (entry: Entry): number => Number(UNSTABLE.test(JSON.stringify(entry)));
   const entries = [...product, ...added].toSorted((one, other) => risk(one) - risk(other));
   return entries.length === 0 ? [{}] : entries;
+}
+
+/** Returns what tells an entry from the others apart from versions and systems, such as `suite: api`. Undefined for an unstable version. */
+export function describeEntry(entry: Entry): string | undefined {
+  if (
+    UNSTABLE.test(
+      JSON.stringify(Object.fromEntries(Object.entries(entry).filter(([key]) => !PART_KEY.test(key)))),
+    )
+  )
+    return undefined;
+  const describe = ([key, value]: [string, unknown]): string[] => {
+    if (VERSION_KEY.test(key)) return [];
+    if (typeof value === 'object') return Object.entries(value ?? {}).flatMap(describe);
+    const text = String(value as string);
+    const isVersion = VERSION_VALUE.test(text) && !/^[01]$/.test(text) && !PART_KEY.test(key);
+    // An image such as `mysql:8` has more than a version.
+    const rest = isVersion ? /^(\w+):/.exec(text)?.[1] : text;
+    return rest === undefined ? [] : [`${key}: ${rest}`];
+  };
+  return Object.entries(entry).flatMap(describe).join(', ');
+}
+
+/** Keeps the first entries, and the first of each further kind. */
+export function entriesToTry(entries: readonly Entry[]): Entry[] {
+  const kinds = entries.map(describeEntry);
+  return entries
+    .filter((_, index) => index < VERSIONS_TRIED_MAX || kinds.indexOf(kinds[index]) === index)
+    .slice(0, ENTRIES_TRIED_MAX);
 }
 
 function agree(entry: Entry, other: unknown, keys: readonly string[]): boolean {

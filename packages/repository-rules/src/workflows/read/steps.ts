@@ -2,6 +2,7 @@
 import { type Folder, keysAt, textAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../left-out.ts';
 import { type Contexts, fillText, fillTexts, holds, type Texts } from './expressions.ts';
+import { checksOutcome } from './outcomes.ts';
 import { pathInRepository } from './paths.ts';
 
 export const STEPS_MAX = 200;
@@ -20,10 +21,15 @@ export interface Step {
   /** The variables beyond those of the job. */
   readonly env: Texts;
   readonly mayFail: boolean;
+  /** Whether a later step fails the job when this one has failed. */
+  readonly isCheckedLater?: boolean;
   readonly skip: LeftOutReason | undefined;
 }
 
-export interface StepScope extends Pick<Step, 'file' | 'shell' | 'folder' | 'env' | 'mayFail' | 'skip'> {
+export interface StepScope extends Pick<
+  Step,
+  'file' | 'shell' | 'folder' | 'env' | 'mayFail' | 'isCheckedLater' | 'skip'
+> {
   readonly root: Folder;
   readonly contexts: Contexts & { readonly env: Texts };
   readonly depth: number;
@@ -31,7 +37,11 @@ export interface StepScope extends Pick<Step, 'file' | 'shell' | 'folder' | 'env
 
 /** Also yields the step that calls a local action. So a caller that takes a limited number limits the work. */
 export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
-  for (const written of [steps ?? []].flat()) {
+  const all = [steps ?? []].flat().slice(0, STEPS_MAX + 1);
+  const judges = new Set<unknown>();
+  for (const [index, written] of all.entries()) {
+    const own = all.slice(index + 1).filter((later) => checksOutcome(later, written, scope.contexts));
+    for (const later of own) judges.add(later);
     const env = { ...scope.env, ...fillTexts(valueAt(written, 'env'), scope.contexts) };
     const contexts = { ...scope.contexts, env: { ...scope.contexts.env, ...env } };
     const text = (key: string): string => fillText(valueAt(written, key), contexts);
@@ -46,7 +56,11 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
       folder: text('working-directory') || scope.folder,
       env,
       mayFail: scope.mayFail || holds(valueAt(written, 'continue-on-error'), contexts),
-      skip: scope.skip ?? (holds(valueAt(written, 'if') ?? true, contexts) ? undefined : 'condition'),
+      isCheckedLater: scope.mayFail ? scope.isCheckedLater === true : own.length > 0,
+      skip:
+        scope.skip ??
+        (judges.has(written) ? 'not_needed' : undefined) ??
+        (holds(valueAt(written, 'if') ?? true, contexts) ? undefined : 'condition'),
     };
     if (step.uses.startsWith('./')) yield* readLocalAction(step, { ...scope, contexts });
     else yield step;

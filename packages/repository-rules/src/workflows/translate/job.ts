@@ -30,7 +30,7 @@ import {
 import { type Step } from '../read/steps.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { type Line } from './lines.ts';
-import { CONTAINER_COMMAND, deploys, findObstacle, type Role, roleOf } from './roles.ts';
+import { CONTAINER_COMMAND, deploys, findObstacle, isBuild, type Role, roleOf } from './roles.ts';
 import { composeCommand, type Server, serverOf, serverOfAction, serverOfService } from './servers.ts';
 import { type HandedOn, StepShell } from './step-shell.ts';
 import { findTool, listSystemPackages } from './tools.ts';
@@ -56,6 +56,9 @@ export interface JobLine extends Line {
   readonly reached: readonly ReachedCommand[];
   /** The line makes the guessed install of the project with this extension needless. */
   readonly installs?: string | undefined;
+  /** CI goes on after its failure, and fails later. */
+  readonly isCheckedLater?: boolean;
+  readonly mayFail?: boolean;
 }
 
 export interface TranslatedJob {
@@ -279,11 +282,14 @@ class JobTranslation implements TranslatedJob {
     const { reached, obstacle: found } = this.#reach(line.text, line.folder);
     const role = knownRole ?? roleOf(reached);
     const obstacle = knownRole ? undefined : found;
+    const { isCheckedLater = false } = step;
+    const mayFail =
+      step.mayFail && !(isCheckedLater && (role === 'tests' || role === 'lint' || isBuild(reached)));
     // WHOOSH waits for its servers itself, but not for a process in the background.
     const waitsInVain = /^sleep \S+$/.test(line.text) && !this.lines.some(({ text }) => text.endsWith('& }'));
     if (obstacle === 'docker' && role !== 'tests') this.#addContainerCommand(line, reached);
     else if (obstacle !== undefined || waitsInVain) this.#leave(line.text, step, obstacle ?? 'not_needed');
-    else if (step.mayFail && (role === 'tests' || role === 'lint')) this.#leave(line.text, step, 'optional');
+    else if (mayFail && (role === 'tests' || role === 'lint')) this.#leave(line.text, step, 'optional');
     else if (role === 'setup' && !step.mayFail && demandsCleanTree(line)) this.#addFormatCheck(line);
     else {
       this.#provide(reached, line);
@@ -291,7 +297,9 @@ class JobTranslation implements TranslatedJob {
         ...line,
         role,
         reached,
-        text: step.mayFail ? `{ ${line.text} || true; }` : line.text,
+        isCheckedLater,
+        mayFail,
+        text: mayFail ? `{ ${line.text} || true; }` : line.text,
       });
     }
   }

@@ -1,5 +1,12 @@
 /** Decides what a statement or a job is good for, by the commands that it reaches. */
-import { LINT_RULES, publishesPackage, runnerCommand, skipsTests, taskNames } from '@whoosh/ecosystems';
+import {
+  buildsProject,
+  LINT_RULES,
+  publishesPackage,
+  runnerCommand,
+  skipsTests,
+  taskNames,
+} from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../left-out.ts';
 import { type Job } from '../read/jobs.ts';
 import { type ReachedCommand } from '../read/statements.ts';
@@ -43,6 +50,10 @@ export function roleOf(reached: readonly ReachedCommand[]): Role {
   const builds = names.some((name) => /build|compile/.test(name));
   if (reached.slice(0, 1).some(lints) || (!builds && ends.length > 0 && ends.every(lints))) return 'lint';
   return names.some((name) => TEST_NAME.test(name) && !PREPARATION_NAME.test(name)) ? 'tests' : 'setup';
+}
+
+export function isBuild(reached: readonly ReachedCommand[]): boolean {
+  return reached.some(({ bare }) => buildsProject(bare));
 }
 
 /** @param own the commands of the statement itself, without those of its scripts, which often use them only under a condition */

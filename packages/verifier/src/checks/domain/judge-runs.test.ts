@@ -151,3 +151,21 @@ test('a new test in a suite that is dead for an unknown cause is not checked', (
     tests: { passed: 0, failed: 2 },
   });
 });
+
+test('an extra check that cannot run on the base is only named, and one that the change breaks fails', () => {
+  const main = { name: 'unit', run: 'sh test.sh', isGuessed: true, reports: [] };
+  const extra = { ...main, name: 'api', isExtra: true };
+  const passed = { exitCode: 0, output: '', outputDigest: '', isCut: false, errors: {} };
+  const side = (exitCode: number) => ({
+    outcomes: new Map([
+      [main, passed],
+      [extra, { ...passed, exitCode }],
+    ]),
+    missing: [],
+  });
+  expect(judgeRuns([main, extra], side(1), side(1))).toMatchObject({
+    results: [{ status: 'passed' }],
+    notices: [expect.stringContaining('Not checked: `api`')],
+  });
+  expect(judgeRuns([main, extra], side(1), side(0)).results[1]?.status).toBe('failed');
+});

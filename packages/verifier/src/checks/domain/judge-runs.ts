@@ -1,6 +1,6 @@
 /** Turns the runs of all checks on a change and on its base into the results for a pull request. */
 import { type work } from '@whoosh/contracts';
-import { isPassed } from '@whoosh/contracts/check-verdicts';
+import { isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
 import { type Check } from '@whoosh/repository-rules';
 import { type Step } from '@whoosh/workspace/domain';
 import { type Outcome } from './outcome.ts';
@@ -49,7 +49,7 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
   const useless = all.filter(({ check, result }) =>
     check.isLinter
       ? hasOthers && result.status === 'could_not_run'
-      : check.isGuessed && hasPassedTests && result.has_no_tests,
+      : check.isGuessed && hasPassedTests && (result.has_no_tests || (check.isExtra && isUndecided(result))),
   );
   const results = all
     .filter((each) => !useless.includes(each))
@@ -73,8 +73,8 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
       ),
       ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
       ...useless.map(
-        ({ check: { name, isLinter } }) =>
-          `Not checked: \`${name}\` ${isLinter ? 'also fails on the base commit, or cannot run here' : 'finds no test'}.`,
+        ({ check: { name }, result }) =>
+          `Not checked: \`${name}\` ${result.status === 'could_not_run' ? 'also fails on the base commit, or cannot run here' : 'finds no test'}.`,
       ),
     ],
     namedSteps: guessed.map(({ name }) => name),

@@ -16,7 +16,7 @@ type Tried = Pick<CommitRun, 'outcomes' | 'texts' | 'missing' | 'failedSteps'>;
 export function scoreRun(checks: readonly Check[], run: Tried, uncovered: readonly string[]): Score {
   const { outcomes, texts, missing, failedSteps } = run;
   const results = checks
-    .filter(({ isLinter }) => !isLinter)
+    .filter(({ isLinter, isExtra }) => !isLinter && !isExtra)
     .map((check) => judgeAlone(check, outcomes.get(check), missing, findBlockingStep(failedSteps)));
   const problems = results.filter(
     ({ status, has_rewritten: hasRewritten }) => status !== 'passed' && !hasRewritten,

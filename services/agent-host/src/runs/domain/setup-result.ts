@@ -30,13 +30,16 @@ export function setupResult(
   const results = checks.map((check) =>
     judgeAlone(check, outcomes.get(check), missing, findBlockingStep(failedSteps)),
   );
-  // Pull requests go on without a recognised linter that cannot run, so it is no problem of the setup.
+  // Pull requests go on without a recognised linter or an extra check that cannot run, so it is no problem of the setup.
   if (checks.some(({ isLinter }) => !isLinter))
-    for (const [index, result] of results.entries()) if (checks[index]?.isLinter) delete result.cause;
+    for (const [index, result] of results.entries())
+      if (checks[index]?.isLinter || checks[index]?.isExtra) delete result.cause;
   const problems = [
     ...ofSteps,
     ...results
-      .filter(({ status }) => status !== 'passed')
+      .filter(
+        ({ status }, index) => status !== 'passed' && !(checks[index]?.isExtra && status === 'could_not_run'),
+      )
       .map(
         ({ name, status }) =>
           `The check \`${name}\` ${status === 'failed' ? 'has failed' : 'could not run'}.`,
