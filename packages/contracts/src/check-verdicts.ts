@@ -159,13 +159,17 @@ export const PROOF_CAUSES = {
   presentation: 'only styles, media and translations change',
 } as const;
 
-/** Returns a text such as "12 passed, 1 failed". */
+/** Returns a text such as "12 passed, 1 failed, 3 skipped". */
 export function describeTests({
   passed,
   failed,
+  skipped,
 }: {
   readonly passed: number;
   readonly failed: number;
+  readonly skipped?: number | undefined;
 }): string {
-  return failed === 0 ? `${passed} passed` : `${passed} passed, ${failed} failed`;
+  return [`${passed} passed`, failed && `${failed} failed`, skipped && `${skipped} skipped`]
+    .filter(Boolean)
+    .join(', ');
 }

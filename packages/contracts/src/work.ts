@@ -89,7 +89,7 @@ export const CheckResult = z.object({
     .optional()
     .describe('Why it is not checked'),
   tests: z
-    .object({ passed: z.int().min(0), failed: z.int().min(0) })
+    .object({ passed: z.int().min(0), failed: z.int().min(0), skipped: z.int().min(0).optional() })
     .optional()
     .describe('The numbers that its test runner reports'),
   exit_code: z.int().nullable().describe('Null when it was stopped at its time limit, or did not start'),

@@ -123,3 +123,17 @@ test('a table counts changed expectations in its heading, links their places, an
   expect(report).toContain('[`app.py:3`](/f/app.py#L3-L6)');
   expect(report).toContain('Changed expectations, continued</summary>\n\n- `sixth`');
 });
+
+test.each([
+  [2, []],
+  [3, ['But: most tests of api are skipped']],
+])('%i skipped tests are counted, and a majority gets a warning', (skipped, warning) => {
+  const tests = { passed: 2, failed: 0, skipped };
+  const { checks } = evidenceRows({
+    checks: [{ name: 'api', status: 'passed', exit_code: 0, output: '', tests }],
+  });
+  expect(checks).toMatchObject({
+    state: 'success',
+    lines: [`Passed: api (2 passed, ${skipped} skipped)`, ...warning],
+  });
+});

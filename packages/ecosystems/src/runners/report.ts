@@ -10,6 +10,8 @@ export interface Failure {
 
 export interface TestReport {
   readonly passed: number;
+  /** Tests that a filter leaves out can count too. */
+  readonly skipped?: number;
   /** The tests that have passed, as far as the runner names them. */
   readonly names?: readonly string[];
   /** Whether `passed` counts packages or programs, each with many tests. */
@@ -36,6 +38,7 @@ export function combine(reports: readonly (TestReport | undefined)[]): TestRepor
   if (found.length === 0) return undefined;
   return {
     passed: found.reduce((sum, { passed }) => sum + passed, 0),
+    skipped: found.reduce((sum, { skipped = 0 }) => sum + skipped, 0),
     ...(found.some(({ names }) => names) && { names: found.flatMap(({ names = [] }) => names) }),
     isCoarse: found.some(({ isCoarse }) => isCoarse),
     failures: found.flatMap(({ failures }) => failures),

@@ -43,3 +43,29 @@ test('the summaries of two reporters of Vitest count once, and those of two runs
   expect(readOutput(splitLines(start + start + end + end))).toMatchObject({ passed: 2, failures: [{}] });
   expect(readOutput(splitLines(start + end + start + end))).toMatchObject({ passed: 4, failures: [{}, {}] });
 });
+
+test.each([
+  '=== 1 passed, 2 skipped, 5 deselected in 0.02s ===',
+  'Ran 3 tests in 0.001s\nOK (skipped=2)',
+  'Tests:       2 skipped, 1 passed, 3 total',
+  '      Tests  1 passed | 2 skipped (3)',
+  '  1 passing (2ms)\n  2 pending',
+  '  ✔ adds\n  ─\n  1 test passed\n  2 tests skipped',
+  'ℹ tests 3\nℹ pass 1\nℹ skipped 2',
+  'ok 1 - a\nok 2 - b # SKIP\nok 3 # skip no server\n1..3',
+  '=== RUN   TestA\n--- PASS: TestA (0s)\n--- SKIP: TestB (0s)\n--- SKIP: TestC (0s)\nok  \tshop\t0.1s',
+  'running 3 tests\ntest result: ok. 1 passed; 0 failed; 2 ignored',
+  '3 examples, 0 failures, 2 pending',
+  '3 runs, 1 assertions, 0 failures, 0 errors, 2 skips',
+  '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 2',
+])('the skipped tests of %j are counted', (output) => {
+  expect(readOutput(splitLines(output))).toMatchObject({ passed: 1, skipped: 2 });
+});
+
+test('the skipped tests of report files are counted', () => {
+  const assertionResults = [{ ancestorTitles: [], title: 'a', status: 'pending' }];
+  expect(
+    readReportFiles([JSON.stringify({ testResults: [{ name: 'a.js', assertionResults }] })])?.skipped,
+  ).toBe(1);
+  expect(readReportFiles([junit(), junit('', '<skipped/>'), junit('status="disabled"')])?.skipped).toBe(2);
+});

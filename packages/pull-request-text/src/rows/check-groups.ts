@@ -1,6 +1,6 @@
 import type { work } from '@whoosh/contracts';
 import { causeOf, CHECK_CAUSES, describeTests, isNeeded } from '@whoosh/contracts/check-verdicts';
-import { someOf, type Style } from './style.ts';
+import { names, someOf, type Style } from './style.ts';
 
 type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten' | 'not_needed';
 
@@ -23,14 +23,20 @@ export function checkGroups(checks: readonly work.CheckResult[], style: Style): 
     return [...Map.groupBy(members, causeOf)].map(([cause, same]) => {
       const shown = same.map(
         ({ name, tests }) =>
-          `${style.name(name)}${tests && tests.passed + tests.failed > 0 ? ` (${describeTests(tests)})` : ''}`,
+          `${style.name(name)}${tests && tests.passed + tests.failed + (tests.skipped ?? 0) > 0 ? ` (${describeTests(tests)})` : ''}`,
       );
       const why = cause === undefined ? '' : `, because ${CHECK_CAUSES[cause].reason}`;
       return `${style.strong(`${label}:`)} ${someOf(shown, (text) => text, ', ')}${why}`;
     });
   });
+  const mostlySkipped = checks
+    .filter(({ tests }) => tests?.passed && (tests.skipped ?? 0) > tests.passed + tests.failed)
+    .map(({ name }) => name);
   return [
     ...groups,
+    ...(mostlySkipped.length > 0
+      ? [`${style.strong('But:')} most tests of ${names(mostlySkipped, style)} are skipped`]
+      : []),
     ...[...limits].map((note) => `${style.strong('But:')} ${style.text(note.replace(/\.$/, ''))}`),
   ];
 }

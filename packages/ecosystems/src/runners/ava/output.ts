@@ -31,5 +31,12 @@ export const readAva: Reader = (lines) => {
   }
   const isStopped = hasLine(lines, /`--fail-fast` is on|remained pending after a timeout/);
   const names = findAll(lines, /^ {2}✔ (.*?)(?: \([\d. ms]+\))?$/);
-  return { passed: names.length, names, failures, isComplete, isStopped };
+  return {
+    passed: names.length,
+    skipped: sumOf(lines, /^ +(\d+) tests? skipped$/),
+    names,
+    failures,
+    isComplete,
+    isStopped,
+  };
 };

@@ -43,6 +43,7 @@ export const readBunTest: Reader = (lines) => {
   ).length;
   return {
     // With the option `--only-failures`, only the summary counts the others.
+    skipped: sumOf(lines, /^ +(\d+) skip$/),
     passed: Math.max(names.length, sumOf(lines, /^ +(\d+) pass$/)),
     names,
     failures,

@@ -20,6 +20,7 @@ export const readCargo: Reader = (lines) => {
       : [],
   );
   return {
+    skipped: sumOf(summaries, /(\d+) ignored/),
     passed: sumOf(summaries, /(\d+) passed/),
     names: findAll(lines, /^test (.+?)(?: \(line \d+\))?(?: - (?:should panic|compile.*))? \.\.\. ok$/),
     failures: failures.map((name) => ({ name })),

@@ -25,5 +25,13 @@ export const readCtest: Reader = (lines) => {
   }
   const summaries = findAll(lines, /^\d+% tests passed.*|^No tests were found/);
   const isComplete = summaries.length > 0 && failures.length === sumOf(summaries, /(\d+) tests failed/);
-  return { passed: names.length, names, isCoarse: true, failures, isComplete, isStopped: false };
+  return {
+    passed: names.length,
+    skipped: findAll(lines, /\*{3}(?:Skipped|Not Run \(Disabled\))/).length,
+    names,
+    isCoarse: true,
+    failures,
+    isComplete,
+    isStopped: false,
+  };
 };

@@ -22,6 +22,7 @@ export const readDenoTest: Reader = (lines) => {
     ),
   ];
   return {
+    skipped: sumOf(summaries, /(\d+) ignored/),
     passed: sumOf(summaries, /(\d+) passed/),
     names: findAll(lines, /^(\S.*) \.\.\. ok \(\S+\)$/),
     failures,

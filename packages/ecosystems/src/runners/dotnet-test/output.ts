@@ -12,6 +12,7 @@ export const readDotnetTest: Reader = (lines) => {
   const summaries = findAll(lines, /^\w+! +- Failed: .*|^ +(?:Passed|Failed): \d+$/);
   const failures = findAll(lines, /^ {2}Failed (.+) \[[^\]]+\]$/).map((name) => ({ name }));
   return {
+    skipped: sumOf(lines, /^(?:\w+! .*| +)Skipped: +(\d+)/),
     passed: sumOf(summaries, /Passed: +(\d+)/),
     names: findAll(lines, /^ {2}Passed (.+) \[[^\]]+\]$/),
     failures,

@@ -24,14 +24,23 @@ export function readJestJson(text: string): TestReport {
   const [names, failures, numbered]: [string[], Failure[], (name: string) => string] = [[], [], numbering()];
   // A runner that crashes leaves half a file.
   const files = Report.safeParse(parseJson(text)).data?.testResults;
+  let skipped = 0;
   for (const { name: file, assertionResults: results, ...whole } of files ?? []) {
     for (const { ancestorTitles, title, status, failureMessages } of results) {
       const name = numbered([file, ...ancestorTitles, title].filter(Boolean).join(' › '));
       if (status === 'passed') names.push(name);
+      if (['pending', 'skipped', 'disabled'].includes(status)) skipped += 1;
       if (status === 'failed') failures.push({ name, message: failureMessages?.join('\n') ?? '' });
     }
     if (whole.status === 'failed' && results.every(({ status }) => status !== 'failed'))
       failures.push({ name: file, detail: whole.message ?? '' });
   }
-  return { passed: names.length, names, failures, isComplete: files !== undefined, isStopped: false };
+  return {
+    passed: names.length,
+    skipped,
+    names,
+    failures,
+    isComplete: files !== undefined,
+    isStopped: false,
+  };
 }

@@ -22,6 +22,7 @@ export function readJunit(text: string): TestReport | undefined {
   const failures: Failure[] = [];
   const numbered = numbering();
   const names: string[] = [];
+  let skipped = 0;
   const visit = (element: XmlElement, suites: readonly string[]): void => {
     const { name = '', classname = '', status = '', result = '' } = element.attributes;
     const children = element.children.filter((child) => child instanceof XmlElement);
@@ -34,12 +35,13 @@ export function readJunit(text: string): TestReport | undefined {
     }
     const parts = new Set([...suites, classname, name].filter((part) => part !== '' && part !== 'pytest'));
     const title = numbered([...parts].join(' › '));
-    const skipped = children.find((child) => child.name === 'skipped');
+    const skip = children.find((child) => child.name === 'skipped');
     // node:test reports the error of a test that is allowed to fail.
-    if (skipped?.attributes['type'] === 'todo') return;
+    if (skip?.attributes['type'] === 'todo') return;
     const hasState = (pattern: RegExp): boolean => pattern.test(status) || pattern.test(result);
     if (problem === undefined && !hasState(FAILED)) {
-      if (skipped === undefined && !hasState(NOT_RUN)) names.push(title);
+      if (skip === undefined && !hasState(NOT_RUN)) names.push(title);
+      else skipped += 1;
       return;
     }
     const message = problem?.attributes['message'] ?? '';
@@ -52,7 +54,7 @@ export function readJunit(text: string): TestReport | undefined {
   try {
     const { root } = parseXml(text.replaceAll(FORBIDDEN, '').trimStart(), { ignoreUndefinedEntities: true });
     if (root !== null) visit(root, []);
-    return { passed: names.length, names, failures, isComplete: true, isStopped: false };
+    return { passed: names.length, skipped, names, failures, isComplete: true, isStopped: false };
   } catch {
     // A runner that crashes leaves half a file.
     return { passed: names.length, names, failures, isComplete: false, isStopped: false };

@@ -20,7 +20,7 @@ export const readTap: Reader = (lines) => {
   let suites: { readonly indent: number; readonly name: string }[] = [];
   let comments: string[] = [];
   const names: string[] = [];
-  let [announced, results, heading] = [0, 0, ''];
+  let [announced, results, skipped, heading] = [0, 0, 0, ''];
   let previous = { indent: 0, failures: 0 };
   let yamlEnd: string | undefined;
   for (const line of lines) {
@@ -50,6 +50,7 @@ export const readTap: Reader = (lines) => {
     const path = isTape ? [heading] : suites.filter((suite) => suite.indent < indent).map(({ name }) => name);
     const name = numbered([...path, title].join(' › '));
     const isCounted = !/(?:^|\s)# *(?:skip|todo)/i.test(title);
+    if (!isSuite && /(?:^|\s)# *skip/i.test(title)) skipped += 1;
     // A suite fails with its tests. It counts only when it fails without them, as after an error in a hook.
     const isExplained = isSuite && failures.length > previous.failures;
     if (isCounted && not === undefined && !isSuite) names.push(name);
@@ -61,6 +62,7 @@ export const readTap: Reader = (lines) => {
   const isComplete = hasLine(lines, TOTAL) && announced === results;
   return {
     passed: names.length,
+    skipped,
     names,
     failures,
     isComplete,

@@ -42,7 +42,8 @@ export const readGo: Reader = (lines) => {
     printed = [];
   }
   const isComplete = !hasLine(printed, /^\s*--- FAIL: /);
-  return { passed, names, isCoarse: names.length === 0, failures, isComplete, isStopped };
+  const skipped = findAll(lines, /^\s*--- SKIP: /).length;
+  return { passed, skipped, names, isCoarse: names.length === 0, failures, isComplete, isStopped };
 };
 
 /** The output of Go as it would be without `-v`. Any other output stays as it is. */

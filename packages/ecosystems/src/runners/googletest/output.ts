@@ -16,6 +16,7 @@ export const readGoogleTest: Reader = (lines) => {
   const names = findAll(lines, /^\[ {2}FAILED {2}\] ([^\s,]+).* \(\d+ ms\)$/);
   const hasEnded = findAll(lines, /^\[={10}\] \d+ tests? from .* ran\./).length === started;
   return {
+    skipped: sumOf(lines, /^\[ {2}SKIPPED \] (\d+) test/),
     passed: sumOf(lines, /^\[ {2}PASSED {2}\] (\d+) test/),
     names: findAll(lines, /^\[ {7}OK \] (\S+)/),
     failures: names.map((name) => ({ name })),

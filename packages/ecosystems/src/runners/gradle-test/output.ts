@@ -16,6 +16,7 @@ export const readGradle: Reader = (lines) => {
   const failures = findAll(lines, /^(?!> Task)(\S.* > .+) FAILED$/).map((name) => ({ name }));
   const failed = sumOf(summaries, /(\d+) failed/);
   return {
+    skipped: sumOf(summaries, /(\d+) skipped/),
     passed: sumOf(summaries, /^(\d+)/) - failed - sumOf(summaries, /(\d+) skipped/),
     failures,
     isComplete: failures.length === failed,

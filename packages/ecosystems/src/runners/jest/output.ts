@@ -26,6 +26,7 @@ export const readJest: Reader = (lines) => {
   // A test with several errors is listed several times.
   const named = failures.filter(({ detail }) => detail === undefined).length;
   return {
+    skipped: sumOf(summaries, /(\d+) skipped/),
     passed: sumOf(summaries, /(\d+) passed/),
     failures,
     isComplete: named >= sumOf(summaries, /(\d+) failed/),

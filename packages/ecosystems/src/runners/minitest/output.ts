@@ -20,6 +20,7 @@ export const readMinitest: Reader = (lines) => {
   );
   const failed = sumOf(summaries, /(\d+) failures/) + sumOf(summaries, /(\d+) errors/);
   return {
+    skipped: sumOf(summaries, /(\d+) skips/),
     passed: sumOf(summaries, /(\d+) runs/) - failed - sumOf(summaries, /(\d+) skips/),
     failures,
     isComplete: failures.length === failed,

@@ -25,6 +25,7 @@ export const readMocha: Reader = (lines) => {
     failures.push({ name: name.replace(/^\d+\) /, '').slice(0, -1) });
   }
   return {
+    skipped: sumOf(lines, /^ +(\d+) pending$/),
     passed: sumOf(lines, PASSING),
     failures,
     isComplete: failures.length === sumOf(lines, /^ {2}(\d+) failing$/),

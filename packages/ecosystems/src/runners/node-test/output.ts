@@ -50,5 +50,12 @@ export const readNodeSpec: Reader = (lines) => {
   // The summary also counts a test whose subtest fails.
   const isComplete = sumOf(lines, /^ℹ (?:fail|cancelled) (\d+)$/) <= failures.length + failedSuites;
   const isStopped = sumOf(lines, /^ℹ cancelled (\d+)$/) > 0;
-  return { passed: sumOf(lines, /^ℹ pass (\d+)$/), names, failures, isComplete, isStopped };
+  return {
+    passed: sumOf(lines, /^ℹ pass (\d+)$/),
+    skipped: sumOf(lines, /^ℹ skipped (\d+)$/),
+    names,
+    failures,
+    isComplete,
+    isStopped,
+  };
 };

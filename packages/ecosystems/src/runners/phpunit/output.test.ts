@@ -10,7 +10,13 @@ test.each([
   ['testdox', ['Rows with data set "two items"', 'Error']],
 ])('the %s output has its failures and errors, and a skipped test does not pass', (file, names) => {
   const failures = names.map((name) => ({ name }));
-  expect(readPhpunit(recorded(file))).toEqual({ passed: 3, failures, isComplete: true, isStopped: false });
+  expect(readPhpunit(recorded(file))).toEqual({
+    passed: 3,
+    skipped: 1,
+    failures,
+    isComplete: true,
+    isStopped: false,
+  });
 });
 
 test('a run that ends at a failure, or without its summary, is stopped', () => {

@@ -35,6 +35,7 @@ export const readPhpunit: Reader = (lines) => {
   const isCut =
     failed.length > 0 && (done !== all || (all === undefined && hasLine(lines, /^[.WRSIDN]*[FE]$/)));
   return {
+    skipped: count('Skipped'),
     passed: Math.max(0, sumOf(summaries, /(\d+)/) - count('Failures', 'Errors') - others),
     failures: failed.map((name) => ({ name })),
     isComplete: summaries.length > 0 && failed.length === count('Failures', 'Errors'),

@@ -39,6 +39,7 @@ export const readPytest: Reader = (lines) => {
     ...namesOf('ERROR', errors).map((name) => ({ name, detail })),
   ];
   return {
+    skipped: sumOf(summaries, /(\d+) skipped/),
     passed: sumOf(summaries, /(\d+) passed/),
     failures,
     isComplete: failures.length === sumOf(summaries, /(\d+) failed/) + sumOf(summaries, /(\d+) error/),

@@ -16,6 +16,7 @@ export const readRspec: Reader = (lines) => {
   }));
   const failed = sumOf(summaries, /(\d+) failure/);
   return {
+    skipped: sumOf(summaries, /(\d+) pending/),
     passed: sumOf(summaries, /(\d+) example/) - failed - sumOf(summaries, /(\d+) pending/),
     failures,
     isComplete: failures.length === failed,

@@ -19,6 +19,7 @@ export const readSurefire: Reader = (lines) => {
   );
   const failed = sumOf(summaries, /Failures: (\d+)/) + sumOf(summaries, /Errors: (\d+)/);
   return {
+    skipped: sumOf(summaries, /Skipped: (\d+)/),
     passed: sumOf(summaries, /run: (\d+)/) - failed - sumOf(summaries, /Skipped: (\d+)/),
     failures: names.map((name) => ({ name })),
     isComplete: names.length >= failed,

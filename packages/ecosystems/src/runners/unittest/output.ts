@@ -46,6 +46,7 @@ export const readUnittest: Reader = (lines) => {
     sumOf(summaries, /successes=(\d+)/);
   return {
     // Subtests and failed classes count as failures, but not as tests.
+    skipped: sumOf(summaries, /skipped=(\d+)/),
     passed: Math.max(
       0,
       sumOf(lines, RAN) -

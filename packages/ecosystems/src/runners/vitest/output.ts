@@ -28,6 +28,7 @@ export const readVitest: Reader = (printed) => {
     (summary.match(/\d+/g) ?? []).map(Number),
   );
   return {
+    skipped: sumOf(summaries, /(\d+) skipped/),
     passed: sumOf(summaries, /(\d+) passed/),
     failures,
     isComplete: failures.length >= sumOf(summaries, /(\d+) failed/),

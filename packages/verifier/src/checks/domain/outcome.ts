@@ -23,11 +23,12 @@ import { comparableDigest, findErrors } from './comparable.ts';
 import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 
 /** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 7;
+export const OUTCOME_VERSION = 8;
 const ERROR_CHARACTERS_MAX = 200;
 
 const Tests = z.object({
   passed: z.number(),
+  skipped: z.number().optional(),
   /** The tests that have passed, as far as the runner names them. */
   names: z.array(z.string()).optional(),
   /** Whether `passed` counts packages or programs, each with many tests. */
@@ -153,7 +154,11 @@ export function mentionsSkips(output: string): boolean {
 export function countTests({ inFiles, inOutput }: Outcome): work.CheckResult['tests'] {
   const tests = inFiles ?? inOutput;
   if (tests === undefined) return undefined;
-  return { passed: Math.max(0, tests.passed - countNonTests(tests)), failed: tests.failures.length };
+  return {
+    passed: Math.max(0, tests.passed - countNonTests(tests)),
+    failed: tests.failures.length,
+    ...(tests.skipped && { skipped: tests.skipped }),
+  };
 }
 
 /** The output, and the failures in report files. A runner that writes such a file may print nothing else. */
@@ -181,11 +186,12 @@ export function withoutNames({ inFiles, inOutput, ...outcome }: Outcome): Outcom
   return { ...outcome, inFiles: shorten(inFiles), inOutput: shorten(inOutput) };
 }
 
-function testsOf({ passed, names, isCoarse, failures, isComplete, isStopped }: TestReport): Tests {
+function testsOf({ passed, skipped, names, isCoarse, failures, isComplete, isStopped }: TestReport): Tests {
   const numbered = numbering();
   const causes = new Map<string, string>();
   return {
     passed,
+    ...(skipped && { skipped }),
     ...(names && { names: [...names] }),
     ...(isCoarse && { isCoarse }),
     failures: failures.map(({ name, detail }) => ({
