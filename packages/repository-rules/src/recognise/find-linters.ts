@@ -11,8 +11,8 @@ import {
   textsAt,
   valueAt,
 } from '@whoosh/ecosystems';
+import { listWorkflows } from './ci-files.ts';
 
-export const WORKFLOWS = /^\.(gitea|forgejo|github)\/workflows\/[^/]+\.ya?ml$/;
 const EVENTS = new Set(['push', 'pull_request', 'pull_request_target', 'merge_group', 'workflow_call']);
 /** These actions check commit messages, or only install a program. */
 const OTHER_ACTION = /commit-?lint|setup|install|title/i;
@@ -24,9 +24,7 @@ export function findLinters(root: Folder, folders: readonly Folder[]): Linter[] 
   const declared = folders.flatMap(findDeclaredLinters);
   const isDeclared = ({ command, folder }: Linter): boolean =>
     declared.some((it) => it.folder === folder && it.startedBy?.test(command));
-  const ofWorkflows = root.paths
-    .filter((path) => WORKFLOWS.test(path))
-    .flatMap((path) => ofWorkflow(root, path));
+  const ofWorkflows = listWorkflows(root.paths).active.flatMap((path) => ofWorkflow(root, path));
   const hooks = root.find('.pre-commit-config.yaml');
   const hasHooks = hooks !== undefined && !ofWorkflows.some(({ command }) => /pre-commit|prek/.test(command));
   return [

@@ -1,7 +1,7 @@
 /** Chooses the folders that can hold a project, and the files to read there, by the paths alone. */
 import { type Folder, isPackageFolder, RECOGNISED } from '@whoosh/ecosystems';
 import { type RepositoryFiles } from '../plan.ts';
-import { WORKFLOWS } from './find-linters.ts';
+import { WORKFLOWS } from './ci-files.ts';
 import { fileName, foldersAbove, parentFolder, RepositoryFolder } from './repository-folder.ts';
 import { VERSION_FILES } from './version-files.ts';
 

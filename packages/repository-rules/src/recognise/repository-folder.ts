@@ -1,8 +1,8 @@
 import { type Folder, quote } from '@whoosh/ecosystems';
 import { parse } from 'smol-toml';
-import { parse as parseYaml } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
 import { type RepositoryFiles } from '../plan.ts';
+import { readYaml } from './read-yaml.ts';
 
 /** The parsers are here, so that a program which needs only the facts about ecosystems does not load them. */
 export class RepositoryFolder implements Folder {
@@ -40,7 +40,7 @@ export class RepositoryFolder implements Folder {
   }
 
   yaml(path: string): unknown {
-    return parseOrUndefined((text) => parseYaml(text, { logLevel: 'error', merge: true }), this.text(path));
+    return readYaml(this.text(path)).documents[0];
   }
 
   toml(path: string): unknown {

@@ -3,6 +3,7 @@ import { runnerCommand } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type LeftOut } from '../plan.ts';
 import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../left-out.ts';
+import { listWorkflows } from '../recognise/ci-files.ts';
 import { findFurtherEntries, fitEntry } from './matrix-entries.ts';
 import { type Job, type JobVariants, readJobs } from './read/jobs.ts';
 import { type ChosenJob, sortLines } from './sort-lines.ts';
@@ -19,11 +20,36 @@ interface Candidate extends TranslatedJob {
   readonly further: readonly TranslatedJob[];
 }
 
+interface Choice {
+  readonly jobs: ChosenJob[];
+  readonly leftOut: LeftOut[];
+}
+
+/** The first group of files with usable tests counts. The others are often outdated copies. */
+export function chooseJobs(view: RepositoryView): Choice {
+  const root = view.folderAt('');
+  const { active, hidden } = listWorkflows(root.paths);
+  const all: Choice = { jobs: [], leftOut: [] };
+  for (const files of [active, hidden]) {
+    const { jobs, leftOut } =
+      all.jobs.length === 0
+        ? chooseAmong(readJobs(root, files), view)
+        : { jobs: [], leftOut: wholeFiles(files, 'other_folder') };
+    all.jobs.push(...jobs);
+    all.leftOut.push(...leftOut);
+  }
+  return all;
+}
+
+function wholeFiles(files: readonly string[], reason: LeftOutReason): LeftOut[] {
+  return files.map((file) => ({ text: 'all jobs', file, reason }));
+}
+
 /** Of two jobs with the same tests, one with servers is better, because tests often skip without them. A job that lacks something comes last. */
-export function chooseJobs(view: RepositoryView): { jobs: ChosenJob[]; leftOut: LeftOut[] } {
+function chooseAmong(read: Iterable<JobVariants | LeftOut>, view: RepositoryView): Choice {
   const leftOut: LeftOut[] = [];
   const candidates: Candidate[] = [];
-  for (const found of readJobs(view.folderAt(''))) {
+  for (const found of read) {
     const result = 'reason' in found ? [found] : findTestJob(found, view);
     if (Array.isArray(result)) leftOut.push(...result);
     else candidates.push(result);

@@ -194,7 +194,6 @@ describe('jobs', () => {
     });
     expect(runs(translation)).toEqual(['pytest']);
     expect(reasons(translation)).toMatchObject({
-      'all jobs': 'unreadable',
       'further jobs': 'limit',
       'job deep': 'limit',
     });

@@ -1,5 +1,7 @@
 /** Reads the containers that a command of Docker or Compose would start. */
 import { type Folder, keysAt, textsAt, valueAt } from '@whoosh/ecosystems';
+import { type LeftOut } from '../../plan.ts';
+import { readYaml } from '../../recognise/read-yaml.ts';
 import { type Texts } from './expressions.ts';
 import { pathInRepository } from './paths.ts';
 
@@ -20,6 +22,7 @@ export interface CommandScope {
   readonly file: string;
   readonly folder: string | undefined;
   readonly env: Texts;
+  readonly leave: (part: LeftOut) => void;
 }
 
 const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
@@ -48,7 +51,7 @@ export function findContainers(written: readonly string[], scope: CommandScope):
   ];
 }
 
-function readCompose(words: readonly string[], { root, folder, env }: CommandScope): Container[] {
+function readCompose(words: readonly string[], { root, folder, env, leave }: CommandScope): Container[] {
   const resolve = (from: string | undefined, paths: readonly string[]): string[] =>
     paths.flatMap((it) => pathInRepository(from, it) ?? []);
   const given = resolve(folder, [
@@ -73,7 +76,15 @@ function readCompose(words: readonly string[], { root, folder, env }: CommandSco
     ...readFiles([...resolve(project, ['.env']), ...resolve(folder, valuesOf(words, '--env-file'))]),
     ...env,
   };
-  const documents = files.map((it) => valueAt(root.yaml(it), 'services'));
+  const documents = files.map((it) => {
+    const {
+      documents: [document],
+      problem,
+    } = readYaml(root.text(it));
+    if (problem !== undefined) leave({ file: it, text: problem, reason: 'invalid' });
+    if (valueAt(document, 'include')) leave({ file: it, text: 'include', reason: 'unreadable' });
+    return valueAt(document, 'services');
+  });
   const at = (name: string, key: string): unknown[] =>
     documents.flatMap((it) => valueAt(it, name, key) ?? []);
   const text = (value: unknown): string =>
@@ -94,6 +105,8 @@ function readCompose(words: readonly string[], { root, folder, env }: CommandSco
           valueAt(entry, key) === null ? key : `${key}=${text(valueAt(entry, key))}`,
         );
   return [...started].map((name) => {
+    if (at(name, 'extends').length > 0)
+      leave({ file, text: `extends of service ${name}`, reason: 'unreadable' });
     const mounted = resolve(
       project,
       textsAt(at(name, 'volumes')).flatMap(
@@ -105,7 +118,7 @@ function readCompose(words: readonly string[], { root, folder, env }: CommandSco
       file,
       image: text(at(name, 'image').at(-1)),
       env: {
-        ...readFiles(resolve(project, textsAt(at(name, 'env_file')))),
+        ...readFiles(resolve(project, textsAt(at(name, 'env_file').map((it) => valueAt(it, 'path') ?? it)))),
         ...readVariables(at(name, 'environment').flatMap(assignments), variables),
       },
       command: at(name, 'command').map(text).join(' '),

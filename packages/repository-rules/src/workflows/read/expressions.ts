@@ -12,6 +12,7 @@ const NAMES =
 /** A variable can repeat another one, so texts could double with each level. */
 const TEXT_CHARACTERS_MAX = 20_000;
 const EXPRESSION = /\$\{\{((?:[^'}$]|'[^']*')*)\}\}/g;
+export const MISSING = { secret: '__missing_secret__', expression: '__missing_expression__' } as const;
 const MARK = /__missing_(secret|expression)__/;
 const SECRET = /\bsecrets\b|\b(?:github|gitea|forge(?:jo)?)\.token\b/i;
 const ONLY_IN_CI = /\b(?:steps|needs|vars|job|github|gitea|forge(?:jo)?)[.[]|\bhashFiles\b/i;
@@ -26,7 +27,7 @@ const FUNCTIONS = new Map(
 
 /** Returns why a filled text is incomplete. */
 export function findMissing(text: string): 'secret' | 'expression' | undefined {
-  return text.includes('__missing_secret__') ? 'secret' : MARK.test(text) ? 'expression' : undefined;
+  return text.includes(MISSING.secret) ? 'secret' : MARK.test(text) ? 'expression' : undefined;
 }
 
 export function withoutMarks(text: string): string {
@@ -39,12 +40,12 @@ export function fillText(value: unknown, contexts: Contexts): string {
   const filled = value.replaceAll(EXPRESSION, (_, source: string) => {
     const result = evaluate(source, contexts);
     const isEmpty = result === undefined || result.kind === data.Kind.Null;
-    if (isEmpty && SECRET.test(source)) return '__missing_secret__';
+    if (isEmpty && SECRET.test(source)) return MISSING.secret;
     return result === undefined || (isEmpty && ONLY_IN_CI.test(source))
-      ? '__missing_expression__'
+      ? MISSING.expression
       : result.coerceString();
   });
-  return filled.length > TEXT_CHARACTERS_MAX || filled.includes('${{') ? '__missing_expression__' : filled;
+  return filled.length > TEXT_CHARACTERS_MAX || filled.includes('${{') ? MISSING.expression : filled;
 }
 
 export function fillTexts(mapping: unknown, contexts: Contexts): Texts {

@@ -1,12 +1,13 @@
 /** Reads the jobs that run for a change, also through the repository's reusable workflows. */
 import { type Folder, keysAt, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOut } from '../../plan.ts';
-import { WORKFLOWS } from '../../recognise/find-linters.ts';
+import { readYaml } from '../../recognise/read-yaml.ts';
 import { type Container } from './containers.ts';
 import { type Contexts, fillText, fillTexts, fillValue, holds, type Texts } from './expressions.ts';
 import { describeEntry, entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from './paths.ts';
 import { DEPTH_MAX, inputDefaults, readSteps, type Step, STEPS_MAX } from './steps.ts';
+import { WrittenVariables } from './written-variables.ts';
 
 const JOBS_MAX = 50;
 const WORKFLOWS_MAX = 50;
@@ -42,11 +43,8 @@ interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry'> {
   readonly entries: number;
 }
 
-export function* readJobs(root: Folder): Generator<JobVariants | LeftOut> {
-  for (const [index, file] of root.paths
-    .filter((path) => WORKFLOWS.test(path))
-    .toSorted()
-    .entries()) {
+export function* readJobs(root: Folder, files: readonly string[]): Generator<JobVariants | LeftOut> {
+  for (const [index, file] of files.entries()) {
     const found =
       index < WORKFLOWS_MAX
         ? readWorkflow(root, file)
@@ -60,7 +58,10 @@ export function* readJobs(root: Folder): Generator<JobVariants | LeftOut> {
 }
 
 function* readWorkflow(root: Folder, file: string): Generator<JobVariants | LeftOut> {
-  const workflow = root.yaml(file);
+  const {
+    documents: [workflow],
+    problem,
+  } = readYaml(root.text(file));
   const events = [...textsAt(workflow, 'on'), ...keysAt(workflow, 'on')];
   const push = keysAt(workflow, 'on', 'push');
   const isForTags = push.includes('tags') && !push.some((key) => key.startsWith('branches'));
@@ -71,7 +72,8 @@ function* readWorkflow(root: Folder, file: string): Generator<JobVariants | Left
     'merge_group',
   ].filter((it) => events.includes(it));
   const [event] = started;
-  if (keysAt(workflow, 'jobs').length === 0) yield { file, text: 'all jobs', reason: 'unreadable' };
+  if (problem !== undefined) yield { file, text: problem, reason: 'invalid' };
+  else if (keysAt(workflow, 'jobs').length === 0) yield { file, text: 'all jobs', reason: 'unreadable' };
   else if (event !== undefined) {
     const paths = textsAt(workflow, 'on', event, 'paths');
     for (const name of keysAt(workflow, 'jobs')) {
@@ -225,7 +227,14 @@ function readVariant(name: string, scope: Scope): Job {
       mayFail: false,
       skip: undefined,
     };
-    return readSteps(valueAt(owner, 'steps'), { ...defaults, root, file, contexts, depth: 0 })
+    return readSteps(valueAt(owner, 'steps'), {
+      ...defaults,
+      root,
+      file,
+      contexts,
+      depth: 0,
+      variables: new WrittenVariables(),
+    })
       .take(STEPS_MAX + 1)
       .toArray();
   };

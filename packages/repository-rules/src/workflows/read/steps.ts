@@ -1,9 +1,10 @@
 /** Makes one flat list of the steps of a job, with those of its local actions, and without expressions. */
 import { type Folder, keysAt, textAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../left-out.ts';
-import { type Contexts, fillText, fillTexts, holds, type Texts } from './expressions.ts';
+import { type Contexts, fillText, fillTexts, holds, MISSING, type Texts } from './expressions.ts';
 import { checksOutcome } from './outcomes.ts';
 import { pathInRepository } from './paths.ts';
+import { withShellVariables, type WrittenVariables } from './written-variables.ts';
 
 export const STEPS_MAX = 200;
 export const DEPTH_MAX = 4;
@@ -33,6 +34,7 @@ export interface StepScope extends Pick<
   readonly root: Folder;
   readonly contexts: Contexts & { readonly env: Texts };
   readonly depth: number;
+  readonly variables: WrittenVariables;
 }
 
 /** Also yields the step that calls a local action. So a caller that takes a limited number limits the work. */
@@ -42,8 +44,14 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
   for (const [index, written] of all.entries()) {
     const own = all.slice(index + 1).filter((later) => checksOutcome(later, written, scope.contexts));
     for (const later of own) judges.add(later);
-    const env = { ...scope.env, ...fillTexts(valueAt(written, 'env'), scope.contexts) };
-    const contexts = { ...scope.contexts, env: { ...scope.contexts.env, ...env } };
+    const outer = { ...scope.variables.contextOf(written, scope.contexts.env), ...scope.env };
+    // `NAME: ${{ env.NAME }}` must not hide the value that the shell gets at run time.
+    const declared = Object.entries(
+      fillTexts(valueAt(written, 'env'), { ...scope.contexts, env: outer }),
+    ).filter(([name, value]) => value !== MISSING.expression || outer[name] !== value);
+    const env = { ...scope.env, ...Object.fromEntries(declared) };
+    const contexts = { ...scope.contexts, env: { ...outer, ...env } };
+    const script = textAt(written, 'run');
     const text = (key: string): string => fillText(valueAt(written, key), contexts);
     const step: Step = {
       file: scope.file,
@@ -51,7 +59,7 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
       // Gitea and Forgejo also take the whole URL of an action.
       uses: text('uses').replace(/^https?:\/\/[^/]+\//, ''),
       inputs: fillTexts(valueAt(written, 'with'), contexts),
-      run: text('run'),
+      run: script ? fillText(withShellVariables(script, contexts.env), contexts) : text('run'),
       shell: text('shell') || scope.shell,
       folder: text('working-directory') || scope.folder,
       env,
@@ -62,6 +70,7 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
         (judges.has(written) ? 'not_needed' : undefined) ??
         (holds(valueAt(written, 'if') ?? true, contexts) ? undefined : 'condition'),
     };
+    if (step.skip === undefined) scope.variables.add(step.run);
     if (step.uses.startsWith('./')) yield* readLocalAction(step, { ...scope, contexts });
     else yield step;
   }
@@ -94,6 +103,7 @@ function* readLocalAction(step: Step, scope: StepScope): Generator<Step> {
     contexts,
     folder: '',
     depth: depth + 1,
+    variables: scope.variables,
   });
 }
 

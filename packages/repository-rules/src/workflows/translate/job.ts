@@ -28,6 +28,7 @@ import {
   type Statement,
 } from '../read/statements.ts';
 import { type Step } from '../read/steps.ts';
+import { WRITES_VARIABLES } from '../read/written-variables.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { type Line } from './lines.ts';
 import { CONTAINER_COMMAND, deploys, findObstacle, isBuild, type Role, roleOf } from './roles.ts';
@@ -188,6 +189,8 @@ class JobTranslation implements TranslatedJob {
       const lack = findLack(next);
       if (lack !== undefined) this.#leave(next.text, step, lack);
       else if (!shell.absorb(next) && !this.#addToMachine(next, step)) {
+        if (WRITES_VARIABLES.test(next.text))
+          this.#leave(`the variables of ${next.text}`, step, 'unreadable');
         const { folder } = shell.line(next);
         const role = roleOf(this.#reach(next.text, folder).reached);
         const isOpen = role === 'tests' && shell.canHideFailure(next);
@@ -331,7 +334,8 @@ class JobTranslation implements TranslatedJob {
   /** Servers take the place of the containers that a command starts. */
   #addContainerCommand(line: Line, reached: readonly ReachedCommand[]): void {
     const commands = reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
-    const scope = { ...line, root: this.#view.folderAt('') };
+    const unread: LeftOut[] = [];
+    const scope = { ...line, root: this.#view.folderAt(''), leave: (part: LeftOut) => unread.push(part) };
     const containers = commands.flatMap(({ words, folder }) =>
       findContainers(words.slice(words.findIndex((it) => /^(?:docker|podman)/.test(it))), {
         ...scope,
@@ -339,12 +343,13 @@ class JobTranslation implements TranslatedJob {
       }),
     );
     this.#addContainers(containers);
+    this.leftOut.push(...unread);
     const runsTests = commands.some(({ bare }) =>
       / (?:run|exec) (?!.*(?:isready|ping|psql|mysql)).*(?:test|spec|unit)|--(?:exit-code-from|abort-on|target[= ]test)/.test(
         bare,
       ),
     );
-    if (containers.length === 0 || runsTests)
+    if (containers.length + unread.length === 0 || runsTests)
       this.#leave(line.text, line, runsTests ? 'docker' : 'container');
     else if (reached.some((it) => !it.isFollowed && !commands.includes(it)))
       this.#leave(`the rest of ${line.text}`, line, 'container');

@@ -54,6 +54,36 @@ test.each([
   ['a loop stops at a failure', ['for a in false true; do $a; done', 'cd .\ntouch out'], 'failed'],
   ['a setup goes on after `set +e`', ['set +e\nrm none\necho 1 > out'], '1'],
   ['an endless pipe passes', ['yes | head -n 1 > out'], 'y'],
+  [
+    'an expression reads a written variable',
+    ['echo B=1 >> $GITHUB_ENV', { if: 'env.B == 1', run: 'echo $C > out', env: { C: '${{ env.B }}/2' } }],
+    '1/2',
+  ],
+  [
+    'an expression reads a computed variable',
+    ['echo B=$((1 + 1)) >> $GITHUB_ENV', `echo \${{ env.B }} '\${{ env.B }}' "'\${{ env.B }}'" > out`],
+    "2 2 '2'",
+  ],
+  [
+    'an expression reads a file of variables',
+    ['echo B=1 > vars\ncat vars >> $GITHUB_ENV', 'echo ${{ env.B }} > out'],
+    '1',
+  ],
+  [
+    'a variable is handed on under a condition',
+    [
+      {
+        run: 'if [ "$B" ]; then\n echo A=1 >> $GITHUB_ENV\n echo A=3\nelse echo A=2 >> $GITHUB_ENV; fi',
+        env: { B: 'x' },
+      },
+    ],
+    '1',
+  ],
+  [
+    'a here-document is handed on',
+    ['cat >> "$GITHUB_ENV" <<EOF\nB=1\nA=x y\nEOF', 'echo ${{ env.B }} > out'],
+    'x y\n1',
+  ],
   ['a pipe fails as in CI', [{ run: 'false | sort', shell: 'bash' }], 'failed'],
 ])('%s', (_, steps, expected) => {
   expect(printed(steps)).toBe(expected);

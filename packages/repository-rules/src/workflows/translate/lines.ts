@@ -30,10 +30,7 @@ export function joinLines(lines: readonly Line[], common: Texts): string {
   const shells: { prelude: readonly string[]; texts: string[]; needsErrexit: boolean }[] = [];
   for (const line of lines) {
     const own = Object.entries(line.env).filter(([name, value]) => common[name] !== value);
-    const prelude = [
-      ...own.map(([name, value]) => `export ${name}=${quote(value).replaceAll(CI_FOLDER, `'"$&"'`)}`),
-      ...line.prelude,
-    ];
+    const prelude = [...own.map(exportLine), ...line.prelude];
     const { needsErrexit = false } = line;
     const last = shells.at(-1);
     if (last?.prelude.every((text, index) => prelude[index] === text)) {
@@ -53,6 +50,10 @@ export function joinLines(lines: readonly Line[], common: Texts): string {
       return index === shells.length - 1 ? script : `( ${script} )`;
     })
     .join(' && ');
+}
+
+export function exportLine([name, value]: readonly [string, string]): string {
+  return `export ${name}=${quote(value).replaceAll(CI_FOLDER, `'"$&"'`)}`;
 }
 
 /** The line as people read it, such as `npm test (web)`. */

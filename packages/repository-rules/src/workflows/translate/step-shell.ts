@@ -3,7 +3,8 @@ import { type Texts } from '../read/expressions.ts';
 import { pathInRepository } from '../read/paths.ts';
 import { CONDITION, type Statement } from '../read/statements.ts';
 import { type Step } from '../read/steps.ts';
-import { type Line } from './lines.ts';
+import { plainVariable, WRITES_VARIABLES } from '../read/written-variables.ts';
+import { exportLine, type Line } from './lines.ts';
 
 const FOR_LATER_STEPS = /^(.*?) *(?:>>|\| *tee -a) *"?\$\{?(?:GITHUB|GITEA|FORGEJO)_(ENV|PATH)\}?"?$/s;
 const CHANGES_SHELL = /^(?:export|unset|\.|source|eval|shopt|ulimit|umask)$/;
@@ -24,6 +25,7 @@ export interface HandedOn {
 export class StepShell {
   readonly #handedOn: HandedOn;
   readonly #pushed: (string | undefined)[] = [];
+  readonly #stepEnv: Texts;
   #state: Omit<Line, 'text'>;
   #pipefail: boolean | 'default';
   #hasErrexit: boolean;
@@ -31,6 +33,7 @@ export class StepShell {
   /** Gitea's runner starts `bash -e -o pipefail` by default, and `sh -e` in a job with a container. */
   constructor(step: Step, env: Texts, handedOn: HandedOn, isInContainer: boolean) {
     this.#handedOn = handedOn;
+    this.#stepEnv = step.env;
     this.#pipefail = step.shell === '' && !isInContainer ? 'default' : /^bash$|pipefail/.test(step.shell);
     this.#hasErrexit = !step.shell.includes('{0}') || / -[a-z]*e|errexit/.test(step.shell);
     const folder = pathInRepository('', step.folder);
@@ -69,12 +72,18 @@ export class StepShell {
     const [program = '', ...values] = commands[0] ?? [];
     const actions = commands.flatMap((words) => (CONDITION.test(words.join(' ')) ? [] : words.slice(0, 1)));
     const [, writer, target] = FOR_LATER_STEPS.exec(text) ?? [];
+    const file = WRITES_VARIABLES.exec(text)?.[1];
+    // A value of several lines has the form `NAME<<END`.
+    if (file !== undefined && /\b(?!cat)\w+<</.test(text)) return false;
     if (writer !== undefined)
       this.#handOn(
         writer,
         target === 'PATH',
         program === 'echo' && form === 'command' ? values.join(' ') : '',
       );
+    // Each later shell repeats the statement, so it must have no other effect.
+    else if (file !== undefined && actions.every((it) => /^(?:echo|printf|cat|tee)$/.test(it)))
+      this.#handOn(`{ ${file}=/dev/fd/3; ${text}; } 3>&1 >/dev/null`, false, '');
     else if (text.startsWith('if ') && actions.every((it) => CHANGES_SHELL.test(it))) this.#add(text);
     else if (form === 'compound') return false;
     else if (form === 'function' || program === '') this.#add(text);
@@ -105,7 +114,10 @@ export class StepShell {
   #handOn(writer: string, isPath: boolean, printed: string): void {
     const { env, prelude } = this.#handedOn;
     const own = this.#state.prelude.filter((text) => !prelude.includes(text));
-    const line = [...own, writer].join(' && ');
+    const used = Object.entries(this.#stepEnv).filter(
+      ([name]) => name in this.#state.env && [...own, writer].join().includes(name),
+    );
+    const line = [...used.map(exportLine), ...own, writer].join(' && ');
     if (isPath) prelude.push(`export PATH="$( ${line} ):$PATH"`);
     else if (plainVariable(printed)) Object.assign(env, plainVariable(printed));
     else
@@ -116,10 +128,4 @@ export class StepShell {
 function readFlag(text: string, pattern: RegExp): boolean | undefined {
   const sign = pattern.exec(text)?.[1];
   return sign === undefined ? undefined : sign === '-';
-}
-
-/** Reads `NAME=value` when the shell would expand nothing in it. */
-function plainVariable(text = ''): Texts | undefined {
-  const [, name, , value = ''] = /^([A-Za-z_]\w*)=(["']?)([^$`~"'\\]*)\2$/.exec(text) ?? [];
-  return name === undefined ? undefined : { [name]: value };
 }
