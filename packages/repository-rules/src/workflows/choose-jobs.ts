@@ -3,9 +3,10 @@ import { runnerCommand } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type LeftOut } from '../plan.ts';
 import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../left-out.ts';
-import { listWorkflows } from '../recognise/ci-files.ts';
+import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../recognise/ci-files.ts';
 import { findFurtherEntries, fitEntry } from './matrix-entries.ts';
-import { type Job, type JobVariants, readJobs } from './read/jobs.ts';
+import { type Job, type JobVariants, readJobs, readWorkflow } from './read/jobs.ts';
+import { readPipelines } from './read/pipelines.ts';
 import { type ChosenJob, sortLines } from './sort-lines.ts';
 import { type JobLine, type RepositoryView, type TranslatedJob, translateJob } from './translate/job.ts';
 import { portOf, type Server } from './translate/servers.ts';
@@ -29,11 +30,18 @@ interface Choice {
 export function chooseJobs(view: RepositoryView): Choice {
   const root = view.folderAt('');
   const { active, hidden } = listWorkflows(root.paths);
-  const all: Choice = { jobs: [], leftOut: [] };
-  for (const files of [active, hidden]) {
+  const all: Choice = {
+    jobs: [],
+    leftOut: wholeFiles(
+      root.paths.filter((path) => UNREAD_CI.test(path)),
+      'other_ci',
+    ),
+  };
+  const read = (file: string) => (WORKFLOWS.test(file) ? readWorkflow : readPipelines)(root, file);
+  for (const files of [active, hidden, ...listPipelines(root.paths)]) {
     const { jobs, leftOut } =
       all.jobs.length === 0
-        ? chooseAmong(readJobs(root, files), view)
+        ? chooseAmong(readJobs(files, read), view)
         : { jobs: [], leftOut: wholeFiles(files, 'other_folder') };
     all.jobs.push(...jobs);
     all.leftOut.push(...leftOut);
@@ -113,7 +121,9 @@ function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): 
       hidden.push(
         ...translated.leftOut.filter(
           ({ reason, text }) =>
-            HIDES_TESTS.includes(reason) || (reason !== 'container' && /(?<!la)tests?\b|spec\b/i.test(text)),
+            HIDES_TESTS.includes(reason) ||
+            reason === 'invalid' ||
+            (reason !== 'container' && /(?<!la)tests?\b|spec\b/i.test(text)),
         ),
       );
   }

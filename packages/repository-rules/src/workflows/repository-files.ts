@@ -23,7 +23,7 @@ class AskedTexts extends Map<string, string> {
 export function* neededFiles({ paths, texts }: RepositoryFiles): Generator<string> {
   let wanted = filesToRead(paths);
   const limit = wanted.length + FOLLOWED_MAX;
-  for (let pass = 0; pass < PASSES_MAX && wanted.length > 0; pass += 1) {
+  for (let pass = 0; pass < PASSES_MAX && (pass === 0 || wanted.length > 0); pass += 1) {
     yield* wanted;
     const watched = new AskedTexts(texts);
     chooseJobs(viewOf({ paths, texts: watched }, ''));

@@ -161,7 +161,11 @@ async function openSubject(checkout: UserCheckout, options: OpenOptions) {
     : own;
   const hasNewWorkflow =
     own.candidates.translation &&
-    changed.some((path) => WORKFLOW_FOLDERS.some((folder) => path.startsWith(folder)));
+    changed.some((path) =>
+      [...WORKFLOW_FOLDERS, ...(own.candidates.translation?.workflows?.files ?? [])].some((it) =>
+        path.startsWith(it),
+      ),
+    );
   const notices = [
     ...chosen.notices,
     ...ruleNotices(own, text !== undefined || (base !== undefined && changed.includes(RULES_FILE))),

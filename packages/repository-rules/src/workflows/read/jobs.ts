@@ -11,7 +11,7 @@ import { WrittenVariables } from './written-variables.ts';
 
 const JOBS_MAX = 50;
 const WORKFLOWS_MAX = 50;
-const OTHER_SYSTEM = /windows|macos|darwin|bsd/i;
+export const OTHER_SYSTEM = /windows|macos|darwin|bsd/i;
 
 export interface Job {
   readonly name: string;
@@ -43,11 +43,15 @@ interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry'> {
   readonly entries: number;
 }
 
-export function* readJobs(root: Folder, files: readonly string[]): Generator<JobVariants | LeftOut> {
+/** Reads the files within the limits. */
+export function* readJobs(
+  files: readonly string[],
+  read: (file: string) => Generator<JobVariants | LeftOut>,
+): Generator<JobVariants | LeftOut> {
   for (const [index, file] of files.entries()) {
     const found =
       index < WORKFLOWS_MAX
-        ? readWorkflow(root, file)
+        ? read(file)
             .take(JOBS_MAX + 1)
             .toArray()
         : undefined;
@@ -57,7 +61,7 @@ export function* readJobs(root: Folder, files: readonly string[]): Generator<Job
   }
 }
 
-function* readWorkflow(root: Folder, file: string): Generator<JobVariants | LeftOut> {
+export function* readWorkflow(root: Folder, file: string): Generator<JobVariants | LeftOut> {
   const {
     documents: [workflow],
     problem,

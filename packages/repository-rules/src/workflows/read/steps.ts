@@ -17,6 +17,8 @@ export interface Step {
   readonly inputs: Texts;
   readonly run: string;
   readonly shell: string;
+  /** Only a step with a container of its own has this, as in Woodpecker and Drone. */
+  readonly image?: string;
   /** The working folder as it is written. */
   readonly folder: string;
   /** The variables beyond those of the job. */

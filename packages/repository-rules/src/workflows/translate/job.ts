@@ -74,13 +74,28 @@ export interface TranslatedJob {
   readonly gap: LeftOutReason | undefined;
 }
 
+/** A pipeline usually tests and publishes in one job. Its steps share only the files, so the others can run without one that publishes. */
 export function translateJob(job: Job, view: RepositoryView): TranslatedJob | 'publishes' {
-  const reached = job.steps.flatMap(({ run, folder, inputs }) =>
-    (splitStatements(run || (inputs['command'] ?? inputs['run'] ?? '')) ?? [])
-      .slice(0, STATEMENTS_MAX)
-      .flatMap((it) => reachCommands(it, pathInRepository('', folder), view.folderAt)),
+  const publishes = (titles: string, steps: readonly Step[]): boolean =>
+    deploys(
+      { ...job, titles, steps },
+      steps.flatMap(({ run, folder, inputs }) =>
+        (splitStatements(run || (inputs['command'] ?? inputs['run'] ?? '')) ?? [])
+          .slice(0, STATEMENTS_MAX)
+          .flatMap((it) => reachCommands(it, pathInRepository('', folder), view.folderAt)),
+      ),
+    );
+  if (
+    publishes(
+      job.titles,
+      job.steps.filter(({ image }) => image === undefined),
+    )
+  )
+    return 'publishes';
+  const steps = job.steps.map((step): Step =>
+    step.image !== undefined && publishes(step.name, [step]) ? { ...step, skip: 'publishes' } : step,
   );
-  return deploys(job, reached) ? 'publishes' : new JobTranslation(job, view);
+  return new JobTranslation({ ...job, steps }, view);
 }
 
 class JobTranslation implements TranslatedJob {
@@ -97,9 +112,12 @@ class JobTranslation implements TranslatedJob {
   constructor(job: Job, view: RepositoryView) {
     this.job = job;
     this.#view = view;
-    const tool = toolOfImage(job.image);
-    if (tool !== undefined) this.#addTools([tool], job.file);
-    else if (job.image !== '') this.#leave(`container ${job.image}`, job, 'machine');
+    const images = [job, ...job.steps.filter(({ skip }) => !skip)].flatMap(({ image }) => image || []);
+    for (const image of new Set(images)) {
+      const tool = toolOfImage(image);
+      if (tool === undefined) this.#leave(`container ${image}`, job, 'machine');
+      else this.#addTools([tool], job.file);
+    }
     this.#addContainers(job.services);
     for (const step of job.steps) {
       if (step.skip !== undefined) this.#leave(step.name || step.uses || step.run, step, step.skip);
