@@ -37,3 +37,24 @@ test('a lint command that runs through a wrapper is not named as not run', () =>
   const { plan } = ofSteps(['./mvnw -B verify'], { 'pom.xml': '' });
   expect(plan?.recognised.join()).not.toContain('Not run');
 });
+
+test.each([
+  [['mvn test', 'mvn -B package', 'mvn verify sonar:sonar -Dsonar.projectKey=a'], ['mvn verify']],
+  [
+    ['mvn test -Pslow', 'mvn verify'],
+    ['mvn test -Pslow', 'mvn verify'],
+  ],
+  [['mvn -B sonar:sonar', 'mvn test coveralls:report'], ['mvn test']],
+  [['gradle build sonar --scan'], ['gradle build']],
+])('%j runs each phase once, and uploads nothing', (steps, runs) => {
+  const { plan } = ofSteps(steps, {});
+  expect([plan?.setup, plan?.checks.map(({ run }) => run)]).toEqual([undefined, runs]);
+});
+
+test.each(['maven:3.9-eclipse-temurin-17', 'gradle:8.5-jdk17', 'openjdk:17-slim'])(
+  '%s has Java 17',
+  (container) => {
+    const { plan } = translate(workflow({ test: job(['mvn test'], { container }) }));
+    expect(plan?.tools[0]?.spec).toBe('openjdk=17');
+  },
+);

@@ -152,6 +152,8 @@ describe('jobs', () => {
     ["needs.first.outputs.should_skip != 'true'", true],
     ["github.ref == 'refs/heads/main'", false],
     ["secrets.KEY != ''", false],
+    ["gitea.server_url == 'https://git.example' && github.base_ref == 'master'", true],
+    ["github.server_url == 'https://github.com' || github.base_ref == 'release'", false],
     ['failure()', false],
     ['not an expression (', false],
   ])('the condition %s is %s', (condition, holds) => {

@@ -1,8 +1,9 @@
 /** Sorts the lines of a job into install, setup and checks. */
-import { listsDependencies } from '@whoosh/ecosystems';
+import { findLanguage, listsDependencies } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../left-out.ts';
 import { type LeftOut } from '../plan.ts';
 import { type JobLine, type RepositoryView, type TranslatedJob } from './translate/job.ts';
+import { asWritten } from './translate/lines.ts';
 import { isBuild, testSignature } from './translate/roles.ts';
 
 const CHECKS_OF_JOB_MAX = 6;
@@ -47,7 +48,8 @@ export function sortLines(
           ? install
           : setup
       ).push(line);
-    } else if (signatures.has(signatureOf(line))) drop([line], 'repeated');
+    } else if (signatures.has(signatureOf(line)) || translated.lines.some((it) => includesTests(it, line)))
+      drop([line], 'repeated');
     else if (checks.filter((it) => it.line.role === line.role).length === CHECKS_OF_JOB_MAX)
       drop([line], 'limit');
     else {
@@ -79,6 +81,12 @@ export function sortLines(
     'after_tests',
   );
   return { chosen: { ...translated, install, setup, checks }, dropped };
+}
+
+function includesTests(line: JobLine, other: JobLine): boolean {
+  const [command, part] = [asWritten(line.text), asWritten(other.text)];
+  const shellOf = ({ role, env, prelude }: JobLine): string => JSON.stringify([role, env, prelude]);
+  return findLanguage(command)?.supersedes?.(command, part) === true && shellOf(line) === shellOf(other);
 }
 
 function isIndependent(

@@ -9,8 +9,8 @@ export interface WorkflowFacts {
   /** Matches the whole names of its programs. */
   readonly programs?: RegExp;
   readonly actions?: readonly Action[];
-  /** The image of a job with this name has the program, in the version of its tag. */
-  readonly image?: { readonly name: RegExp; readonly program: string };
+  /** The image of a job with this name has the program, in the version of its tag. `version` finds it elsewhere in `name:tag`. */
+  readonly image?: { readonly name: RegExp; readonly program: string; readonly version?: RegExp };
   /** Matches the beginning of a command that runs tests with a runner that has no folder. */
   readonly tests?: RegExp;
   /** Matches the beginning of a command that runs tests, although it also counts as a lint command. */
@@ -27,6 +27,8 @@ export interface WorkflowFacts {
   readonly wrapper?: RegExp;
   /** Matches an option that changes the working folder, such as ` -C web`. Its first group is the folder. */
   readonly folderOption?: RegExp;
+  /** Whether a test command does all that another one does, and more. */
+  readonly supersedes?: (command: string, other: string) => boolean;
   /** Returns the shell text of the scripts or targets that a command starts. */
   readonly scripts?: (words: readonly string[], folder: Folder) => readonly string[];
   /** Returns undefined for a command that runs as it is written. */

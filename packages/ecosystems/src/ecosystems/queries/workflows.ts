@@ -94,6 +94,6 @@ export function translateAction(
 /** Returns the program in an image such as `docker.io/node:22-alpine`. */
 export function toolOfImage(reference: string): ToolWish | undefined {
   const [name = '', tag = ''] = reference.replaceAll(/.*\/|@.*/g, '').split(':');
-  const program = ALL.find(({ image }) => image?.name.test(name))?.image?.program;
-  return program === undefined ? undefined : { program, version: /^[\d.]+/.exec(tag)?.[0] };
+  const { program, version = /(?<=:)[\d.]+/ } = ALL.find(({ image }) => image?.name.test(name))?.image ?? {};
+  return program === undefined ? undefined : { program, version: version.exec(`${name}:${tag}`)?.[0] };
 }

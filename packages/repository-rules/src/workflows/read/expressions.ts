@@ -16,9 +16,9 @@ export const MISSING = { secret: '__missing_secret__', expression: '__missing_ex
 const MARK = /__missing_(secret|expression)__/;
 const SECRET = /\bsecrets\b|\b(?:github|gitea|forge(?:jo)?)\.token\b/i;
 const ONLY_IN_CI = /\b(?:steps|needs|vars|job|github|gitea|forge(?:jo)?)[.[]|\bhashFiles\b/i;
-/** Such a condition usually holds: it asks whether files have changed, or whether this is no fork. */
+/** Such a condition usually holds: it asks whether files have changed, or for the usual repository, server or target. */
 const USUALLY_TRUE =
-  /(?<![!\w])(?:(?:needs|steps)\.[\w-]+\.(?:outputs\.(?!cache-hit|\w*skip)[\w-]+(?: *== *'true'|(?![\w-]| *[=!)]))|(?:result|outcome|conclusion) *== *'success')|github\.repository(?:_owner)? *== *'[^']*')/g;
+  /(?<![!\w])(?:(?:needs|steps)\.[\w-]+\.(?:outputs\.(?!cache-hit|\w*skip)[\w-]+(?: *== *'true'|(?![\w-]| *[=!)]))|(?:result|outcome|conclusion) *== *'success')|git(?:hub|ea)\.(?:(?:repository(?:_owner)?|server_url) *== *'(?!https:\/\/github\.com)[^']*'|base_ref *== *'(?:main|master|develop)'))/g;
 const FUNCTIONS = new Map(
   Object.entries({ success: true, always: true, failure: false, cancelled: false, hashfiles: null }).map(
     ([name, result]) => [name, { name, minArgs: 0, maxArgs: 255, call: () => data.reviver('', result) }],

@@ -57,3 +57,11 @@ test('the long form of env_file is read, and what is not followed is named', () 
   expect(plan?.services[0]?.server?.user).toBe('shop');
   expect(leftOut.map(({ text }) => text)).toEqual(['include', 'extends of service db']);
 });
+
+test.each([
+  'git clone http://gitea:3000/acme/shop .\ngit checkout ${{ github.sha }}',
+  'git init\ngit remote add origin $URL\ngit fetch origin\ngit checkout FETCH_HEAD',
+  'curl -LO https://example.com/tool-1.tar.gz\ntar xf tool-1.tar.gz',
+])('nothing of %j stays in the setup', (script) => {
+  expect(ofSteps([script, 'mkdir data', 'pytest']).plan?.setup?.run).toBe('mkdir data');
+});

@@ -232,7 +232,14 @@ class JobTranslation implements TranslatedJob {
     const statements = splitStatements(text) ?? [];
     const reached = statements.flatMap((it) => reachCommands(it, folder, this.#view.folderAt));
     const own = reached.filter(({ words }) => statements.some(({ commands }) => commands.includes(words)));
-    return { reached, obstacle: findObstacle(text, own, reached) };
+    const archives = text.match(/[\w.-]+\.(?:tar\.\w+|tgz|zip)\b/g) ?? [];
+    const lacksArchive = this.leftOut.some(
+      (it) => it.reason === 'download' && archives.some((name) => it.text.includes(name)),
+    );
+    return {
+      reached,
+      obstacle: lacksArchive && roleOf(reached) === 'setup' ? 'download' : findObstacle(text, own, reached),
+    };
   }
 
   #addSystemPackages(names: readonly string[], file: string): void {

@@ -24,6 +24,9 @@ const BROWSER =
 const MACHINE =
   /^(?:sudo|systemctl|service|apt(?:-\w+)?|add-apt-repository|apk|dnf|yum|dpkg|snap|brew|choco|gh|kind|minikube)(?: |$)|^(?:ba)?sh(?: -s?(?: .*)?)?$|^git (?:fetch|pull|submodule|lfs)\b/;
 const DOWNLOAD = /^(?:curl|wget|git clone) .*https:\/\/(?!localhost|127\.)/;
+/** A job can fetch its commit by hand, and WHOOSH has the checkout already. */
+const CHECKOUT =
+  /^git (?:clone .* \.$|init(?: -q)?(?: \.)?$|remote add origin |(?:checkout|switch|reset) .*(?:0000000|\bchange$|FETCH_HEAD|\$\{?(?:GITHUB|GITEA|CI|DRONE)_))/;
 const REPORTING = /^(?:\S*\/)?(?:codecov\S*|[cg]overalls|cc-test-reporter|sonar-scanner|commitlint)(?: |$)/;
 /** Nobody reads what a setup prints. */
 const WITHOUT_EFFECT =
@@ -68,6 +71,7 @@ export function findObstacle(
   if (has(reached, BROWSER)) return 'browser';
   if (has(own, MACHINE)) return 'machine';
   if (roleOf(reached) === 'tests') return undefined;
+  if (has(own, CHECKOUT) && own.every(({ folder }) => folder === '')) return 'not_needed';
   if (has(own, DOWNLOAD) || has(reached, /^(?:pre-commit|prek) run/)) return 'download';
   const isIdle =
     own.length > 0 && !text.includes('>') && own.every(({ words }) => WITHOUT_EFFECT.test(words.join(' ')));
