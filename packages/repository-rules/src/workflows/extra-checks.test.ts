@@ -100,3 +100,18 @@ describe('a matrix', () => {
     expect(plan?.setup?.run).toContain('cd b && mkdir data');
   });
 });
+
+test('each further job or entry with servers begins with the data of the setup', () => {
+  const services = { db: { image: 'postgres:16' } };
+  const { plan } = translate(
+    workflow({
+      one: job(['pytest ${{ matrix.suite }}'], { services, strategy: { matrix: { suite: ['a', 'b'] } } }),
+      two: job(['ruff check', 'pytest c', 'pytest d'], { services }),
+      plain: job(['pytest e']),
+    }),
+  );
+  expect(plan?.checks.filter((it) => it.resetsServers).map(({ run }) => run)).toEqual([
+    'pytest c',
+    'pytest b',
+  ]);
+});

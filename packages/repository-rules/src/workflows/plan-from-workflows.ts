@@ -150,6 +150,7 @@ function rank({ isLinter, isExtra }: Check): number {
 }
 
 function planChecks(jobs: readonly ChosenJob[], common: Texts) {
+  const withServers = jobs.filter(({ servers }) => servers.length > 0);
   const counts = new Map<string, number>();
   return jobs.flatMap((job) =>
     job.checks.map(({ line, before, isExtra }) => {
@@ -159,6 +160,7 @@ function planChecks(jobs: readonly ChosenJob[], common: Texts) {
         entry ? describeLine({ text: command, folder: entry }, NAME_CHARACTERS_MAX) : command
       ).replaceAll('`', "'");
       const count = counts.set(name, (counts.get(name) ?? 0) + 1).get(name);
+      const isFirstTest = line === job.checks.find((it) => it.line.role === 'tests')?.line;
       const check: Check = {
         name: count === 1 ? name : `${name} #${count}`,
         run: joinLines([...before, line], common),
@@ -166,6 +168,7 @@ function planChecks(jobs: readonly ChosenJob[], common: Texts) {
         isGuessed: true,
         ...(line.role === 'lint' && { isLinter: true }),
         ...(isExtra && { isExtra }),
+        ...(isFirstTest && withServers.indexOf(job) > 0 && { resetsServers: true }),
         ...(job.job.paths.length > 0 && { paths: job.job.paths }),
       };
       return { check, line, before, job };

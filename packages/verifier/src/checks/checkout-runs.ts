@@ -75,13 +75,15 @@ export class CheckoutRuns {
       new Map<Check, readonly string[]>(),
     ];
     const runTests = order && (await prepareTests(order, { workspace, home, tracked, report }));
+    const needsSave = side !== undefined || among.some(({ resetsServers }) => resetsServers);
     for (const check of findBlockingStep(failedSteps) ? [] : neededFor(among, checks)) {
       if (!checks.includes(check) && this.#built.get(check) === commit) continue;
       report({ state: 'executing', notes: `check: ${check.name}` });
       const unprepared = await this.#preparations.getOrInsertComputed(check.prepare, () =>
         prepareCheck(workspace, home, check),
       );
-      if (side && !isStaticCheck(check)) this.#reset ??= await this.#save();
+      if (needsSave && !isStaticCheck(check)) this.#reset ??= await this.#save();
+      if (check.resetsServers && outcomes.size > 0) await this.checkout.resetServers();
       const { text, ...ended } = unprepared ?? (await runCheck(this.#options, this.checkout, check, request));
       // CI does not demand that the output of a build is committed.
       const rewritten = await tracked.readRewritten();

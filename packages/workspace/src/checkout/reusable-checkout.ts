@@ -25,6 +25,8 @@ export interface ReusableCheckout extends OpenCheckout {
   readonly tracked: TrackedFiles;
   /** Records the present files and the servers' data. The result brings them back, and returns false when it cannot. */
   save(): Promise<() => Promise<boolean>>;
+  /** Gives only the servers their saved data back. Does nothing when `save` could not keep it. */
+  resetServers(): Promise<void>;
   /** Whether the preparation fits this commit too. */
   fits(commit: string): Promise<boolean>;
   /** Writes the files of a commit that fits. */
@@ -61,12 +63,14 @@ export async function openReusableCheckout(
     writtenMs = Date.now();
   };
   resources.move();
+  let savedData: (() => Promise<boolean>) | undefined;
   return {
     ...opened,
     tracked,
     switchTo,
     async save() {
       const restoreData = (await hasProcesses()) ? undefined : await workspace.saveData();
+      savedData = restoreData;
       if (restoreData === undefined) return () => Promise.resolve(false);
       const { commit } = tracked;
       const untracked = await rememberUntrackedFiles(workspace, home);
@@ -76,6 +80,10 @@ export async function openReusableCheckout(
         await switchTo(commit);
         return (await untracked.restore(isKept)).length === 0 && (await restoreData());
       };
+    },
+    async resetServers() {
+      if ((await savedData?.()) === false)
+        throw new Error('A server did not start again between two checks.');
     },
     async fits(commit) {
       if (commit === tracked.commit) return true;
