@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const CHECKED =
-  /^(?:packages\/(?:verifier|workspace|repository-rules)|services\/agent-host)\/src\/(?!testing\/).*(?<!\.test)\.ts$/;
+  /^(?:packages\/(?:verifier|workspace|repository-rules|environment-plan)|services\/agent-host)\/src\/(?!testing\/).*(?<!\.test)\.ts$/;
 /** These names of folders are also ordinary words. */
 const WORDS = [
   'c',

@@ -1,7 +1,7 @@
 /** The checks with real checkouts, workspaces and test runs. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { freePort } from '@whoosh/testkit';
 import { afterEach, expect, test } from 'vitest';
 import { type ResultStore } from '../src/checks/stored-results.ts';

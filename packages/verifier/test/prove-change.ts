@@ -1,4 +1,4 @@
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { assert } from '@whoosh/stdx';
 import { checksOf, TestRepository } from '@whoosh/workspace/testing';
 import { verifierOf, verifyChange } from './open-verifier.ts';

@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os';
-import { type EnvironmentPlan, planEnvironment, readRulesFile } from '@whoosh/repository-rules';
+import { type EnvironmentPlan, planEnvironment } from '@whoosh/environment-plan';
+import { readRulesFile } from '@whoosh/repository-rules';
 
 export const LOOPBACK_ADDRESSES: readonly string[] = ['127.0.0.1', '::1'].filter((wanted) =>
   Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === wanted)),

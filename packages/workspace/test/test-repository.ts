@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deleteFolder, killProcessesWith } from '@whoosh/lifecycle';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { quietLog, sharePythonLayer } from '@whoosh/testkit';
 import { Cache } from '../src/cache/cache.ts';
 import { createEnvironment } from '../src/environment/environment.ts';
@@ -26,6 +26,8 @@ const EMPTY_PLAN: EnvironmentPlan = {
   secrets: [],
   image: undefined,
   recognised: [],
+  leftOut: [],
+  repairs: [],
 };
 
 export function declared(run: string) {

@@ -1,5 +1,5 @@
 import { mayBuild } from '@whoosh/ecosystems/runners';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type ReusableCheckout } from '@whoosh/workspace';
 import { prepareTests } from './acceptance/run-tests.ts';
 import { type Outcome, type Run } from './domain/outcome.ts';

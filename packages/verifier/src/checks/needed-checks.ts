@@ -7,7 +7,7 @@ import {
   REFERENCE,
   type Reference,
   referencedPaths,
-} from '@whoosh/repository-rules';
+} from '@whoosh/environment-plan';
 import { type Repository } from '@whoosh/workspace/git';
 
 /** A project that leads to more folders and files counts as using all. */

@@ -9,7 +9,7 @@ import {
   runnerVariables,
   separateTasks,
 } from '@whoosh/ecosystems/runners';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import {
   type EnvironmentOptions,
   readGit,

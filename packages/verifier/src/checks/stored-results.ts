@@ -1,5 +1,5 @@
 import { work } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { canonicalJson, maskSecrets, sha256Hex } from '@whoosh/stdx';
 import * as z from 'zod';
 import { describeMachine, type EnvironmentOptions } from '@whoosh/workspace';

@@ -1,6 +1,6 @@
 import { type acceptance, type work } from '@whoosh/contracts';
 import { type RunReason, type RunRecord } from '@whoosh/contracts/verification';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Environment, type EnvironmentOptions, type Step, type Workspace } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
 import { type Outcome } from './domain/outcome.ts';

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
-import { type EnvironmentPlan, findUncovered, isWithin, outsideOfPaths } from '@whoosh/repository-rules';
+import { type EnvironmentPlan, findUncovered, isWithin, outsideOfPaths } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { type CheckRun, type CommitRun } from './types.ts';
 

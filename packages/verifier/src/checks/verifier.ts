@@ -2,7 +2,7 @@ import { addAbortListener } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { newId } from '@whoosh/lifecycle';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { createEnvironment, type Environment, openReusableCheckout } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
 import { CheckoutRuns } from './checkout-runs.ts';

@@ -7,7 +7,7 @@ import {
   type EnvironmentPlan,
   extraChecks,
   mayMissTests,
-} from '@whoosh/repository-rules';
+} from '@whoosh/environment-plan';
 import { type CommitRules, withChoice } from '@whoosh/workspace';
 import { listUncovered } from '../checks/uncovered-code.ts';
 import { type Verifier } from '../checks/verifier.ts';

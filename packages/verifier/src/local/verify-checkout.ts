@@ -8,9 +8,9 @@ import {
   offerTranslation,
   planWarnings,
   proposedRulesFile,
-  RULES_FILE,
   WORKFLOW_FOLDERS,
-} from '@whoosh/repository-rules';
+} from '@whoosh/environment-plan';
+import { RULES_FILE } from '@whoosh/repository-rules';
 import { decodeFile, pathList } from '@whoosh/stdx';
 import {
   type CommitRules,

@@ -1,4 +1,4 @@
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { assert, canonicalJson } from '@whoosh/stdx';
 import { type CommitRules, planOfChange, readCommitRules } from '@whoosh/workspace';
 import { type CommitRun, type VerifierOptions } from '../checks/types.ts';

@@ -1,5 +1,5 @@
 import { settleAll } from '@whoosh/lifecycle';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { hasPassed } from '../checks/domain/judge-run.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { needsBase } from '../checks/domain/verdict.ts';

@@ -6,7 +6,7 @@ import {
   type work,
 } from '@whoosh/contracts';
 import { type OpenAnswer } from '@whoosh/contracts/verification';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { hasNoCode } from '@whoosh/workspace/domain';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';

@@ -1,7 +1,7 @@
 /** Finds out whether the tip of the default branch is broken, and by which commit. */
 import { type upkeep } from '@whoosh/contracts';
 import { titleInSource } from '@whoosh/ecosystems/runners';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { isCutShort, isPass } from '../checks/domain/judge-run.ts';
 import { countTests, type Run } from '../checks/domain/outcome.ts';

@@ -1,6 +1,6 @@
 /** Runs the new tests of a change on its base, without its other files. */
 import { type reproduction } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { type Run, runOf } from '../checks/domain/outcome.ts';
 import { isStaticCheck } from '../checks/domain/static-checks.ts';

@@ -1,7 +1,7 @@
 /** Runs an environment plan that nobody has reviewed, and finds out which tests it really runs. */
 import { join } from 'node:path';
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { Cache, type EnvironmentOptions } from '@whoosh/workspace';
 import { type FileChange, GONE } from '@whoosh/workspace/domain';
 import { type Repository } from '@whoosh/workspace/git';

@@ -1,5 +1,5 @@
 /** Runs one set of tests without a part of the change. Each run has a fresh checkout, so no build or database of another one reaches it. */
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { hasPassed, isPass } from '../checks/domain/judge-run.ts';
 import { countTests, runOf } from '../checks/domain/outcome.ts';
 import { type CommitRun, type RunRequest } from '../checks/types.ts';

@@ -1,7 +1,8 @@
 /** The build caches with real compilers in the sandbox. `make test` takes Cargo, and `make test-ecosystems` all. */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { planEnvironment } from '@whoosh/environment-plan';
+import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { findTestBubblewrap } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { openIsolation } from '@whoosh/workspace/testing';

@@ -6,13 +6,15 @@ import {
   planCandidates,
   neededFiles,
   WORKFLOW_FOLDERS,
-  misnamedRulesFiles,
   planEnvironment,
+  unmatchedPathNotices,
+} from '@whoosh/environment-plan';
+import {
+  misnamedRulesFiles,
   readRulesFile,
   RULES_FILE,
   type RulesFile,
   rulesFileNotices,
-  unmatchedPathNotices,
 } from '@whoosh/repository-rules';
 import { assert, canonicalJson } from '@whoosh/stdx';
 import { type Repository } from '../git/repository.ts';

@@ -1,4 +1,4 @@
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cache } from '../cache/cache.ts';
 import { type Isolation } from '../isolation/isolation.ts';

@@ -1,4 +1,4 @@
-import { type Command as SetupCommand } from '@whoosh/repository-rules';
+import { type Command as SetupCommand } from '@whoosh/environment-plan';
 import { type Isolation } from '../isolation/isolation.ts';
 import { completeDownloads } from './browser.ts';
 import { type BuildCache } from './builds/build-cache.ts';

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
-import { type Check, planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { type Check, planEnvironment } from '@whoosh/environment-plan';
+import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
 import { recallPlan } from '@whoosh/verifier';
 import {

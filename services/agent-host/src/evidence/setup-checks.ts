@@ -1,7 +1,8 @@
 /** The runs of a round that sets a repository up: that of the present environment plan, and those of the agent's file. */
 import { join } from 'node:path';
 import { type previews } from '@whoosh/contracts';
-import { proposedRulesFile, RULES_FILE } from '@whoosh/repository-rules';
+import { proposedRulesFile } from '@whoosh/environment-plan';
+import { RULES_FILE } from '@whoosh/repository-rules';
 import { findForbiddenEdits } from '@whoosh/repository-rules/plans';
 import { examineSetup, listUncovered, unreviewedOptions, verifySetup } from '@whoosh/verifier';
 import { createEnvironment, readCommitRules } from '@whoosh/workspace';

@@ -5,7 +5,7 @@ import { limited, marked } from './marked.ts';
 import { orderOf, reviewItemsOf, RULES } from './task.ts';
 import { QUESTION, resultPrompt } from './request.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 
 const DIFF_CHARACTERS_MAX = 20_000;
 

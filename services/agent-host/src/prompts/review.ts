@@ -1,7 +1,7 @@
 import { type proof, work } from '@whoosh/contracts';
 import { NOT_NEEDED } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { outcomesPrompt } from './acceptance.ts';
 import { diffPrompt } from './diff.ts';
 import { reviewOrderPrompt } from './earlier-findings.ts';

@@ -1,6 +1,6 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type project, proof, type work } from '@whoosh/contracts';
-import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type Check, type EnvironmentPlan } from '@whoosh/environment-plan';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
 import { guardRules } from './finished-projects.ts';
 import { limited, marked } from './marked.ts';

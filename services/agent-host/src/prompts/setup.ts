@@ -1,7 +1,7 @@
 /** The prompts of an agent that writes the `.whoosh.yaml` of a repository. */
 import { type work } from '@whoosh/contracts';
 import { describeTests } from '@whoosh/contracts/check-verdicts';
-import { LEFT_OUT_REASONS, type LeftOut } from '@whoosh/repository-rules';
+import { LEFT_OUT_REASONS, type LeftOut } from '@whoosh/environment-plan';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { fitList } from '../results/fit-submission.ts';
 import { followUp } from './follow-ups.ts';

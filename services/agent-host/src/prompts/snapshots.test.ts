@@ -1,7 +1,8 @@
 /** The main prompts are files in `prompts/`, so that a person can read them, and sees each change in a diff. `vitest -u` writes them. */
 import { type work } from '@whoosh/contracts';
 import { councilView } from '@whoosh/contracts/testing';
-import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { planEnvironment } from '@whoosh/environment-plan';
+import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
 import { AUTHORS } from '../council/domain/documents.ts';
 import { councilPrompt, type CouncilPrompt } from '../council/domain/prompts.ts';

@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
-import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { planEnvironment } from '@whoosh/environment-plan';
+import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
 import { findingReviewItems } from '../results/finding-review-items.ts';
 import { executorPrompt, reviewItemsToAnswer } from './task.ts';

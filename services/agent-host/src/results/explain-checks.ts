@@ -1,6 +1,6 @@
 import { work } from '@whoosh/contracts';
 import { causeOf, isSetupProblem } from '@whoosh/contracts/check-verdicts';
-import { type ChosenPlan, offerTranslation, planWarnings } from '@whoosh/repository-rules';
+import { type ChosenPlan, offerTranslation, planWarnings } from '@whoosh/environment-plan';
 import { beginningOf } from '@whoosh/stdx';
 
 /** Adds what the choice of the plan means for these results. Where a workflow may have what the checks lack, it is the next step. */

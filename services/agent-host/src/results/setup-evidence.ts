@@ -1,6 +1,7 @@
 /** What people read about a proposed `.whoosh.yaml` that the host has run. */
 import { type proof, type work } from '@whoosh/contracts';
-import { type EnvironmentPlan, RULES_FILE } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
+import { RULES_FILE } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 

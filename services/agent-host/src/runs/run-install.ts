@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RestError } from '@whoosh/deployed-agent';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { recallPlan } from '@whoosh/verifier';
 import { buildInstall } from '@whoosh/workspace';
 import { withRetry } from '../with-retry.ts';

@@ -1,5 +1,5 @@
 import { CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
-import { isOnlyProposed, planView, proposedRulesFile } from '@whoosh/repository-rules';
+import { isOnlyProposed, planView, proposedRulesFile } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { listUncovered } from '@whoosh/verifier';
 import { type RunResult } from './domain/run-result.ts';

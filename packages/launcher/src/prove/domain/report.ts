@@ -17,7 +17,7 @@ import {
   STATES,
   worstOf,
 } from '@whoosh/pull-request-text';
-import { planView } from '@whoosh/repository-rules';
+import { planView } from '@whoosh/environment-plan';
 import { type CheckoutEvidence, type Subject } from '@whoosh/verifier';
 
 export const MARKS = { passed: '✓', failed: '✗', unknown: '?' } as const;

@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Step } from '@whoosh/workspace/domain';
 import { type Outcome } from './outcome.ts';
 import { describeStep } from './preparation.ts';

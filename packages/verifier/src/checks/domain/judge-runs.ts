@@ -1,7 +1,7 @@
 /** Turns the runs of all checks on a change and on its base into the results for a pull request. */
 import { type work } from '@whoosh/contracts';
 import { isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Step } from '@whoosh/workspace/domain';
 import { type Outcome } from './outcome.ts';
 import { blockedResults, brokenSteps, describeStepWithOutput, findBlockingStep } from './preparation.ts';

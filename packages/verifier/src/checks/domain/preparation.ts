@@ -1,6 +1,6 @@
 /** What a failed step of the preparation means for the checks. */
 import { type work } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { endOfOutput, type Step } from '@whoosh/workspace/domain';
 
 export function describeStep({ name, isGuessed }: Step): string {

@@ -1,7 +1,7 @@
 /** Tells the checks that run tests from linters, type checks and builds. */
 import { namesStaticTool } from '@whoosh/ecosystems/languages';
 import { isBuildCommand, mayBuild, mayRunTests } from '@whoosh/ecosystems/runners';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 
 /** Scripts and checks have such names in any language, as in `run format:check`. */
 const STATIC_WORD = /\b(?:fmt|format\w*|type-?check|types|audit)\b/i;

@@ -5,7 +5,7 @@
 import { type work } from '@whoosh/contracts';
 import { type CheckCause } from '@whoosh/contracts/check-verdicts';
 import { hasRunnerMessage } from '@whoosh/ecosystems/runners';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { endOfOutput } from '@whoosh/workspace/domain';
 import { isPass, hasNoTests } from './judge-run.ts';

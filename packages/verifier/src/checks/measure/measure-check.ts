@@ -8,7 +8,7 @@ import {
   readCoverageReports,
   withoutMisses,
 } from '@whoosh/ecosystems/coverage';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { decodeFile } from '@whoosh/stdx';
 import { type EnvironmentOptions, findProgram, readGit, type Workspace } from '@whoosh/workspace';
 import { type Files, staysInside } from '@whoosh/workspace/isolation';

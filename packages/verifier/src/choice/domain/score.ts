@@ -1,6 +1,6 @@
 import { planChoices, type work } from '@whoosh/contracts';
 import { describeTests, isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
-import { type Check, type Score } from '@whoosh/repository-rules';
+import { type Check, type Score } from '@whoosh/environment-plan';
 import { beginningOf, pathList } from '@whoosh/stdx';
 import { endOfOutput } from '@whoosh/workspace/domain';
 import { judgeAlone } from '../../checks/domain/judge-alone.ts';

@@ -1,6 +1,6 @@
 /** Gives the answers the form that pull requests, the page and `whoosh prove` get. */
 import { coverage as coverages, proof as proofs, type work } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { countTests, type Outcome } from '../../checks/domain/outcome.ts';
 import { checkResult, needsBase } from '../../checks/domain/verdict.ts';

@@ -1,6 +1,6 @@
 /** Runs the checks with the change, and finds out whose fault each failure is. */
 import { withoutMisses } from '@whoosh/ecosystems/coverage';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { hasNoTests, isCutShort } from '../../checks/domain/judge-run.ts';
 import { type Judged, judgeRuns, type Side } from '../../checks/domain/judge-runs.ts';

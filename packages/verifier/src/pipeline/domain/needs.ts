@@ -4,7 +4,7 @@
  */
 import { type acceptance } from '@whoosh/contracts';
 import { type RunReason } from '@whoosh/contracts/verification';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { assert } from '@whoosh/stdx';
 import { type Side } from '../../checks/domain/judge-runs.ts';
 import { type Outcome } from '../../checks/domain/outcome.ts';

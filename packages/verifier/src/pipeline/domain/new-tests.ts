@@ -1,5 +1,5 @@
 /** Does a test of the change fail without it, and pass with it? */
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { assert } from '@whoosh/stdx';
 import { type Outcome, type Run, runOf } from '../../checks/domain/outcome.ts';
 import {

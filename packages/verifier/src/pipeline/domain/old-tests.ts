@@ -1,5 +1,5 @@
 /** Has the change removed, skipped or loosened a test of the base? */
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Side } from '../../checks/domain/judge-runs.ts';
 import { type Outcome, runOf } from '../../checks/domain/outcome.ts';
 import {

@@ -1,5 +1,5 @@
 /** What the rules for new and for old tests have in common. */
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { hasNoTests } from '../../checks/domain/judge-run.ts';
 import { type Run, runOf } from '../../checks/domain/outcome.ts';
 import { type CommitRun, type Start } from '../../checks/types.ts';

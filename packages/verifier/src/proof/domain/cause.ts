@@ -1,7 +1,7 @@
 /** Decides whether the author of a change could have given it proof. If not, the lack of proof is no failure. */
 import { type proof as proofs, type work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { isStaticCheck } from '../../checks/domain/static-checks.ts';
 import { type Change } from './change/change.ts';

@@ -1,7 +1,7 @@
 /** Decides whether an environment plan really runs the tests of a repository. */
 import { type work } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type Check, type EnvironmentPlan } from '@whoosh/environment-plan';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { blockedResults, describeStep, findBlockingStep } from '../../checks/domain/preparation.ts';
 import { namedFailures } from '../../checks/domain/report-queries.ts';

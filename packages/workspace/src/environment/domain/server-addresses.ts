@@ -1,6 +1,6 @@
 /** Decides at which port and host name the tests of a checkout reach each server. */
 import { chooseServer, type ServerKind } from '@whoosh/ecosystems/servers';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { type Variables } from './variables.ts';
 
 const LOOPBACK = ['localhost', '127.0.0.1', '0.0.0.0', '[::1]', '::1'];

@@ -1,5 +1,5 @@
 import { derivedVariables, HOME_PATH, installFolders } from '@whoosh/ecosystems';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { resolvePath } from '@whoosh/stdx';
 
 export type Variables = Readonly<Record<string, string>>;

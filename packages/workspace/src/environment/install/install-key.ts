@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 import { INSTALL_INPUTS } from '@whoosh/ecosystems';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import picomatch from 'picomatch';
 import { staysInside } from '../../isolation/files.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { type Install } from '@whoosh/repository-rules';
+import { type Install } from '@whoosh/environment-plan';
 import { type Layers } from '../layers.ts';
 import { runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';

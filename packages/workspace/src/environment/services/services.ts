@@ -3,7 +3,7 @@ import { chown, mkdtempDisposable, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { chooseServer, type ChosenServer } from '@whoosh/ecosystems/servers';
-import { type EnvironmentPlan, type Service } from '@whoosh/repository-rules';
+import { type EnvironmentPlan, type Service } from '@whoosh/environment-plan';
 import { placeServers, replaceHosts, type ServerAddress, serverHosts } from '../domain/server-addresses.ts';
 import { fillPlaceholders, type Variables } from '../domain/variables.ts';
 import { toolEnvironment } from '../machine.ts';

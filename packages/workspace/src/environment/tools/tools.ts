@@ -1,5 +1,5 @@
 import { activatedToolchain } from '@whoosh/ecosystems';
-import { type Tool } from '@whoosh/repository-rules';
+import { type Tool } from '@whoosh/environment-plan';
 import { type CommandContext, runCommand } from '../run-command.ts';
 import { type Display, resultOf, showCommand, stepOf } from '../shown-command.ts';
 import { type EnvironmentOptions, type Step } from '../types.ts';

@@ -1,5 +1,6 @@
 import { packageName, printVersion, programNamed } from '@whoosh/ecosystems';
-import { RULES_FILE, type Tool } from '@whoosh/repository-rules';
+import { type Tool } from '@whoosh/environment-plan';
+import { RULES_FILE } from '@whoosh/repository-rules';
 import { findVersionLine } from '../domain/end-of-output.ts';
 import { type CommandContext, runCommand } from '../run-command.ts';
 import { type Step } from '../types.ts';

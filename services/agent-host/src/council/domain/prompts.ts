@@ -1,5 +1,5 @@
 import { type briefs, councils } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Documents, type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { mistakesPrompt } from '../../results/answer.ts';
 import { limited, marked } from '../../prompts/marked.ts';

@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { planDetails } from '@whoosh/repository-rules';
+import { planDetails } from '@whoosh/environment-plan';
 import { type RoundEvidence } from '../../evidence/round-evidence.ts';
 import { unansweredNotice } from '../../prompts/follow-ups.ts';
 import { missingFileNotices } from '../../prompts/review-items.ts';

@@ -1,6 +1,6 @@
 /** What a setup run reports. It has no change to compare, so each failure is one of the default branch. */
 import { type environments } from '@whoosh/contracts';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Step } from '@whoosh/workspace/domain';
 import { judgeAlone, describeStep, findBlockingStep, type Outcome } from '@whoosh/verifier/domain';
 import { type RunResult } from './run-result.ts';

@@ -10,8 +10,8 @@ import {
   planCandidates,
   planView,
   neededFiles,
-  readRulesFile,
-} from '@whoosh/repository-rules';
+} from '@whoosh/environment-plan';
+import { readRulesFile } from '@whoosh/repository-rules';
 import { isoTime } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type LabelSet, missingLabels } from '../../repositories/domain/labels.ts';

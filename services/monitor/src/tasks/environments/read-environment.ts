@@ -1,7 +1,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Connection } from '@whoosh/db';
 import { type ForgeRepository, isForgeError } from '@whoosh/forge';
-import { WORKFLOW_FOLDERS } from '@whoosh/repository-rules';
+import { WORKFLOW_FOLDERS } from '@whoosh/environment-plan';
 import { Memo } from '../../base/memo.ts';
 import { readSecretTimes } from '../../repositories/secrets/store.ts';
 import {

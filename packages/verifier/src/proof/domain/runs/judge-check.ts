@@ -1,6 +1,6 @@
 /** Compares three runs of one check: on the base, on the base with the tests of the change, and with the whole change. */
 import { hasRunnerMessage, isLinterAsTest, withoutParentTests } from '@whoosh/ecosystems/runners';
-import { type Check } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
 import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
 import {
   SOURCES,

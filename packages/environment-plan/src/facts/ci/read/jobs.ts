@@ -1,0 +1,273 @@
+/** Reads the jobs that run for a change, also through the repository's reusable workflows. */
+import { type Folder, keysAt, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
+import { type LeftOut } from '../../../plan/plan.ts';
+import { readYaml } from '../../../repository/read-yaml.ts';
+import { type Container } from './containers.ts';
+import { type Contexts, fillText, fillTexts, fillValue, holds, type Texts } from './expressions.ts';
+import { describeEntry, entriesToTry, listEntries } from './matrix.ts';
+import { WORKSPACE } from '../../../repository/paths.ts';
+import { DEPTH_MAX, inputDefaults, readSteps, type Step, STEPS_MAX } from './steps.ts';
+import { WrittenVariables } from './written-variables.ts';
+
+const JOBS_MAX = 50;
+const WORKFLOWS_MAX = 50;
+export const OTHER_SYSTEM = /windows|macos|darwin|bsd/i;
+
+export interface Job {
+  readonly name: string;
+  readonly file: string;
+  /** Its own name and title, and those of the jobs that call it. */
+  readonly titles: string;
+  /** The result of `describeEntry` for its entry of the matrix. */
+  readonly entry: string | undefined;
+  readonly environment: string;
+  /** The workflow runs only for changes of these files. */
+  readonly paths: readonly string[];
+  readonly image: string;
+  readonly services: readonly Container[];
+  readonly env: Texts;
+  readonly steps: readonly Step[];
+}
+
+/** One job, with each entry of its matrix that can run here, best first. */
+export interface JobVariants {
+  readonly variants: readonly [Job, ...Job[]];
+  readonly entries: number;
+}
+
+interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry'> {
+  readonly root: Folder;
+  readonly workflow: unknown;
+  readonly contexts: Contexts;
+  readonly depth: number;
+  readonly entries: number;
+}
+
+/** Reads the files within the limits. */
+export function* readJobs(
+  files: readonly string[],
+  read: (file: string) => Generator<JobVariants | LeftOut>,
+): Generator<JobVariants | LeftOut> {
+  for (const [index, file] of files.entries()) {
+    const found =
+      index < WORKFLOWS_MAX
+        ? read(file)
+            .take(JOBS_MAX + 1)
+            .toArray()
+        : undefined;
+    yield* found?.slice(0, JOBS_MAX) ?? [];
+    if (found === undefined || found.length > JOBS_MAX)
+      yield { file, text: found ? 'further jobs' : 'all jobs', reason: 'limit' };
+  }
+}
+
+export function* readWorkflow(root: Folder, file: string): Generator<JobVariants | LeftOut> {
+  const {
+    documents: [workflow],
+    problem,
+  } = readYaml(root.text(file));
+  const events = [...textsAt(workflow, 'on'), ...keysAt(workflow, 'on')];
+  const push = keysAt(workflow, 'on', 'push');
+  const isForTags = push.includes('tags') && !push.some((key) => key.startsWith('branches'));
+  const started = [
+    'pull_request',
+    'pull_request_target',
+    ...(isForTags ? [] : ['push']),
+    'merge_group',
+  ].filter((it) => events.includes(it));
+  const [event] = started;
+  if (problem !== undefined) yield { file, text: problem, reason: 'invalid' };
+  else if (keysAt(workflow, 'jobs').length === 0) yield { file, text: 'all jobs', reason: 'unreadable' };
+  else if (event !== undefined) {
+    const paths = textsAt(workflow, 'on', event, 'paths');
+    for (const name of keysAt(workflow, 'jobs')) {
+      // A job can skip pull requests, because it has run for their push already.
+      const contexts =
+        started.map(contextsOf).find((it) => holds(valueAt(workflow, 'jobs', name, 'if') ?? true, it)) ??
+        contextsOf(event);
+      yield* readJob(name, {
+        root,
+        file,
+        workflow,
+        paths,
+        contexts,
+        titles: '',
+        entry: '',
+        depth: 0,
+        entries: 1,
+      });
+    }
+  } else if (!events.includes('workflow_call')) yield { file, text: 'all jobs', reason: 'condition' };
+}
+
+/** The values describe a change on a branch of its own, and are the same for all commits. */
+function contextsOf(event: string): Contexts {
+  const github = {
+    event_name: event,
+    event: event.startsWith('pull') ? { pull_request: { draft: false } } : {},
+    workspace: WORKSPACE,
+    ref: 'refs/heads/change',
+    ref_name: 'change',
+    ref_type: 'branch',
+    sha: '0000000',
+    run_id: 1,
+    run_number: 1,
+    run_attempt: 1,
+  };
+  return {
+    github,
+    gitea: github,
+    forge: github,
+    forgejo: github,
+    runner: { os: 'Linux', arch: 'X64', temp: '${RUNNER_TEMP}' },
+  };
+}
+
+function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> {
+  const job = valueAt(scope.workflow, 'jobs', name);
+  const named = { file: scope.file, text: `job ${name}` };
+  const all = listEntries(valueAt(job, 'strategy', 'matrix'), scope.contexts).map((matrix) => ({
+    ...scope.contexts,
+    matrix,
+  }));
+  const onLinux = all.filter((contexts) => {
+    const labels = [valueAt(job, 'runs-on') ?? contexts.matrix].flat().map((it) => fillValue(it, contexts));
+    return !OTHER_SYSTEM.test(JSON.stringify(labels));
+  });
+  const required = onLinux.filter((contexts) => !holds(valueAt(job, 'continue-on-error'), contexts));
+  const own = {
+    ...scope,
+    titles: `${scope.titles} ${name} ${textAt(job, 'name') ?? ''}`,
+    entries: scope.entries * all.length,
+  };
+  const [first, ...others] = entriesToTry(required.map(({ matrix }) => matrix)).map((matrix): Scope => {
+    const parts = [scope.entry, describeEntry(matrix)];
+    const entry = parts.includes(undefined) ? undefined : parts.filter(Boolean).join(', ');
+    return { ...own, entry, contexts: { ...scope.contexts, matrix } };
+  });
+  if (!holds(valueAt(job, 'if') ?? true, scope.contexts)) yield { ...named, reason: 'condition' };
+  else if (first === undefined) yield { ...named, reason: onLinux.length === 0 ? 'machine' : 'optional' };
+  else if (textAt(job, 'uses') === undefined) {
+    const read = (variant: Scope): Job => readVariant(name, variant);
+    const best = read(first);
+    yield best.steps.length > STEPS_MAX
+      ? { ...named, reason: 'limit' }
+      : { variants: [best, ...others.map(read)], entries: own.entries };
+  } else {
+    // Only the outermost matrix counts, because each level would multiply the work.
+    const further = others
+      .filter(({ entry }) => scope.depth === 0 && entry !== first.entry)
+      .flatMap((it) => readCall(job, named, it).take(JOBS_MAX).toArray())
+      .flatMap((it) => ('reason' in it ? [] : it.variants[0]));
+    for (const found of readCall(job, named, first)) {
+      if ('reason' in found) yield found;
+      else
+        yield {
+          ...found,
+          variants: [
+            ...found.variants,
+            ...further.filter(({ titles }) => titles === found.variants[0].titles),
+          ],
+        };
+    }
+  }
+}
+
+function* readCall(
+  job: unknown,
+  named: Omit<LeftOut, 'reason'>,
+  scope: Scope,
+): Generator<JobVariants | LeftOut> {
+  const file = /^\.\/([^@]+)/.exec(textAt(job, 'uses') ?? '')?.[1] ?? '';
+  const workflow = scope.root.yaml(file);
+  if (keysAt(workflow, 'jobs').length === 0 || scope.depth === DEPTH_MAX) {
+    yield { ...named, reason: scope.depth === DEPTH_MAX ? 'limit' : 'unreadable' };
+    return;
+  }
+  const given = keysAt(job, 'with').map((key): [string, unknown] => [
+    key,
+    fillValue(valueAt(job, 'with', key), scope.contexts),
+  ]);
+  const inputs = { ...inputDefaults(valueAt(workflow, 'on', 'workflow_call')), ...Object.fromEntries(given) };
+  const called = {
+    ...scope,
+    file,
+    workflow,
+    contexts: { ...scope.contexts, inputs },
+    depth: scope.depth + 1,
+  };
+  for (const name of keysAt(workflow, 'jobs')) yield* readJob(name, called);
+}
+
+function readVariant(name: string, scope: Scope): Job {
+  const { root, file, workflow, paths, titles, entry } = scope;
+  const job = valueAt(workflow, 'jobs', name);
+  let env: Texts = {};
+  for (const owner of [workflow, valueAt(job, 'container'), job])
+    env = { ...env, ...fillTexts(valueAt(owner, 'env'), { ...scope.contexts, env }) };
+  const text = (...keys: string[]): string => fillText(valueAt(job, ...keys), { ...scope.contexts, env });
+  const services = keysAt(job, 'services')
+    .map((key) => ({
+      name: key,
+      file,
+      image: text('services', key, 'image') || text('services', key),
+      env: fillTexts(valueAt(job, 'services', key, 'env'), { ...scope.contexts, env }),
+      command: text('services', key, 'command') || textsAt(job, 'services', key, 'cmd').join(' '),
+      ports: keysAt(job, 'services', key, 'ports').map((index) => text('services', key, 'ports', index)),
+    }))
+    .filter(({ image }) => image !== '');
+  const contexts = {
+    ...scope.contexts,
+    env,
+    job: { services: Object.fromEntries(services.map(publishedPorts)) },
+  };
+  const stepsOf = (owner: unknown): Step[] => {
+    const usual = (key: string): string =>
+      fillText(valueAt(owner, 'defaults', 'run', key) ?? valueAt(workflow, 'defaults', 'run', key), contexts);
+    const defaults = {
+      shell: usual('shell'),
+      folder: usual('working-directory'),
+      env: {},
+      mayFail: false,
+      skip: undefined,
+    };
+    return readSteps(valueAt(owner, 'steps'), {
+      ...defaults,
+      root,
+      file,
+      contexts,
+      depth: 0,
+      variables: new WrittenVariables(),
+    })
+      .take(STEPS_MAX + 1)
+      .toArray();
+  };
+  const steps = stepsOf(job);
+  // The artifacts of an earlier job are built in the same checkout.
+  const builders = steps.some(({ uses }) => uses.includes('/download-artifact'))
+    ? textsAt(job, 'needs').slice(0, JOBS_MAX)
+    : [];
+  return {
+    name,
+    file,
+    titles,
+    entry,
+    paths,
+    env,
+    services,
+    environment: text('environment') || text('environment', 'name'),
+    image: text('container') || text('container', 'image'),
+    steps: [...builders.flatMap((it) => stepsOf(valueAt(workflow, 'jobs', it))), ...steps],
+  };
+}
+
+/** The value of `job.services.NAME`. Where CI would choose a free port, the server keeps its usual one. */
+function publishedPorts({ name, ports }: Container): [string, object] {
+  const pairs = ports.map((port) =>
+    port
+      .replace(/\/tcp$/, '')
+      .split(':')
+      .slice(-2),
+  );
+  return [name, { ports: Object.fromEntries(pairs.map((pair) => [pair.at(-1) ?? '', pair[0]])) }];
+}

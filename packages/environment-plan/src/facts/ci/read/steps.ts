@@ -1,0 +1,116 @@
+/** Makes one flat list of the steps of a job, with those of its local actions, and without expressions. */
+import { type Folder, keysAt, textAt, valueAt } from '@whoosh/ecosystems';
+import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { type Contexts, fillText, fillTexts, holds, MISSING, type Texts } from './expressions.ts';
+import { checksOutcome } from './outcomes.ts';
+import { pathInRepository } from '../../../repository/paths.ts';
+import { withShellVariables, type WrittenVariables } from './written-variables.ts';
+
+export const STEPS_MAX = 200;
+export const DEPTH_MAX = 4;
+
+export interface Step {
+  readonly file: string;
+  readonly name: string;
+  /** The action, or an empty text for a script. */
+  readonly uses: string;
+  readonly inputs: Texts;
+  readonly run: string;
+  readonly shell: string;
+  /** Only a step with a container of its own has this, as in Woodpecker and Drone. */
+  readonly image?: string;
+  /** The working folder as it is written. */
+  readonly folder: string;
+  /** The variables beyond those of the job. */
+  readonly env: Texts;
+  readonly mayFail: boolean;
+  /** Whether a later step fails the job when this one has failed. */
+  readonly isCheckedLater?: boolean;
+  readonly skip: LeftOutReason | undefined;
+}
+
+export interface StepScope extends Pick<
+  Step,
+  'file' | 'shell' | 'folder' | 'env' | 'mayFail' | 'isCheckedLater' | 'skip'
+> {
+  readonly root: Folder;
+  readonly contexts: Contexts & { readonly env: Texts };
+  readonly depth: number;
+  readonly variables: WrittenVariables;
+}
+
+/** Also yields the step that calls a local action. So a caller that takes a limited number limits the work. */
+export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
+  const all = [steps ?? []].flat().slice(0, STEPS_MAX + 1);
+  const judges = new Set<unknown>();
+  for (const [index, written] of all.entries()) {
+    const own = all.slice(index + 1).filter((later) => checksOutcome(later, written, scope.contexts));
+    for (const later of own) judges.add(later);
+    const outer = { ...scope.variables.contextOf(written, scope.contexts.env), ...scope.env };
+    // `NAME: ${{ env.NAME }}` must not hide the value that the shell gets at run time.
+    const declared = Object.entries(
+      fillTexts(valueAt(written, 'env'), { ...scope.contexts, env: outer }),
+    ).filter(([name, value]) => value !== MISSING.expression || outer[name] !== value);
+    const env = { ...scope.env, ...Object.fromEntries(declared) };
+    const contexts = { ...scope.contexts, env: { ...outer, ...env } };
+    const script = textAt(written, 'run');
+    const text = (key: string): string => fillText(valueAt(written, key), contexts);
+    const step: Step = {
+      file: scope.file,
+      name: text('name'),
+      // Gitea and Forgejo also take the whole URL of an action.
+      uses: text('uses').replace(/^https?:\/\/[^/]+\//, ''),
+      inputs: fillTexts(valueAt(written, 'with'), contexts),
+      run: script ? fillText(withShellVariables(script, contexts.env), contexts) : text('run'),
+      shell: text('shell') || scope.shell,
+      folder: text('working-directory') || scope.folder,
+      env,
+      mayFail: scope.mayFail || holds(valueAt(written, 'continue-on-error'), contexts),
+      isCheckedLater: scope.mayFail ? scope.isCheckedLater === true : own.length > 0,
+      skip:
+        scope.skip ??
+        (judges.has(written) ? 'not_needed' : undefined) ??
+        (holds(valueAt(written, 'if') ?? true, contexts) ? undefined : 'condition'),
+    };
+    if (step.skip === undefined) scope.variables.add(step.run);
+    if (step.uses.startsWith('./')) yield* readLocalAction(step, { ...scope, contexts });
+    else yield step;
+  }
+}
+
+function* readLocalAction(step: Step, scope: StepScope): Generator<Step> {
+  const { root, depth } = scope;
+  const file = root.find(
+    ...['yml', 'yaml'].map((ending) => pathInRepository('', `${step.uses}/action.${ending}`) ?? ''),
+  );
+  const action = file === undefined ? undefined : root.yaml(file);
+  if (file === undefined || depth === DEPTH_MAX || textAt(action, 'runs', 'using') !== 'composite') {
+    yield {
+      ...step,
+      skip: step.skip ?? (action === undefined ? 'unreadable' : depth === DEPTH_MAX ? 'limit' : 'action'),
+    };
+    return;
+  }
+  yield { ...step, uses: '', skip: undefined };
+  const github = {
+    ...(scope.contexts['github'] as object),
+    action_path: `\${GITHUB_WORKSPACE}${step.uses.slice(1)}`,
+  };
+  const inputs = { ...fillTexts(inputDefaults(action), scope.contexts), ...step.inputs };
+  const contexts = { ...scope.contexts, inputs, github, gitea: github };
+  yield* readSteps(valueAt(action, 'runs', 'steps'), {
+    ...step,
+    root,
+    file,
+    contexts,
+    folder: '',
+    depth: depth + 1,
+    variables: scope.variables,
+  });
+}
+
+export function inputDefaults(owner: unknown): Record<string, unknown> {
+  return Object.fromEntries(
+    keysAt(owner, 'inputs').map((name) => [name, valueAt(owner, 'inputs', name, 'default')]),
+  );
+}

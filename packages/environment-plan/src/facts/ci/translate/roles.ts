@@ -1,0 +1,120 @@
+/** Decides what a statement or a job is good for, by the commands that it reaches. */
+import {
+  buildsProject,
+  LINT_RULES,
+  publishesPackage,
+  runnerCommand,
+  skipsTests,
+  taskNames,
+} from '@whoosh/ecosystems';
+import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { type Job } from '../read/jobs.ts';
+import { type ReachedCommand } from '../../../shell/statements.ts';
+
+/** Matches `test:unit`, `run_tests` and `runtests`. */
+const TEST_NAME = /(?:^|[-_:]|run|unit)(?:tests?|specs?)(?:$|[-_:])/i;
+/** Matches `test:prepare` and `create-test-db`. */
+const PREPARATION_NAME =
+  /(?:^|[-_:])(?:prep\w*|setup|init|create|seed|migrat\w+|install|build|gen\w*|deps|env|db|data|up|down|start|stop|clean\w*|reset|report)(?:$|[-_:])/;
+const BENCHMARK_NAME = /^bench|[-_:](?:bench\w*|fuzz|perf|load)$/;
+export const CONTAINER_COMMAND = /^(?:sudo )?(?:docker|podman)(?:-compose)? (?!--version)/;
+const BROWSER =
+  /^(?:\S*\/)?(?:(?:playwright|cypress) (?:install|test|run)|(?:karma|wdio|testcafe|nightwatch|chromedriver|test-storybook)\b|ng (?:test|e2e)\b)|^\S*rails (?!.*\btest )(?:.* )?test:system/;
+/** Installers that are piped into a shell come from hosts that a checkout cannot reach. */
+const MACHINE =
+  /^(?:sudo|systemctl|service|apt(?:-\w+)?|add-apt-repository|apk|dnf|yum|dpkg|snap|brew|choco|gh|kind|minikube)(?: |$)|^(?:ba)?sh(?: -s?(?: .*)?)?$|^git (?:fetch|pull|submodule|lfs)\b/;
+const DOWNLOAD = /^(?:curl|wget|git clone) .*https:\/\/(?!localhost|127\.)/;
+/** A job can fetch its commit by hand, and WHOOSH has the checkout already. */
+const CHECKOUT =
+  /^git (?:clone .* \.$|init(?: -q)?(?: \.)?$|remote add origin |(?:checkout|switch|reset) .*(?:0000000|\bchange$|FETCH_HEAD|\$\{?(?:GITHUB|GITEA|CI|DRONE)_))/;
+const REPORTING = /^(?:\S*\/)?(?:codecov\S*|[cg]overalls|cc-test-reporter|sonar-scanner|commitlint)(?: |$)/;
+/** Nobody reads what a setup prints. */
+const WITHOUT_EFFECT =
+  /^(?:echo|printf|ls|pwd|printenv|cat|which|true|:)(?: |$)|^env$|^\S+ (?:--version|-[vV]|version)$/;
+const DEPLOY_COMMAND =
+  /^(?:sudo )?(?:(?:docker|podman|buildah)(?:-compose)? (?:.* )?(?:--)?push|git push|(?:gh|tea) releases?|ssh|scp|rsync .*\S:\S*|kubectl (?:apply|set|rollout)|helm (?:upgrade|push)|(?:terraform|tofu) apply|ansible-playbook|aws (?:s3|ecs|lambda)(?! .*--endpoint)|vercel|heroku|(?:fly(?:ctl)?|netlify|wrangler|firebase|serverless|sls|cdk|gcloud|docker stack|az) (?:.* )?deploy)(?: |$)/;
+const DEPLOY_NAME = /^(?:deploy|publish|release)(?:$|[-_:])/;
+/** Such a script tests what will be released. Its commands decide, when WHOOSH can read them. */
+const RELEASE_CHECK_NAME = /^release[-_:](?:test|check)s?$/;
+const DEPLOY_TITLE = /(?:^|[^a-z])(?:deploy(?:ment)?|publish|release)(?![a-z]| (?:mode|build))/i;
+/** Many actions with `publish` in their name only publish the results of tests. */
+const DEPLOY_ACTION =
+  /^(?![^@]*(?:test|coverage))[^@]*(?:deploy|publish|release(?!r|-downloader)|pages|ssh-action|scp-action|vercel|netlify|wrangler|auto-commit|github-push)/i;
+
+export type Role = 'tests' | 'lint' | 'setup';
+
+/** A runner decides. Where none is seen, the name of a script does. */
+export function roleOf(reached: readonly ReachedCommand[]): Role {
+  const names = reached.flatMap(({ bare }) => (skipsTests(bare) ? [] : taskNames(bare)));
+  if (taskNames(reached[0]?.bare ?? '').some((name) => BENCHMARK_NAME.test(name))) return 'setup';
+  if (reached.some(({ bare }) => runnerCommand(bare) !== undefined)) return 'tests';
+  const ends = reached.filter(({ bare, isFollowed }) => !isFollowed && !WITHOUT_EFFECT.test(bare));
+  const lints = ({ bare }: ReachedCommand): boolean => LINT_RULES.isLintCommand(bare);
+  const builds = names.some((name) => /build|compile/.test(name));
+  if (reached.slice(0, 1).some(lints) || (!builds && ends.length > 0 && ends.every(lints))) return 'lint';
+  return names.some((name) => TEST_NAME.test(name) && !PREPARATION_NAME.test(name)) ? 'tests' : 'setup';
+}
+
+export function isBuild(reached: readonly ReachedCommand[]): boolean {
+  return reached.some(({ bare }) => buildsProject(bare));
+}
+
+/** @param own the commands of the statement itself, without those of its scripts, which often use them only under a condition */
+export function findObstacle(
+  text: string,
+  own: readonly ReachedCommand[],
+  reached: readonly ReachedCommand[],
+): LeftOutReason | undefined {
+  const has = (commands: readonly ReachedCommand[], pattern: RegExp): boolean =>
+    commands.some(({ bare }) => pattern.test(bare));
+  if (has(reached, CONTAINER_COMMAND)) return 'docker';
+  if (has(reached, BROWSER)) return 'browser';
+  if (has(own, MACHINE)) return 'machine';
+  if (roleOf(reached) === 'tests') return undefined;
+  if (has(own, CHECKOUT) && own.every(({ folder }) => folder === '')) return 'not_needed';
+  if (has(own, DOWNLOAD) || has(reached, /^(?:pre-commit|prek) run/)) return 'download';
+  const isIdle =
+    own.length > 0 && !text.includes('>') && own.every(({ words }) => WITHOUT_EFFECT.test(words.join(' ')));
+  return isIdle || has(reached, REPORTING) || /GIT(?:HUB|EA)_(?:OUTPUT|STEP_SUMMARY)/.test(text)
+    ? 'not_needed'
+    : undefined;
+}
+
+/** A step also counts when it runs only for a tag, or only after the tests. */
+export function deploys({ titles, environment, steps }: Job, reached: readonly ReachedCommand[]): boolean {
+  return (
+    DEPLOY_TITLE.test(titles) ||
+    !/^(?:|ci|test\w*)$/i.test(environment) ||
+    steps.some(
+      ({ uses, inputs }) =>
+        DEPLOY_ACTION.test(uses) ||
+        (inputs['push'] ?? 'false') !== 'false' ||
+        /^release(?!.*--snapshot)/.test(inputs['args'] ?? ''),
+    ) ||
+    reached.some(deploysByCommand)
+  );
+}
+
+function deploysByCommand({ bare, isFollowed }: ReachedCommand): boolean {
+  const name = taskNames(bare).find((it) => it !== 'run') ?? '';
+  const hasDeployName = DEPLOY_NAME.test(name) && !(isFollowed && RELEASE_CHECK_NAME.test(name));
+  return (
+    !bare.includes('--dry-run') && (DEPLOY_COMMAND.test(bare) || publishesPackage(bare) || hasDeployName)
+  );
+}
+
+/** Two commands with the same signature run the same tests, apart from coverage and output. */
+export function testSignature(reached: readonly ReachedCommand[]): string {
+  const options =
+    / --?(?:v+|q|verbos|cov|race|report|junit|color|ci\b|timeout|count|parallel)\S*(?: \d\w*)?/g;
+  const [first] = reached;
+  const runners = reached.flatMap(({ bare, folder }) =>
+    runnerCommand(bare) ? `${folder}: ${runnerCommand(bare)}` : [],
+  );
+  // The arguments of a script can choose other tests.
+  const isPlain =
+    runners.length > 0 && !(first?.isFollowed && first.bare.replace(' run ', ' ').split(' ').length > 2);
+  return (
+    isPlain ? runners.join('\n') : `${first?.folder}: ${reached.map(({ bare }) => bare).join('\n')}`
+  ).replaceAll(options, '');
+}

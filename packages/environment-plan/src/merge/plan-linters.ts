@@ -1,0 +1,84 @@
+import { type Folder, LINT_RULES, type Linter, type ProjectCheck } from '@whoosh/ecosystems';
+import { type RulesFile } from '@whoosh/repository-rules';
+import { findLinters } from '../facts/manifests/find-linters.ts';
+import { type FoundProject } from '../facts/manifests/find-projects.ts';
+
+const LINTERS_MAX = 8;
+/** With these limits, the sentence fits into one notice. */
+const NAMED_MAX = 7;
+const NAME_CHARACTERS_MAX = 60;
+
+/** A command that the environment plan runs already. */
+export interface RunningCommand {
+  readonly command: string;
+  readonly folder: string | undefined;
+}
+
+export interface PlannedLinters {
+  /** The projects, with the linters that can run after their own checks. */
+  readonly projects: readonly FoundProject[];
+  /** A line of Markdown about the other linters, if there are any. */
+  readonly recognised: readonly string[];
+}
+
+/** Each lint or type command of the repository becomes a check, or is named as not run. */
+export function planLinters(
+  { checks: declared }: RulesFile,
+  root: Folder,
+  projects: readonly FoundProject[],
+  installed: readonly FoundProject[],
+  running: readonly RunningCommand[],
+): PlannedLinters {
+  const ofManifests = projects.flatMap(({ linters = [] }) => linters);
+  const folders = new Map([root, ...projects.map(({ folder }) => folder)].map((it) => [it.name, it]));
+  const added = new Map<string, { readonly project: FoundProject; readonly check: ProjectCheck }>();
+  const notRun = new Map<string, Linter>();
+  const linters = [...findLinters(root, [...folders.values()]), ...ofManifests];
+  // The linters of nested projects must not use up the limit.
+  const rank = ({ folder }: Linter) =>
+    Number(projects.some((it) => it.isNested && it.folder.name === folder));
+  for (const linter of linters.toSorted((a, b) => rank(a) - rank(b))) {
+    const { command, folder, standsAlone } = linter;
+    if (running.some((it) => it.folder === folder && plain(it.command) === plain(command))) continue;
+    const lines = projects
+      .filter((project) => project.folder.name === folder && LINT_RULES.isPlain(command))
+      .map((project) => ({ project, run: project.lintLine?.(command, installed.includes(project)) }));
+    const { project, run } = lines.find((it) => it.run !== undefined) ?? {};
+    const key = `${folder}\n${run ?? command}`;
+    const isListed = declared?.some((check) =>
+      [command, run ?? command].some((it) => (typeof check === 'string' ? check : check.run).includes(it)),
+    );
+    if (run === null || isListed || added.has(key) || notRun.has(key)) continue;
+    if (project === undefined || run === undefined || !standsAlone || declared || added.size === LINTERS_MAX)
+      notRun.set(key, linter);
+    else added.set(key, { project, check: { name: command, run, isLinter: true, file: linter.file } });
+  }
+  return {
+    projects: projects.map((project) => ({
+      ...project,
+      checks: [
+        ...project.checks,
+        ...[...added.values()].flatMap((it) => (it.project === project ? [it.check] : [])),
+      ],
+    })),
+    recognised: notRun.size === 0 ? [] : [describe([...notRun.values()], declared !== undefined)],
+  };
+}
+
+function plain(command: string): string {
+  return LINT_RULES.withoutLauncher(command).replaceAll(/ run(?= )|["']/g, '');
+}
+
+function describe(linters: readonly Linter[], hasOwnChecks: boolean): string {
+  const code = (text: string): string => {
+    const line = text.replaceAll(/[^ -~]|`/g, '?');
+    return `\`${line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line}\``;
+  };
+  const named = linters.slice(0, NAMED_MAX).map(({ command, file }) => `${code(command)} (${code(file)})`);
+  const more = linters.length > NAMED_MAX ? ` and ${linters.length - NAMED_MAX} more` : '';
+  // A check of the file can start them under another name.
+  const beginning = hasOwnChecks
+    ? 'Not run by WHOOSH, unless one of your `checks` starts them'
+    : 'Not run by WHOOSH';
+  return `${beginning}: ${named.join(', ')}${more}.`;
+}

@@ -1,0 +1,70 @@
+import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
+import { sharedLibraries } from '@whoosh/ecosystems/servers';
+import { RULES_FILE, type RulesFile } from '@whoosh/repository-rules';
+import { type StepSource, type Tool } from '../plan/plan.ts';
+
+/**
+ * The tools of the file, and the needed ones that it does not name.
+ *
+ * @param wanted the first need for a package counts
+ */
+export function planTools(
+  declared: RulesFile['tools'],
+  wanted: readonly (ToolNeed & Pick<Tool, 'isOptional'>)[],
+): {
+  readonly tools: readonly Tool[];
+  readonly recognised: readonly string[];
+  readonly sources: readonly StepSource[];
+} {
+  if (declared?.length === 0) return { tools: [], recognised: [], sources: [] };
+  const own = (declared ?? []).map((tool): Tool => {
+    if (typeof tool === 'string') return { spec: tool, isGuessed: false };
+    return {
+      spec: tool.package,
+      isGuessed: false,
+      ...(tool.unless === undefined ? {} : { probe: tool.unless }),
+    };
+  });
+  const needs = [
+    ...wanted,
+    ...wanted.flatMap(({ spec, file, isOptional }) =>
+      (programNamed(packageName(spec))?.companions ?? []).map((it) => ({
+        ...it,
+        ...(file && { file }),
+        ...(isOptional && { isOptional }),
+      })),
+    ),
+  ];
+  const names = [...own, ...needs].map(({ spec, homeVariable }) => homeVariable ?? packageName(spec));
+  const chosen = needs.filter(
+    (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
+  );
+  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, file: _file, ...tool }): Tool => ({
+    ...tool,
+    ...(sharedLibraries([tool.spec]).length > 0 && { probe: joinProbes(needs, tool.spec) }),
+    isGuessed: true,
+  }));
+  // People would take the version in `spec` for the one that ran, although the machine's can be another.
+  const listed = chosen.map(
+    ({ spec, accepts = spec, reason }) => `\`${accepts}\`${reason === undefined ? '' : ` (${reason})`}`,
+  );
+  return {
+    tools: [...own, ...guessed],
+    sources: [...own, ...chosen].map(
+      ({ spec, accepts = spec, file = RULES_FILE }: Omit<ToolNeed, 'probe'>) => ({
+        stage: 'tools',
+        text: accepts,
+        file,
+      }),
+    ),
+    recognised:
+      listed.length === 0
+        ? []
+        : [`Tools from conda-forge, unless the machine has fitting ones: ${listed.join(', ')}.`],
+  };
+}
+
+/** A machine can have a library without its headers, and conda-forge has one package for both. */
+function joinProbes(needs: readonly ToolNeed[], spec: string): string {
+  return [...new Set(needs.filter((need) => need.spec === spec).map(({ probe }) => probe))].join(' && ');
+}

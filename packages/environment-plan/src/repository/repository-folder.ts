@@ -1,0 +1,80 @@
+import { type Folder, quote } from '@whoosh/ecosystems';
+import { parse } from 'smol-toml';
+import { cleanFile } from '@whoosh/stdx';
+import { type RepositoryFiles } from '../plan/plan.ts';
+import { readYaml } from './read-yaml.ts';
+
+/** The parsers are here, so that a program which needs only the facts about ecosystems does not load them. */
+export class RepositoryFolder implements Folder {
+  readonly name: string;
+  readonly paths: readonly string[];
+  readonly #files: RepositoryFiles;
+
+  /** @param paths its files, when the caller has them already */
+  constructor(files: RepositoryFiles, name: string, paths?: readonly string[]) {
+    this.name = name;
+    this.#files = files;
+    const prefix = this.pathOf('');
+    this.paths =
+      paths ?? files.paths.filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length));
+  }
+
+  pathOf(path: string): string {
+    return this.name === '' ? path : `${this.name}/${path}`;
+  }
+
+  find(...paths: readonly string[]): string | undefined {
+    return paths.find((path) => this.paths.includes(path));
+  }
+
+  has(...paths: readonly string[]): boolean {
+    return this.find(...paths) !== undefined;
+  }
+
+  text(path: string): string {
+    return cleanFile(this.#files.texts.get(this.pathOf(path)) ?? '');
+  }
+
+  json(path: string): unknown {
+    return parseOrUndefined(JSON.parse, this.text(path));
+  }
+
+  yaml(path: string): unknown {
+    return readYaml(this.text(path)).documents[0];
+  }
+
+  toml(path: string): unknown {
+    return parseOrUndefined((text) => parse(text, { integersAsBigInt: 'asNeeded' }), this.text(path));
+  }
+}
+
+/** The tool that the guessed command starts will report the syntax error, and better than WHOOSH could. */
+function parseOrUndefined(parser: (text: string) => unknown, text: string): unknown {
+  try {
+    return parser(text);
+  } catch {
+    return undefined;
+  }
+}
+
+export function inFolder({ name }: Folder, line: string): string {
+  return name === '' ? line : `(cd ${quote(name)} && ${line})`;
+}
+
+/** Whether the path is that of the folder, or lies in it. */
+export function isWithin(path: string, folder: string): boolean {
+  return folder === '' || path === folder || path.startsWith(`${folder}/`);
+}
+
+export function fileName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+export function parentFolder(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+/** Returns the nearest folder first, and the root last. */
+export function foldersAbove(path: string): string[] {
+  return path === '' ? [] : [parentFolder(path), ...foldersAbove(parentFolder(path))];
+}

@@ -1,0 +1,66 @@
+import { expect, test } from 'vitest';
+import { findUncovered, planEnvironment } from '@whoosh/environment-plan';
+import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+
+const npm = (more = {}) => JSON.stringify({ scripts: { test: 'jest' }, ...more });
+const plan = (files: Record<string, string>, rules = '') =>
+  planEnvironment(readRulesFile(rules) as RulesFile, {
+    paths: Object.keys(files),
+    texts: new Map(Object.entries(files)),
+  });
+
+const WEB = { 'web/package.json': npm(), 'services/tax/requirements.txt': '', 'services/tax/test_a.py': '' };
+const CLIENT = { 'package.json': npm(), 'client/package.json': npm(), 'client/a.test.js': '' };
+const WORKSPACE = {
+  'package.json': npm({ workspaces: ['./apps/*'] }),
+  'apps/a/package.json': npm(),
+  'apps/a/a.test.js': '',
+  'apps/b/package.json': '{}',
+};
+const GO = { 'go.mod': 'module m', 'x/y/go.mod': 'module y' };
+const PYTHON = {
+  'pyproject.toml': '[project]\nname = "a"',
+  'test_a.py': '',
+  'api/pyproject.toml': '',
+  'api/test_b.py': '',
+};
+
+test.each<[string, string[], Record<string, string>, string?]>([
+  ['web/a.js', [], WEB],
+  ['services/tax/a.py', ['services/tax'], WEB],
+  ['services/tax/schema.sql', ['services/tax'], WEB],
+  ['services/tax/README.md', [], WEB],
+  ['worker/main.rb', ['worker'], WEB],
+  ['scripts/release.py', [], WEB],
+  ['compose.yaml', [], WEB],
+  ['app/User.php', ['app'], { 'package.json': npm(), 'composer.json': '{}' }],
+  ['client/a.js', ['client'], CLIENT, '✓ the client connects'],
+  ['client/a.js', [], CLIENT, 'PASS client/a.test.js'],
+  ['client/a.js', [], CLIENT, '> jest && npm test --prefix ./client'],
+  ['apps/a/a.js', [], WORKSPACE],
+  ['apps/b/b.js', ['apps/b'], WORKSPACE],
+  ['x/a.go', [], GO],
+  ['x/y/a.go', ['x/y'], GO],
+  ['static/app.js', [], GO],
+  ['ui/app.js', ['ui'], { ...GO, 'ui/package.json': '{}' }],
+  ['a.py', [], PYTHON],
+  ['api/b.py', [], PYTHON, 'api.test_b › test_one'],
+  [
+    'crates/a/src/lib.rs',
+    [],
+    { 'Cargo.toml': '[workspace]\nmembers = ["crates/*"]', 'crates/a/Cargo.toml': '' },
+  ],
+  ['lib/a.rb', [], { Makefile: 'test:\n\trake\n', Gemfile: '' }],
+])('a change of %s leaves %j without a check (%#)', (path, expected, files, reported = '') => {
+  // The checks of nested projects count as unable to run.
+  const { projects: all, checks } = plan(files);
+  const projects = all!.filter((it) =>
+    checks.some(({ name, nestedIn }) => !nestedIn && it.checks.includes(name)),
+  );
+  const found = findUncovered({ projects, changed: [path], paths: Object.keys(files), reported });
+  expect([...found.keys()]).toEqual(expected);
+});
+
+test('declared checks cover the whole repository', () => {
+  expect(plan(WEB, 'checks: [make test]').projects).toBeUndefined();
+});
