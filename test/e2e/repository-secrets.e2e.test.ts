@@ -262,12 +262,14 @@ test(
 );
 
 test(
-  'a setup run in a container chooses the workflow, whose install runs apart and without the secret',
+  'a setup run in a container repairs the workflow, whose install runs apart and without the secret',
   async () => {
     await writeFile(join(folder, 'apart'), '');
-    const steps = ['npm install --offline --no-package-lock', 'mkdir data', 'npm test'].map((run) => ({
-      run,
-    }));
+    const steps = ['npm install --offline --no-package-lock', 'absent-program', 'mkdir data', 'npm test'].map(
+      (run) => ({
+        run,
+      }),
+    );
     const app = await addRepository('app', {
       '.whoosh.yaml': 'secrets: [REGISTRY_TOKEN]',
       'package.json': JSON.stringify({
@@ -283,6 +285,7 @@ test(
     await whoosh.rest.send('PUT', `/api/v1/repositories/${app}/secrets/REGISTRY_TOKEN`, { value: TOKEN });
     const { status, report } = await trySetup(app);
     expect([status, report?.plan?.uses]).toEqual(['passed', 'workflow']);
+    expect(report?.plan?.repairs).toMatchObject([{ kind: 'without_line', from: 'absent-program' }]);
     expect(report?.steps.find(({ name }) => name === 'install')?.output).toContain('Restored from the cache');
     for (const table of ['repository_plan_choices', 'base_results'])
       expect(

@@ -93,6 +93,11 @@ export const CHECK_CAUSES = {
     reason: 'no check covers this changed code',
     nextStep: 'List the checks of the whole repository under `checks` in `.whoosh.yaml`.',
   },
+  left_out: {
+    scope: 'no_check',
+    reason: 'WHOOSH cannot run this part of the tests',
+    nextStep: 'Let a CI run these tests, or run them yourself before the merge.',
+  },
 } as const satisfies Record<string, CauseRule>;
 /** This sentence can follow the next step of a repository that is not set up. */
 export const SETUP_OFFER = 'Or comment `@whoosh setup`, and an agent proposes the file.';
@@ -103,6 +108,7 @@ interface Result {
   readonly status: (typeof CHECK_STATUSES)[number];
   readonly cause?: CheckCause | undefined;
   readonly has_no_tests?: boolean | undefined;
+  readonly is_left_out?: boolean | undefined;
   readonly is_not_needed?: boolean | undefined;
 }
 
@@ -117,6 +123,8 @@ export function isNeeded(check: Result): boolean {
 export function causeOf(check: Result): CheckCause | undefined {
   const { status, cause, has_no_tests: hasNoTests } = check;
   if (status === 'passed' && hasNoTests === true) return 'no_tests';
+  // A service of an earlier release would reject the cause `left_out`.
+  if (status === 'could_not_run' && cause === 'uncovered' && check.is_left_out === true) return 'left_out';
   return status === 'could_not_run' && isNeeded(check) ? cause : undefined;
 }
 

@@ -1,4 +1,4 @@
-/** A repository can have two environment plans: the guess from its manifests, and the translation of its workflows. One of them runs. */
+/** The environment plan of a repository as people see it, and the repairs of its steps that are remembered. */
 import * as z from 'zod';
 import { Sha256 } from './common.ts';
 import { call } from './define.ts';
@@ -10,8 +10,17 @@ export const PLAN_SUMMARY_CHARACTERS_MAX = 1_000;
 
 const Item = text(PLAN_ITEM_CHARACTERS_MAX);
 
+export const RepairAttempt = z.object({
+  id: Item,
+  works: z.boolean(),
+  at_ms: z.int().describe('When it was tried, in milliseconds since 1970'),
+  only_for: text(64).optional().describe('A base commit that may be broken. The next one decides again'),
+  may_skip: z.boolean().optional().describe('Tests may skip themselves because of it'),
+});
+export type RepairAttempt = z.infer<typeof RepairAttempt>;
+
 export const PlanChoice = z.object({
-  uses: z.enum(['guess', 'workflow']).describe('The keys of `.whoosh.yaml` count in both'),
+  uses: z.enum(['guess', 'workflow']).describe('`workflow` when steps of a CI run'),
   reason: z.enum([
     'no_translation',
     'same',
@@ -23,7 +32,8 @@ export const PlanChoice = z.object({
     'translation_fails',
     'translation_not_better',
   ]),
-  finding: Item.optional().describe('What the run of the other plan has shown, in sentences'),
+  finding: Item.optional().describe('Only earlier releases write it'),
+  attempts: z.array(RepairAttempt).max(PLAN_ITEMS_MAX).optional(),
 });
 export type PlanChoice = z.infer<typeof PlanChoice>;
 
@@ -31,10 +41,15 @@ const Steps = z
   .array(z.object({ stage: Item, text: Item, file: Item.describe('The file that the step comes from') }))
   .max(PLAN_ITEMS_MAX);
 
-export const PlanView = PlanChoice.omit({ finding: true }).extend({
-  summary: text(PLAN_SUMMARY_CHARACTERS_MAX).describe('Which plan runs and why, in Markdown'),
+export const PlanView = PlanChoice.omit({ finding: true, attempts: true }).extend({
+  summary: text(PLAN_SUMMARY_CHARACTERS_MAX).describe('Where the steps come from, in Markdown'),
   sources: Steps.describe('The steps of the plan that runs'),
-  unused_sources: Steps.describe('The steps of a translation that does not run'),
+  unused_sources: Steps.describe('Only earlier releases fill it'),
+  repairs: z
+    .array(z.object({ kind: Item.describe('A code'), from: Item, to: Item, file: Item }))
+    .max(PLAN_ITEMS_MAX)
+    .optional()
+    .describe('What was changed, because a step has failed on the base'),
   left_out: z
     .array(z.object({ text: Item, file: Item, reason: Item.describe('A code'), because: Item }))
     .max(PLAN_ITEMS_MAX)
@@ -42,12 +57,12 @@ export const PlanView = PlanChoice.omit({ finding: true }).extend({
 });
 export type PlanView = z.infer<typeof PlanView>;
 
-const Digest = Sha256.describe('Stands for the steps of both plans');
+const Digest = Sha256.describe('Stands for the steps of the plan without repairs');
 
 export const StoredChoice = z.strictObject({
   digest: Digest,
   choice: PlanChoice,
-  only_for: text(64).nullable().describe('A commit that may be broken. The next one decides again'),
+  only_for: text(64).nullable().describe('Only earlier releases set it'),
 });
 export type StoredChoice = z.infer<typeof StoredChoice>;
 
@@ -56,7 +71,7 @@ export const getPlanChoice = call('monitor', 'repository.get_plan_choice', {
   reply: z.object({ stored: z.object(StoredChoice.shape).nullable() }),
   errors: ['permission_denied'],
   description:
-    'Which of two environment plans runs in the repository of the calling agent. For an unknown digest, it returns the newest choice',
+    'The repairs of an environment plan in the repository of the calling agent. For an unknown digest, it returns the newest record',
 });
 
 export const storePlanChoice = call('monitor', 'repository.store_plan_choice', {
@@ -64,5 +79,5 @@ export const storePlanChoice = call('monitor', 'repository.store_plan_choice', {
   reply: z.object({}),
   errors: ['permission_denied'],
   description:
-    'An agent host that runs only trusted code stores which of two environment plans runs in its repository',
+    'An agent host that runs only trusted code stores the repairs of an environment plan in its repository',
 });

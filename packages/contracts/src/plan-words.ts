@@ -25,12 +25,22 @@ export function groupLeftOut(
   return [...groups.values()];
 }
 
+/** Returns a phrase of Markdown, such as "without `make docs`". */
+export function describeRepair({ kind, from, to }: NonNullable<PlanView['repairs']>[number]): string {
+  const code = (text: string): string =>
+    kind === 'manifests_only' ? text : `\`${text.replaceAll('`', "'")}\``;
+  if (to === '') return `without ${code(from)}`;
+  return from === '' ? `with ${code(to)}` : `${code(to)} instead of ${code(from)}`;
+}
+
+export const REPAIRS_TITLE = 'Changed after a failure on the base';
+
 export const UNTRIED_PROPOSAL =
   'This file has the steps of the workflow. The results are those of the guessed steps, and say nothing about it.';
 
 const STAGE_WIDTH = 10;
 
-/** Tells which plan runs and why. Its steps follow below the files that they come from, and then what is left out. */
+/** Lists the steps below the files that they come from, and then what is repaired and left out. */
 export function planText(plan: PlanView): string {
   const leftOut = Map.groupBy(groupLeftOut(plan.left_out), ({ file }) => file);
   return [
@@ -45,6 +55,9 @@ export function planText(plan: PlanView): string {
           .map((line, at) => `    ${(at === 0 ? stage : '').padEnd(STAGE_WIDTH)}${line}`),
       ]),
     ]),
+    ...(plan.repairs?.length
+      ? [`${REPAIRS_TITLE}:`, ...plan.repairs.map((each) => `  ${describeRepair(each)}`)]
+      : []),
     ...[...leftOut].flatMap(([file, groups]) => [
       `Left out of ${file}:`,
       ...groups.flatMap(({ because, texts }) => [
@@ -56,11 +69,6 @@ export function planText(plan: PlanView): string {
 }
 
 /** Names the checks of a repository that has just been added. Returns undefined when it has none. */
-export function firstChecksText(
-  guessed: readonly string[],
-  plan: PlanView | null | undefined,
-): string | undefined {
-  if (plan?.reason === 'undecided')
-    return 'Checks: the first run chooses between the guessed ones and those of the workflow';
+export function firstChecksText(guessed: readonly string[], _plan?: PlanView | null): string | undefined {
   return guessed.length === 0 ? undefined : `Checks: ${guessed.join(', ')}`;
 }

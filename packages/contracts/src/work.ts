@@ -110,6 +110,9 @@ export const CheckResult = z.object({
     .boolean()
     .optional()
     .describe('True when its runner has found no test. Then it is not checked'),
+  is_left_out: z.boolean().optional().describe('True for tests that WHOOSH does not run. They wait for CI'),
+  repairs: TestNames.optional().describe('The repaired steps of the whole run, in Markdown'),
+  left_out: TestNames.optional().describe('The builds, linters and versions that the whole run lacks'),
   is_not_needed: z
     .boolean()
     .optional()

@@ -1,12 +1,5 @@
-export {
-  type Candidates,
-  digestOfPlans,
-  extraChecks,
-  planCandidates,
-  WORKFLOW_FOLDERS,
-} from './choice/candidates.ts';
-export * from './choice/choose.ts';
-export * from './choice/describe.ts';
+export * from './describe-plan.ts';
+export { isCiFile } from './repository/is-ci-file.ts';
 export { proposedRulesFile } from './proposal/proposed-rules-file.ts';
 export { concerns, outsideOfPaths, unmatchedPathNotices } from './scope/check-paths.ts';
 export { REFERENCE, type Reference, referencedPaths } from './facts/manifests/references.ts';

@@ -1,6 +1,12 @@
 /** What a pull request says about the checks that the agent host has run: what a person can rely on, and what not. */
 import { type work } from '@whoosh/contracts';
-import { CHECK_CAUSES, SETUP_OFFER, isSetupProblem, isNeeded } from '@whoosh/contracts/check-verdicts';
+import {
+  causeOf,
+  CHECK_CAUSES,
+  SETUP_OFFER,
+  isSetupProblem,
+  isNeeded,
+} from '@whoosh/contracts/check-verdicts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeBlock, codeSpan, sanitizeLine } from './sanitize.ts';
 import { CELL, foldedSection } from './inline-text.ts';
@@ -54,7 +60,9 @@ function describe(check: work.CheckResult): string {
   const hasOutput = exitCode !== null || output.trim() !== '';
   return [
     `${code(name)}${end}${note === undefined ? '' : `: ${sanitizeLine(note, 1_000).replaceAll(/[[$]/g, '\\$&')}`}`,
-    check.cause !== undefined && !isSetupProblem(check) && CHECK_CAUSES[check.cause].nextStep,
+    check.cause !== undefined &&
+      !isSetupProblem(check) &&
+      CHECK_CAUSES[causeOf(check) ?? check.cause].nextStep,
     added.length > 0 && section('Tests that fail only with this change', added.join('\n')),
     known.length > 0 && section('Tests that also fail on the base', known.join('\n')),
     hasOutput && section('The end of its output', output),

@@ -1,6 +1,5 @@
 export { RunSlots } from './checks/run-slots.ts';
 export { listUncovered } from './checks/uncovered-code.ts';
-export { recallPlan } from './choice/choose-plan.ts';
 export { listChanges, type PastChange } from './local/history.ts';
 export {
   type CheckoutEvidence,
@@ -12,6 +11,7 @@ export {
 export { Pipeline, type PipelineOptions } from './pipeline/pipeline.ts';
 export { type ProofRequest, Verification } from './pipeline/verification.ts';
 export { takePictures } from './preview/take-pictures.ts';
+export { recallPlan } from './repair/repaired-plan.ts';
 export { findBreakage } from './reproduction/find-breakage.ts';
 export { reproduce } from './reproduction/reproduce.ts';
 export { examineSetup, unreviewedOptions, verifySetup } from './setup/verify-setup.ts';

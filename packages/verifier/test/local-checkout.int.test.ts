@@ -209,12 +209,11 @@ const workflow = (run: string) => ({
 });
 
 test.each([
-  ["the base's workflow runs in the sandbox", 'test -d data', true, 'guess_incomplete', 'passed'],
-  ['the guess runs without the sandbox', 'test -d data', false, 'not_isolated', 'could_not_run'],
-  ['a guess that passes on the base stays', '! test -d data', true, 'guess_passes', 'passed'],
-  ['only the base chooses the plan', 'test -d data -a ! -f new', true, 'guess_incomplete', 'failed'],
-])('%s', async (_, check, isConfined, reason, status) => {
+  ["the base's workflow runs in the sandbox", 'test -d data', true, 'passed'],
+  ['the guess runs without the sandbox', 'test -d data', false, 'could_not_run'],
+  ['a change cannot cause a repair', 'test -d data -a ! -f new', true, 'failed'],
+])('%s', async (_, check, isConfined, status) => {
   const folder = create({ Makefile: `test:\n\t${check}\n`, ...workflow('mkdir data') });
   writeFiles(folder, { new: '', ...workflow('mkdir other') });
-  expect(await verify(folder, {}, isConfined)).toMatchObject({ choice: { reason }, checks: [{ status }] });
+  expect(await verify(folder, {}, isConfined)).toMatchObject({ checks: [{ status }] });
 });

@@ -16,7 +16,6 @@ export {
   planOfChange,
   readCommitRules,
   rulesWithFile,
-  withChoice,
 } from './environment/read-plan.ts';
 export { runCommand } from './environment/run-command.ts';
 export { lockPort, reservePort } from './environment/services/ports.ts';

@@ -36,7 +36,12 @@ const WORKFLOW = {
   Makefile: `test:\n\ttest -d data && ${CHECK}\n`,
   '.gitea/workflows/ci.yml': JSON.stringify({
     on: ['pull_request'],
-    jobs: { test: { 'runs-on': 'ubuntu-latest', steps: [{ run: 'mkdir data' }, { run: 'make test' }] } },
+    jobs: {
+      test: {
+        'runs-on': 'ubuntu-latest',
+        steps: [{ run: 'absent-program' }, { run: 'mkdir data' }, { run: 'make test' }],
+      },
+    },
   }),
 };
 
@@ -46,15 +51,19 @@ function summary(
   runs: readonly RunRecord[],
   commands: readonly { text?: string | undefined }[],
 ) {
+  // The checks begin again after a repair, and after a further turn of an agent.
+  const last = runs.findLastIndex(({ reason }) => reason === 'checks');
   return {
     plan: new Set(commands.flatMap(({ text = '' }) => /^\$ .*/.exec(text)?.[0] ?? [])),
-    runs: runs.map(({ side, reason, checks: names, tests, preparation_ms: ms }) => [
-      side,
-      reason,
-      names,
-      tests,
-      ms > 0,
-    ]),
+    runs: runs
+      .slice(last)
+      .map(({ side, reason, checks: names, tests, preparation_ms: ms }) => [
+        side,
+        reason,
+        names,
+        tests,
+        ms > 0,
+      ]),
     rows: listRows({ checks, proof }).map(({ state, lines }) => ({ state, lines })),
   };
 }
@@ -90,13 +99,7 @@ async function inHost(base: Record<string, string>, files: Files, author: 'agent
   const runs = (host.log().match(/.*"checks ran".*/g) ?? []).map(
     (line) => (JSON.parse(line) as { record: RunRecord }).record,
   );
-  // An agent gets a further turn after a failure, and then the checks begin again.
-  const last = runs.findLastIndex(({ reason }) => reason === 'checks');
-  return summary(
-    result()!,
-    runs.filter(({ reason }, index) => index >= last || reason === 'plan_choice'),
-    gateway.transcript,
-  );
+  return summary(result()!, runs, gateway.transcript);
 }
 
 async function inCheckout(base: Record<string, string>, files: Files) {
@@ -157,7 +160,7 @@ test.each<[string, Record<string, string>, Files, string]>([
   ],
   ['documentation', RULES, { 'README.md': '# Fees\n' }, 'success success success'],
   ['a suite that cannot start', rules(`no-such-program && ${CHECK}`), FIX, 'blocked pending success'],
-  ['a fix that needs the workflow', WORKFLOW, FIX, 'success success success'],
+  ['a fix that needs a repaired workflow', WORKFLOW, FIX, 'success success success'],
 ])('%s is verified in one way', async (_, more, files, states) => {
   const base = { ...SHOP, ...more };
   const local = await inCheckout(base, files);

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { introductionText } from './introduction-text.ts';
 
 const PLAN: planChoices.PlanView = {
-  uses: 'guess',
-  reason: 'undecided',
-  summary: 'The first run decides.',
-  sources: [{ stage: 'checks', text: 'npm test', file: 'package.json' }],
-  unused_sources: [
+  uses: 'workflow',
+  reason: 'first_choice',
+  summary: 'WHOOSH uses the steps of `ci.yml`.',
+  unused_sources: [],
+  sources: [
     { stage: 'setup', text: 'mkdir data\ntouch data/a\n', file: 'ci.yml' },
     { stage: 'checks', text: 'make test', file: 'ci.yml' },
   ],
@@ -26,10 +26,10 @@ function introduce(plan: planChoices.PlanView): string {
   return introductionText('acme/shop', found);
 }
 
-test('an open choice shows the steps of the workflow, and only points to what is left out', () => {
+test('an introduction shows the steps, and only points to what is left out', () => {
   expect(introduce(PLAN)).toContain(`  npm, from \`package.json\`
-The first run decides.
-Steps of the workflow:
+WHOOSH uses the steps of \`ci.yml\`.
+Steps in use:
   from ci.yml
     setup     mkdir data …
     checks    make test
@@ -37,7 +37,7 @@ Some parts of the workflows are left out. \`whoosh repos setup acme/shop\` lists
 Checks: `);
 });
 
-test('without a sandbox, only the steps in use are shown', () => {
+test('without a sandbox, the steps of the workflow are offered as a file', () => {
   const text = introduce({ ...PLAN, reason: 'not_isolated' });
-  expect(text).toContain('Steps in use:\n  from package.json\n    checks    npm test\nSome parts');
+  expect(text).toContain('proposes those of the workflow as a .whoosh.yaml');
 });

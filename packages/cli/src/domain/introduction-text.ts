@@ -30,14 +30,13 @@ export function labelsText(labels: readonly string[]): string {
   return `WHOOSH creates these labels where they are missing: ${labels.join(', ')}.`;
 }
 
-export function checksText({ checks, plan, problem }: organisations.Introduction): string {
+export function checksText({ checks, problem }: organisations.Introduction): string {
   if (problem !== null) return `Nothing is recognised: ${problem}`;
-  return firstChecksText(checks, plan) ?? 'It has no checks that WHOOSH knows.';
+  return firstChecksText(checks) ?? 'It has no checks that WHOOSH knows.';
 }
 
 export function introductionText(name: string, found: organisations.Introduction): string {
   const { recognised, checks, labels, plan, problem, is_trial_queued: isQueued } = found;
-  const hasWorkflow = (plan?.unused_sources.length ?? 0) > 0;
   const next = isQueued
     ? `A run tries them on the default branch: \`whoosh repos setup ${name} --last\`.`
     : `To try them on the default branch, run \`whoosh repos setup ${name}\`.`;
@@ -51,18 +50,17 @@ export function introductionText(name: string, found: organisations.Introduction
       : [
           plan?.reason === 'not_isolated'
             ? `\`whoosh repos setup ${name}\` tries the guessed steps, and proposes those of the workflow as a .whoosh.yaml.`
-            : checks.length > 0 || hasWorkflow
+            : checks.length > 0
               ? next
               : 'Name them in .whoosh.yaml, such as `checks: [make test]`.',
         ]),
   ].join('\n');
 }
 
-/** Shows one plan, with one line for each step. While the choice is open, that is the workflow's, because the recognised projects stand for the guess. */
+/** Shows one line for each step. */
 function shortPlan(name: string, plan: planChoices.PlanView): string[] {
-  const shown = plan.reason === 'undecided' && plan.unused_sources.length > 0 ? 'unused_sources' : 'sources';
-  const steps = plan[shown].map((step) => ({ ...step, text: step.text.trim().replace(/\s*\n[^]*/, ' …') }));
-  const text = planText({ ...plan, sources: [], unused_sources: [], left_out: [], [shown]: steps });
+  const steps = plan.sources.map((step) => ({ ...step, text: step.text.trim().replace(/\s*\n[^]*/, ' …') }));
+  const text = planText({ ...plan, sources: steps, unused_sources: [], left_out: [] });
   const rest = `Some parts of the workflows are left out. \`whoosh repos setup ${name}\` lists them with the reasons.`;
   return [...(steps.length > 0 ? [text] : []), ...(plan.left_out.length > 0 ? [rest] : [])];
 }

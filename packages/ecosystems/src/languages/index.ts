@@ -17,3 +17,4 @@ export { type Patterns } from './patterns.ts';
 export { type Reference } from './references.ts';
 export { findSyntax, type Syntax } from './syntax.ts';
 export { INLINE_ASSERT_IMPORT, type MatcherKind, readMatcher, TEST_WORDS } from './matchers.ts';
+export { findSkipConditions } from './skip-conditions.ts';

@@ -20,7 +20,7 @@ export async function judgeHistory(
     const found = await verifyCheckout(checkout, {
       ...options,
       ...change,
-      keepsChoice: true,
+      keepsRepairs: true,
       onStart: () => undefined,
       transcript: {
         newId: randomUUID,

@@ -1,5 +1,6 @@
 import type { work } from '@whoosh/contracts';
 import { causeOf, CHECK_CAUSES, describeTests, isNeeded } from '@whoosh/contracts/check-verdicts';
+import { REPAIRS_TITLE } from '@whoosh/contracts/plan-words';
 import { names, someOf, type Style } from './style.ts';
 
 type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten' | 'not_needed';
@@ -32,8 +33,12 @@ export function checkGroups(checks: readonly work.CheckResult[], style: Style): 
   const mostlySkipped = checks
     .filter(({ tests }) => tests?.passed && (tests.skipped ?? 0) > tests.passed + tests.failed)
     .map(({ name }) => name);
+  const repairs = checks.flatMap((check) => check.repairs ?? []).map((text) => style.text(text));
+  const leftOut = checks.flatMap((check) => check.left_out ?? []);
   return [
     ...groups,
+    ...(repairs.length > 0 ? [`${style.strong(`${REPAIRS_TITLE}:`)} ${repairs.join('; ')}`] : []),
+    ...(leftOut.length > 0 ? [`${style.strong('Left out:')} ${names(leftOut, style)}`] : []),
     ...(mostlySkipped.length > 0
       ? [`${style.strong('But:')} most tests of ${names(mostlySkipped, style)} are skipped`]
       : []),

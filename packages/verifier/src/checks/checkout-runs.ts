@@ -76,7 +76,9 @@ export class CheckoutRuns {
     ];
     const runTests = order && (await prepareTests(order, { workspace, home, tracked, report }));
     const needsSave = side !== undefined || among.some(({ resetsServers }) => resetsServers);
-    for (const check of findBlockingStep(failedSteps) ? [] : neededFor(among, checks)) {
+    const blocking =
+      findBlockingStep(failedSteps) ?? failedSteps.find(({ name }) => request.needsSteps?.includes(name));
+    for (const check of blocking ? [] : neededFor(among, checks)) {
       if (!checks.includes(check) && this.#built.get(check) === commit) continue;
       report({ state: 'executing', notes: `check: ${check.name}` });
       const unprepared = await this.#preparations.getOrInsertComputed(check.prepare, () =>

@@ -64,6 +64,8 @@ export interface RunRequest {
   readonly measured?: readonly string[] | undefined;
   /** A repeat takes no result from the cache of its runner. */
   readonly isRepeat?: boolean;
+  /** When a step with one of these names fails, no check runs. */
+  readonly needsSteps?: readonly string[];
   /** Lowers the time limit of each check. */
   readonly timeoutMs?: number;
   /** Runs the install also when the cache has its result. It gets no secrets then. */

@@ -24,6 +24,8 @@ export class Verifier implements AsyncDisposable {
   readonly stored: StoredResults;
   /** The whole runs on base commits, so that none is repeated. */
   readonly baseRuns: { readonly request: RunRequest; readonly run: CommitRun }[] = [];
+  /** It can show that a step needs a repair. */
+  firstRun: CommitRun | undefined;
   /** Resolves when no run fills the build caches any more. */
   filling: Promise<unknown> = Promise.resolve();
   readonly #idle = new Map<RunRequest['side'], CheckoutRuns>();
@@ -74,6 +76,7 @@ export class Verifier implements AsyncDisposable {
       const isSpent =
         preparedMs !== startMs && run.outcomes.size > 0 && (await runs?.checkout.workspace.saveBuilds());
       if (runs && side && !isSpent) this.#idle.set(side, runs);
+      this.firstRun ??= run;
       if (isBase) await this.#keep(request, run);
       return run;
     } finally {
@@ -210,10 +213,10 @@ export class Verifier implements AsyncDisposable {
     return this.#hasFixedPort ? undefined : run;
   }
 
-  /** A lowered time limit or the author's work can cause a failure, and that would excuse the same failure with the change. */
+  /** The author's work can cause a failure, and that would excuse the same failure with the change. */
   async #keep(request: RunRequest, run: CommitRun): Promise<void> {
-    const { commit, reason, timeoutMs, signal } = request;
-    const isCut = timeoutMs !== undefined && run.outcomes.values().some(({ exitCode }) => exitCode === null);
+    const { commit, reason, needsSteps, signal } = request;
+    const isCut = needsSteps !== undefined && run.outcomes.size === 0;
     if (isCut || (reason === 'empty_build_cache' && (run.outcomes.size === 0 || (signal && !hasPassed(run)))))
       return;
     this.baseRuns.push({ request, run });

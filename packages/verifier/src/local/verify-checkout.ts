@@ -3,13 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type proof, type untested, type work } from '@whoosh/contracts';
 import { type OpenAnswer, type RunRecord } from '@whoosh/contracts/verification';
-import {
-  type ChosenPlan,
-  offerTranslation,
-  planWarnings,
-  proposedRulesFile,
-  WORKFLOW_FOLDERS,
-} from '@whoosh/environment-plan';
+import { isCiFile, offerTranslation, proposedRulesFile } from '@whoosh/environment-plan';
 import { RULES_FILE } from '@whoosh/repository-rules';
 import { decodeFile, pathList } from '@whoosh/stdx';
 import {
@@ -23,6 +17,7 @@ import {
 } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
+import { withLeftOut } from '../checks/domain/left-out.ts';
 import { findBlockingStep } from '../checks/domain/preparation.ts';
 import { type VerifierOptions } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
@@ -36,7 +31,7 @@ import { readTitle } from './history.ts';
 import { localStores } from './local-stores.ts';
 
 /** What is about to be verified. Without a change, `base` is undefined. */
-export type Subject = ChosenCommits & ChosenPlan;
+export type Subject = ChosenCommits & Pick<CommitRules, 'plan'>;
 
 export interface CheckoutEvidence extends Subject {
   readonly checks: readonly work.CheckResult[];
@@ -58,9 +53,9 @@ export interface CheckoutOptions
     > {
   /** Whether to search for changes that no test needs. The default is in `.whoosh.yaml`. */
   readonly untested?: boolean | undefined;
-  /** Whether a stored choice of the plan also counts for a run without a change. */
-  readonly keepsChoice?: boolean;
-  /** Is called when the plan is chosen. */
+  /** Whether the remembered repairs also count for a run without a change. */
+  readonly keepsRepairs?: boolean;
+  /** Is called before the checks. A repair can still change the plan. */
   readonly onStart: (subject: Subject) => void;
   readonly onAnswer?: (evidence: CheckoutEvidence) => void;
 }
@@ -92,20 +87,19 @@ export async function verifyCheckout(
   });
   let verification: Verification | undefined;
   const describe = (found?: Found): CheckoutEvidence => {
-    const { candidates, choice } = pipeline.rules;
     const { plan } = verification?.verifier.options ?? pipeline.rules;
-    const offer = offerTranslation(pipeline.rules, 'whoosh prove --plan');
-    const notices = [commits.notices, planWarnings(pipeline.rules), offer ?? [], found?.notices ?? []].flat();
+    const offer = offerTranslation(pipeline.rules.plan, 'whoosh prove --plan');
+    const notices = [commits.notices, offer ?? [], found?.notices ?? []].flat();
     const open = ['checks', 'proof', 'weakened'] as const;
     const nothing = {
       checks: plan.checks.map(({ name }) => unfinished(name)),
       proof: base ? undefined : null,
       open,
     };
-    return { ...commits, candidates, choice, plan, ...(found ?? nothing), notices, runs };
+    return { ...commits, plan, ...(found ?? nothing), notices, runs };
   };
   try {
-    await pipeline.choose({ anew: base === undefined && !options.keepsChoice });
+    await pipeline.plan({ anew: base === undefined && !options.keepsRepairs });
     if (base) {
       const title = await readTitle(local.repository, base.commit, head);
       verification = await pipeline.open({
@@ -127,16 +121,16 @@ export async function verifyCheckout(
 
 type Found = Pick<CheckoutEvidence, 'checks' | 'proof' | 'untested' | 'notices' | 'open'>;
 
-/** Returns the text of a `.whoosh.yaml` with the translation of the workflows, or else with the guess. No code of the repository runs. */
+/** Returns the text of a `.whoosh.yaml` with the steps of the plan. No code of the repository runs. */
 export async function proposeForCheckout(checkout: UserCheckout, options: OpenOptions): Promise<string> {
   const { rules, local } = await openSubject(checkout, options);
-  const { candidates, source, commit } = rules;
-  const { guess, translation = guess, leftOut } = candidates;
-  const proposed = proposedRulesFile(source, translation, leftOut);
-  if (proposed === undefined && translation.checks.some(({ isGuessed }) => isGuessed))
+  const { source, commit } = rules;
+  const plan = rules.planWith(true);
+  const proposed = proposedRulesFile(source, plan, plan.leftOut);
+  if (proposed === undefined && plan.checks.some(({ isGuessed }) => isGuessed))
     throw new WorkspaceError(`The steps do not fit into \`${RULES_FILE}\`. \`whoosh prove\` lists them.`);
   if (proposed === undefined) return source ?? '# WHOOSH has found no steps.\n';
-  const uncovered = listUncovered(translation, await local.repository.paths(commit), {
+  const uncovered = listUncovered(plan, await local.repository.paths(commit), {
     outcomes: new Map(),
     texts: new Map(),
   });
@@ -159,13 +153,7 @@ async function openSubject(checkout: UserCheckout, options: OpenOptions) {
   const rules = base
     ? { ...(await rulesWithFile(repository, base.commit, own.file)), source: own.source }
     : own;
-  const hasNewWorkflow =
-    own.candidates.translation &&
-    changed.some((path) =>
-      [...WORKFLOW_FOLDERS, ...(own.candidates.translation?.workflows?.files ?? [])].some((it) =>
-        path.startsWith(it),
-      ),
-    );
+  const hasNewWorkflow = changed.some(isCiFile) && own.planWith(true).workflows !== undefined;
   const notices = [
     ...chosen.notices,
     ...ruleNotices(own, text !== undefined || (base !== undefined && changed.includes(RULES_FILE))),
@@ -228,8 +216,8 @@ function ruleNotices({ plan: { secrets, image }, notices }: CommitRules, hasChan
 }
 
 async function checkAlone(pipeline: Pipeline): Promise<Found> {
-  const { plan, commit } = pipeline.rules;
   const run = await pipeline.checkBase();
+  const { plan, commit } = pipeline.rules;
   const step = findBlockingStep(run.failedSteps);
   if (step !== undefined) {
     const { name, exitCode, output } = step;
@@ -254,7 +242,11 @@ async function checkAlone(pipeline: Pipeline): Promise<Found> {
   );
   const unusable = results.filter(({ status }, at) => plan.checks[at]?.isExtra && status === 'could_not_run');
   return {
-    checks: [...results.filter((it) => !unusable.includes(it)).map(withoutExcuse), ...uncovered],
+    checks: withLeftOut(
+      [...results.filter((it) => !unusable.includes(it)).map(withoutExcuse), ...uncovered],
+      plan,
+      pipeline.maySkip,
+    ),
     proof: null,
     notices: [...run.missing, ...unusable.map(({ name, note = '' }) => `Not checked: \`${name}\`. ${note}`)],
   };

@@ -3,13 +3,14 @@ import { assert, canonicalJson } from '@whoosh/stdx';
 import { type CommitRules, planOfChange, readCommitRules } from '@whoosh/workspace';
 import { type CommitRun, type VerifierOptions } from '../checks/types.ts';
 import { Verifier } from '../checks/verifier.ts';
-import { choosePlan, type PlanChoices, recallPlan } from '../choice/choose-plan.ts';
+import { type Tried } from '../repair/domain/failures.ts';
+import { type PlanChoices, type PlanRequest, recallPlan, RepairedPlan } from '../repair/repaired-plan.ts';
 import { Verification, type VerifyRequest } from './verification.ts';
 
 export interface PipelineOptions extends Omit<VerifierOptions, 'plan' | 'defaultBranch' | 'environment'> {
   /** The rules of the base. */
   readonly rules: CommitRules;
-  /** Untrusted code gets no stored result, and stores no choice. Nor does it get the default branch's install, which secrets may have made. */
+  /** Untrusted code gets no stored result, and stores no repair. Nor does it get the default branch's install, which secrets may have made. */
   readonly isTrusted: boolean;
   readonly choices: PlanChoices;
   /** Returns the newest commit of the default branch. Only its files may write the caches. */
@@ -19,8 +20,7 @@ export interface PipelineOptions extends Omit<VerifierOptions, 'plan' | 'default
 /** Verifies changes of one base. Rounds, pull requests, the queue, upkeep and `whoosh prove` differ only in these options. */
 export class Pipeline implements AsyncDisposable {
   readonly options: PipelineOptions;
-  /** After `choose`, they have the chosen plan. */
-  rules: CommitRules;
+  readonly #repaired: RepairedPlan;
   readonly #verifiers = new Map<EnvironmentPlan | string, Verifier>();
   readonly #resources = new AsyncDisposableStack();
 
@@ -29,40 +29,52 @@ export class Pipeline implements AsyncDisposable {
     this.options = options.isTrusted
       ? options
       : { ...options, choices, store: undefined, findDefaultCommit: () => undefined };
-    this.rules = options.rules;
+    this.#repaired = new RepairedPlan({ ...this.options, verifierOf: (plan) => this.verifierOf(plan) });
   }
 
-  /** The verifier of the chosen plan. */
+  /** The rules of the base. Their plan has the repairs that are known by now. */
+  get rules(): CommitRules {
+    return { ...this.options.rules, plan: this.#repaired.plan };
+  }
+
+  /** Whether tests may skip themselves because of a repair. */
+  get maySkip(): boolean {
+    return this.#repaired.maySkip;
+  }
+
   get verifier(): Verifier {
     const verifier = this.#verifiers.get(this.rules.plan);
-    assert(verifier, 'the plan is chosen first');
+    assert(verifier, 'the plan is loaded first');
     return verifier;
   }
 
-  /** Chooses the plan from the base alone. With `anew`, a stored choice does not count. */
-  async choose({ anew = false } = {}): Promise<CommitRules> {
-    const { rules, choices } = this.options;
-    this.rules = await choosePlan(rules, {
-      choices,
-      decidesAnew: anew,
-      verifierOf: (plan) => this.verifierOf(plan),
-    });
+  /** Loads the plan with its remembered repairs. */
+  async plan(request: PlanRequest = {}): Promise<CommitRules> {
+    await this.#repaired.load(request);
     await this.verifierOf(this.rules.plan);
     return this.rules;
   }
 
-  /** Runs all checks on the base, unless the choice of the plan has done that. */
+  /** Repairs the steps that have failed in this run, if they fail on the base too. Returns whether the plan has changed. */
+  async repair(
+    sign: Tried | undefined = this.verifier.firstRun,
+    unneeded: readonly string[] = [],
+  ): Promise<boolean> {
+    const hasChanged = sign !== undefined && (await this.#repaired.repair(sign, unneeded));
+    await this.verifierOf(this.rules.plan);
+    return hasChanged;
+  }
+
+  /** Runs all checks on the base, and repairs the plan where that is needed. */
   async checkBase(): Promise<CommitRun> {
-    const { verifier } = this;
-    return (
+    const {
+      verifier,
+      rules: { commit },
+    } = this;
+    const run =
       verifier.baseRuns[0]?.run ??
-      (await verifier.run({
-        commit: this.rules.commit,
-        checks: verifier.all,
-        reason: 'checks',
-        isBase: true,
-      }))
-    );
+      (await verifier.run({ commit, checks: verifier.all, reason: 'checks', isBase: true }));
+    return (await this.repair(run)) ? await this.checkBase() : run;
   }
 
   /** Runs nothing yet. A request with acceptance tests is a step of a project. */
@@ -72,6 +84,7 @@ export class Pipeline implements AsyncDisposable {
       ...request,
       hasStrictRules: this.rules.file.strict_tests,
       areNew: verifier !== this.verifier,
+      ...(verifier === this.verifier && { repairs: this }),
     });
   }
 
@@ -113,6 +126,6 @@ export class Pipeline implements AsyncDisposable {
     if (commit === undefined) return undefined;
     if (commit === this.rules.commit) return { commit, plan };
     const read = await readCommitRules(repository, commit);
-    return typeof read === 'string' ? undefined : { commit, plan: (await recallPlan(read, choices)).plan };
+    return typeof read === 'string' ? undefined : { commit, plan: await recallPlan(read, choices) };
   }
 }

@@ -8,6 +8,7 @@ import {
 import { type OpenAnswer } from '@whoosh/contracts/verification';
 import { type Check } from '@whoosh/environment-plan';
 import { hasNoCode } from '@whoosh/workspace/domain';
+import { withLeftOut } from '../checks/domain/left-out.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
@@ -47,7 +48,15 @@ export type ProofRequest = ((Purpose & { readonly claims?: readonly Claim[] }) |
   readonly isStrict?: boolean | undefined;
 };
 
+/** Repairs the plan of the base. */
+interface Repairs {
+  readonly verifier: Verifier;
+  readonly maySkip: boolean;
+  repair(sign: CommitRun, unneeded: readonly string[]): Promise<boolean>;
+}
+
 export interface VerifyRequest extends Commits {
+  readonly repairs?: Repairs;
   /** The acceptance tests to run on the head. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
   /** The acceptance tests of finished projects. They are no part of the proof. */
@@ -72,7 +81,8 @@ export interface Evidence {
 
 /** The way from one commit to its verdict: `check`, and then `prove`. An author can have a turn between them. */
 export class Verification {
-  readonly verifier: Verifier;
+  /** A repair of the plan replaces it. */
+  verifier: Verifier;
   readonly request: VerifyRequest;
   checked: CheckRun | undefined;
   guarded: readonly work.CheckResult[] | undefined;
@@ -138,6 +148,8 @@ export class Verification {
     const paths = code.some(({ after }) => after === undefined) ? await repository.paths(head) : [];
     this.#loop = this.#openLoop(base, listMeasured(code, paths));
     const { checks: found } = needed.length > 0 || order ? await this.#loop.answer(needed) : {};
+    const others = plan.checks.filter((check) => !needed.includes(check));
+    if (found && (await this.#repair(found, others))) return await this.check();
     const run = {
       results: [],
       ...found,
@@ -148,7 +160,6 @@ export class Verification {
       changed,
       paths: plan.projects ? await repository.paths(head) : [],
     });
-    const others = plan.checks.filter((check) => !needed.includes(check));
     this.checked = { ...judged, results: [...judged.results, ...others.map(notNeededResult)] };
     await this.#measure();
     this.guarded = await runGuards(this.verifier, guards, { base, head });
@@ -194,8 +205,9 @@ export class Verification {
    */
   evidence(final?: ProofRequest): Evidence {
     const { checked, guarded } = this;
-    const results =
-      checked?.results ?? this.#needed.map((check) => resultSoFar(check, this.#outcomes.get(check)));
+    const results = checked
+      ? withLeftOut(checked.results, this.verifier.options.plan, this.request.repairs?.maySkip === true)
+      : this.#needed.map((check) => resultSoFar(check, this.#outcomes.get(check)));
     const [change, wanted] = [this.#change, final ?? this.request.proof];
     const answers = final && !this.#answers.weakened ? {} : this.#answers;
     const proof =
@@ -274,6 +286,27 @@ export class Verification {
         return { change, answers };
       },
     });
+  }
+
+  /** Returns whether the plan has changed. A failure that the change has caused starts no repair. */
+  async #repair(
+    { head, results }: NonNullable<Answers['checks']>,
+    unneeded: readonly Check[],
+  ): Promise<boolean> {
+    const { repairs } = this.request;
+    const isBlamed = results.some(({ status }) => status === 'failed');
+    const sign = isBlamed ? this.verifier.baseRuns.at(-1)?.run : head;
+    if (
+      !sign ||
+      !(await repairs?.repair(
+        sign,
+        unneeded.map(({ name }) => name),
+      ))
+    )
+      return false;
+    this.verifier = repairs?.verifier ?? this.verifier;
+    this.#outcomes.clear();
+    return true;
   }
 
   #consentRule(wanted: ProofRequest): ConsentRule {

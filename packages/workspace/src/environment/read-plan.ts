@@ -1,12 +1,9 @@
 import {
   type EnvironmentPlan,
-  chooseWithoutRuns,
-  type ChosenPlan,
-  chosenPlan,
-  planCandidates,
+  isCiFile,
   neededFiles,
-  WORKFLOW_FOLDERS,
-  planEnvironment,
+  planRepository,
+  type RepositoryFiles,
   unmatchedPathNotices,
 } from '@whoosh/environment-plan';
 import {
@@ -20,8 +17,11 @@ import { assert, canonicalJson } from '@whoosh/stdx';
 import { type Repository } from '../git/repository.ts';
 import { hasNoCode } from './domain/new-project.ts';
 
-/** `plan` is the guess, until `choosePlan` or `recallPlan` has replaced it. */
-export interface CommitRules extends ChosenPlan {
+export interface CommitRules {
+  /** It has neither repairs nor steps of a CI, until a pipeline has replaced it. */
+  readonly plan: EnvironmentPlan;
+  /** Equal arguments give the same object. */
+  readonly planWith: (isIsolated: boolean, repairs?: readonly string[]) => EnvironmentPlan;
   readonly commit: string;
   readonly file: RulesFile;
   /** The text of `.whoosh.yaml`. */
@@ -64,9 +64,8 @@ export async function rulesWithFile(
   const paths = knownPaths ?? (await repository.paths(commit));
   const files = { paths, texts: new Map<string, string>() };
   for (const path of neededFiles(files)) files.texts.set(path, (await repository.read(commit, path)) ?? '');
-  const candidates = planCandidates(file, files, new Date().toISOString());
   return {
-    ...withGuess(candidates),
+    ...openPlans(file, files),
     commit,
     file,
     source: undefined,
@@ -75,12 +74,13 @@ export async function rulesWithFile(
   };
 }
 
-export function withChoice(rules: CommitRules, choice: ChosenPlan['choice']): CommitRules {
-  return { ...rules, choice, plan: chosenPlan(rules.candidates, choice) };
-}
-
-function withGuess(candidates: ChosenPlan['candidates']): ChosenPlan {
-  return { candidates, choice: chooseWithoutRuns(candidates, false), plan: candidates.guess };
+function openPlans(file: RulesFile, files: RepositoryFiles): Pick<CommitRules, 'plan' | 'planWith'> {
+  const [plans, today] = [new Map<string, EnvironmentPlan>(), new Date().toISOString()];
+  const planWith: CommitRules['planWith'] = (isIsolated, repairs = []) =>
+    plans.getOrInsertComputed(JSON.stringify([isIsolated, repairs]), () =>
+      planRepository(file, files, { today, isIsolated, repairs }),
+    );
+  return { plan: planWith(false), planWith };
 }
 
 async function findMisnamed(
@@ -101,26 +101,25 @@ export async function bareRules(repository: Repository, commit: string): Promise
   const source = await repository.read(commit, RULES_FILE);
   const [file, empty] = [readRulesFile(source), readRulesFile('')];
   assert(typeof empty !== 'string', 'an empty file is valid');
-  const chosen = withGuess(planCandidates(empty, { paths: [], texts: new Map() }, ''));
-  return { file: typeof file === 'string' ? empty : file, source, commit, ...chosen, notices: [] };
+  const plans = openPlans(empty, { paths: [], texts: new Map() });
+  return { file: typeof file === 'string' ? empty : file, source, commit, ...plans, notices: [] };
 }
 
-/** Returns the guess for a commit. It takes its linters from the workflows of `base`. */
+/** Returns the detected steps of a commit. The files of CI are those of `base`. */
 async function planOf(
   repository: Repository,
   commit: string,
   file: RulesFile,
   base: string,
 ): Promise<EnvironmentPlan> {
-  const isWorkflow = (path: string) => WORKFLOW_FOLDERS.some((folder) => path.startsWith(`${folder}/`));
   const paths = [
-    ...(await repository.paths(base)).filter(isWorkflow),
-    ...(await repository.paths(commit)).filter((path) => !isWorkflow(path)),
+    ...(await repository.paths(base)).filter(isCiFile),
+    ...(await repository.paths(commit)).filter((path) => !isCiFile(path)),
   ];
   const files = { paths, texts: new Map<string, string>() };
   for (const path of neededFiles(files))
-    files.texts.set(path, (await repository.read(isWorkflow(path) ? base : commit, path)) ?? '');
-  return planEnvironment(file, files, new Date().toISOString());
+    files.texts.set(path, (await repository.read(isCiFile(path) ? base : commit, path)) ?? '');
+  return openPlans(file, files).plan;
 }
 
 /**
@@ -135,12 +134,12 @@ export async function planOfChange(
   { file, plan, commit }: CommitRules,
   isStep: boolean,
 ): Promise<EnvironmentPlan> {
-  if (plan.workflows !== undefined) return plan;
+  if (plan.workflows !== undefined || plan.repairs.length > 0) return plan;
   const isUnchecked = !hasTests(plan);
   if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
   const own = await planOf(repository, head, file, commit);
   if (isUnchecked && hasTests(own)) return own;
-  const withChecks = { ...own, checks: plan.checks, projects: plan.projects };
+  const withChecks = { ...own, checks: plan.checks, projects: plan.projects, leftOut: plan.leftOut };
   return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;
 }
 

@@ -1,4 +1,4 @@
-import { type Command as SetupCommand } from '@whoosh/environment-plan';
+import { type Command as SetupCommand, tracedRun } from '@whoosh/environment-plan';
 import { type Isolation } from '../isolation/isolation.ts';
 import { completeDownloads } from './browser.ts';
 import { type BuildCache } from './builds/build-cache.ts';
@@ -129,7 +129,7 @@ export class PreparedWorkspace implements Workspace {
     this.#options.report({ state: 'planning', notes: 'runs the setup' });
     const described = { ...setup, name: 'setup' };
     const hadBackground = (await this.countBackground()) > 0;
-    const attempt = () => this.#show(described, () => this.#runSetup(setup.run));
+    const attempt = () => this.#show(described, () => this.#runSetup(tracedRun(setup)));
     const result = await attempt();
     if (result.exitCode === 0 || !hadBackground) return stepOf(described, result);
     // A server of the earlier setup may hold its port or its lock file.

@@ -211,7 +211,7 @@ export class Workplace implements AsyncDisposable {
   async #planOf(file: RulesFile) {
     if (this.#source === undefined) return planEnvironment(file, { paths: [], texts: new Map() });
     const rules = await rulesWithFile(this.#source.git.repository, this.#source.commit, file);
-    return (await recallPlan(rules, openPlanChoices(this.#options))).plan;
+    return await recallPlan(rules, openPlanChoices(this.#options));
   }
 
   /** Undefined when the rules are invalid. */

@@ -37,15 +37,17 @@ export class SetupChecks implements AsyncDisposable {
   async examineBase(): Promise<SetupStart & { readonly isSetUp: boolean }> {
     const { repository } = this.#round.git;
     const { base: commit, read, pipeline } = this.#prepared;
-    const { plan } = read;
     const run = await pipeline.checkBase();
+    const { plan } = pipeline.rules;
+    const hasLostTests =
+      pipeline.maySkip || plan.leftOut.some(({ role, reason }) => role === 'tests' && reason !== 'docker');
     const verdict = await examineSetup(repository, commit, plan, run);
     const isCovered = listUncovered(plan, await repository.paths(commit), run).length === 0;
     return {
       verdict,
-      proposed: proposedRulesFile(read.source, read.candidates.translation ?? plan),
-      leftOut: read.candidates.leftOut,
-      isSetUp: verdict.problems.length === 0 && !verdict.isWeak && isCovered,
+      proposed: proposedRulesFile(read.source, plan),
+      leftOut: plan.leftOut,
+      isSetUp: verdict.problems.length === 0 && !verdict.isWeak && isCovered && !hasLostTests,
     };
   }
 

@@ -13,12 +13,12 @@ interface Host {
 
 const ATTEMPTS_MAX = 5;
 
-/** Keeps at the monitor which environment plan runs. When that fails, as with a monitor of an earlier release, the plans are only tried again. */
+/** Keeps the repairs of a plan at the monitor. When that fails, as with a monitor of an earlier release, they are only tried again. */
 export function openPlanChoices({ env, session: { rest }, signal, log }: Host): PipelineOptions['choices'] {
   const send = <Reply>(request: () => Promise<Reply>) =>
     withRetry(request, signal, log, ATTEMPTS_MAX).catch((err: unknown) => {
       signal.throwIfAborted();
-      log.warn({ err }, 'choice of the environment plan not shared');
+      log.warn({ err }, 'repairs of the environment plan not shared');
       return null;
     });
   return {

@@ -22,7 +22,7 @@ export async function planRound(round: Round): Promise<ExecutorResult> {
   const rules = await readCommitRules(git.repository, base);
   const checkout = [
     'Its dependencies are not installed.',
-    ...(typeof rules === 'string' ? [] : checksOf((await recallPlan(rules, openPlanChoices(round))).plan)),
+    ...(typeof rules === 'string' ? [] : checksOf(await recallPlan(rules, openPlanChoices(round)))),
     ...missing,
   ];
   await using turns = await startTurns(round, prepared, 'executing');

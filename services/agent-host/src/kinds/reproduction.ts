@@ -68,10 +68,13 @@ export async function runTestOfAgent(
       runs: 0,
       note: `The test was not run, because ${problems.join('; ')}.`,
     };
-  return await reproduce(pipeline.verifier, commits, {
-    since,
-    toPatch: (head) => suggest(repository, commits.base, head),
-  });
+  const run = () =>
+    reproduce(pipeline.verifier, commits, {
+      since,
+      toPatch: (head) => suggest(repository, commits.base, head),
+    });
+  const found = await run();
+  return found.verdict === 'unknown' && (await pipeline.repair()) ? await run() : found;
 }
 
 /** Whether an executor may end with "cannot_reproduce": only before its first push, and in no step of a project. */

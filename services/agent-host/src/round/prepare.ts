@@ -81,7 +81,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const settled = Promise.allSettled([probe]);
   resources.defer(async () => void (await settled));
   const [, missing, files, servers] = await settleAll([
-    hasCommands(found.plan) || found.candidates.translation ? probe : undefined,
+    hasCommands(found.planWith(isIsolated(round.env))) ? probe : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
     mcpNotices(profile),
@@ -91,9 +91,8 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const wanted = { ...approach, rules: found, isExecutor, timeoutMs: rules.limits.turnMinutes * 60_000 };
   const pipeline = resources.use(openPipeline(round, { ...wanted, author: () => author }));
   // A retry decides anew, unless a stopped process has begun this round. A reviewer follows its executor.
-  const read = await pipeline.choose({
-    anew: task.attempt > 1 && task.rounds.length === 0 && isExecutor && !left,
-  });
+  const anew = task.attempt > 1 && task.rounds.length === 0 && isExecutor && !left;
+  await pipeline.plan({ anew, failing: task.request?.upkeep?.failing });
   const guards = new Guards(task);
   const parts: BranchParts = {
     repository,
@@ -115,7 +114,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const failure = kind.environment === 'optional' ? undefined : stoppingFailure(binding);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
   if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
-    throw read.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure);
+    throw found.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure);
   const publisher = new Publisher(parts, branch, left?.pushed ?? { known: pushed }, rules.limits.files);
   const [start, session] = [left?.start ?? head, left?.session];
   await folder.saveProgress({
@@ -131,7 +130,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   return {
     rules,
     guards,
-    read,
+    read: pipeline.rules,
     pipeline,
     workspace,
     checkout,
@@ -219,20 +218,29 @@ async function createCheckout(
 
 /** @param from the commit of a new checkout, or the progress in an existing one */
 async function openWorkspace(
-  { folder }: Round,
-  { verifier }: Pipeline,
+  round: Round,
+  pipeline: Pipeline,
   parts: BranchParts,
   from: string | Progress,
 ): Promise<{ readonly workspace: Workspace; readonly branch: WorkingBranch }> {
+  const { folder } = round;
   const isResumed = typeof from !== 'string';
   const branch = new WorkingBranch(parts, isResumed ? from : { head: from, baseline: from });
   if (isResumed) await parts.checkout.repair(from.head);
   const before = isResumed ? (await parts.checkout.snapshot()).tree : from;
-  const workspace = await verifier.options.environment.open({
+  const workspace = await pipeline.verifier.options.environment.open({
     checkout: folder.checkout,
     home: folder.home,
     isResumed,
   });
+  const failedSteps = workspace.steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
+  if (!isResumed && (await pipeline.repair({ failedSteps, outcomes: new Map() }))) {
+    await workspace[Symbol.asyncDispose]();
+    await workspace.isolation.files.remove(folder.home);
+    await createCheckout(round, parts.checkout, pipeline.rules.commit, from);
+    return await openWorkspace(round, pipeline, parts, from);
+  }
+  workspace.resume();
   await branch.ignoreChangesSince(before);
   return { workspace, branch };
 }

@@ -2,9 +2,9 @@
  * Checks a head of a pull request that no agent has submitted. The rules are those of the base branch, as in a round. On the tip of the base
  * itself, only the acceptance tests run, or the search for a breakage.
  */
-import { environments } from '@whoosh/contracts';
+import { environments, type upkeep } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { findBreakage, Verification } from '@whoosh/verifier';
+import { findBreakage, type Pipeline, Verification } from '@whoosh/verifier';
 import { showAnswers } from '../evidence/show-answers.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { explainChecks } from '../results/explain-checks.ts';
@@ -38,7 +38,10 @@ export async function checkHead(
   if (!isThere)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
   const { work, session, pipeline } = run;
-  const rules = await pipeline.choose();
+  const rules = await pipeline.plan({
+    isLastingOnly: wanted !== undefined,
+    failing: renewal?.proof?.failing,
+  });
   const base = rules.commit;
   if (pending) return await searchUntested(run, repository, { head, order }, pending);
   const isTip = branch === baseBranch;
@@ -52,7 +55,7 @@ export async function checkHead(
       merged_into: mergedInto,
     });
   if (wanted) {
-    const breakage = await findBreakage(pipeline.verifier, head, wanted);
+    const breakage = await examineTip(pipeline, head, wanted);
     const outcome = breakage.verdict === 'passed' ? 'passed' : 'failed';
     return { outcome, reason: null, report: { ...emptyReport(run), breakage } };
   }
@@ -72,11 +75,11 @@ export async function checkHead(
     onAnswer: showAnswers(transcript),
   };
   const verification = isTip
-    ? await Verification.open(await pipeline.verifierOf({ ...rules.plan, checks: [] }), request)
+    ? await Verification.open(await pipeline.verifierOf({ ...rules.plan, checks: [], leftOut: [] }), request)
     : await pipeline.open(request);
   await verification.finish();
   const { checks, proof, notices, run: tried } = verification.evidence(request.proof);
-  const explained = explainChecks(checks, rules, work.repository);
+  const explained = explainChecks(checks, rules.plan, work.repository);
   const failing = pull && !pull.proof && verification.findBrokenTests();
   const search =
     pull?.proof && firstSearch(rules.file.untested_changes, verification.planUntested(proof), checks);
@@ -102,6 +105,20 @@ export async function checkHead(
       ...(tried?.acceptance && { acceptance: [...tried.acceptance] }),
     },
   };
+}
+
+/** A repair must not hide a commit that has broken a step. So it follows only when no commit is to blame. */
+async function examineTip(
+  pipeline: Pipeline,
+  head: string,
+  order: upkeep.BreakageOrder,
+): Promise<upkeep.Breakage> {
+  const { verifier } = pipeline;
+  const found = await findBreakage(verifier, head, order);
+  if (found.verdict !== 'unknown') return found;
+  await pipeline.plan();
+  await pipeline.repair();
+  return pipeline.verifier === verifier ? found : await findBreakage(pipeline.verifier, head, order);
 }
 
 /**

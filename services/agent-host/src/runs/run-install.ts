@@ -14,14 +14,12 @@ const NOT_SHARED =
   'The install runs in a container, so its result cannot reach the cache folder of this agent. Set WHOOSH_AGENT_CACHE_SHARED=false for the agent.';
 
 /**
- * The requester has only named a key, which must be that of a plan of the default branch. It can be either plan, because both run before
- * one is chosen. Only a plan that names secrets gets them.
+ * The requester has only named a key, which must be that of a plan of the default branch. That is the plan with its remembered
+ * repairs, or without them while they are tried again. Only a plan that names secrets gets them.
  */
 export async function runInstall(run: OpenRun): Promise<RunResult> {
   const { rules, choices } = run.pipeline.options;
-  const { plan: chosen, candidates } = await recallPlan(rules, choices);
-  const { guess, translation = guess } = candidates;
-  const plans = [...new Set(choices.isIsolated ? [chosen, guess, translation] : [guess])];
+  const plans = [...new Set([await recallPlan(rules, choices), rules.planWith(choices.isIsolated)])];
   let result: RunResult = { ...failedRun(OUTDATED), outcome: 'outdated' };
   // A missing secret ends a run before its key is known, so such a plan comes last.
   for (const plan of plans.toSorted((one, other) => one.secrets.length - other.secrets.length))

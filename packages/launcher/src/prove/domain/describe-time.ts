@@ -2,7 +2,7 @@ import { type RunReason, type RunRecord } from '@whoosh/contracts/verification';
 
 /** All other runs count as checks. */
 const PURPOSES: Partial<Record<RunReason, string>> = {
-  plan_choice: 'choice of steps',
+  plan_choice: 'repair of steps',
   proof: 'proof',
   proof_repeat: 'proof',
   confirmation: 'proof',

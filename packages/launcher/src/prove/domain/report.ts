@@ -45,16 +45,12 @@ function heading({ head, isUncommitted }: Subject): string {
 /** Says what is compared, and with which commands. */
 export function describeSubject(subject: Subject): string {
   const { base, plan } = subject;
-  const view = planView(subject);
-  // The first attempt has shown the workflow already.
-  if (view.reason === 'translation_fails')
-    return `\n${planText({ ...view, unused_sources: [], left_out: [] })}`;
   return [
     base
       ? `${heading(subject)}, compared with ${base.name} at ${shortCommit(base.commit)}.`
       : `${heading(subject)}: there is no change to prove, so only the checks run.`,
     ...plan.recognised,
-    planText(view),
+    planText(planView(plan)),
   ].join('\n');
 }
 
@@ -109,7 +105,7 @@ export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfine
     base: base?.commit ?? null,
     sandbox: isConfined,
     plan: {
-      ...planView(evidence),
+      ...planView(plan),
       recognised: plan.recognised,
       tools: plan.tools.map(({ spec, probe }) => ({ spec, is_fallback: probe !== undefined })),
       install: plan.install?.run ?? null,

@@ -29,6 +29,17 @@ export function isPass(run: Outcome): boolean {
   return judgeRun(run) === 'passed';
 }
 
+/** More failures suggest that the environment lacks something. */
+const PASSES_PER_FAILURE_MIN = 4;
+/** A small suite may have this many all the same, while most of its tests pass. */
+const FEW_FAILURES = 2;
+
+export function passesNearlyAll(run: Outcome): boolean {
+  const { passed = 0, failed = 0 } = countTests(run) ?? {};
+  const areFew = failed < passed && (failed <= FEW_FAILURES || passed >= PASSES_PER_FAILURE_MIN * failed);
+  return isPass(run) || (run.gap === undefined && failed > 0 && areFew);
+}
+
 export function isCutShort(run: Outcome): boolean {
   return judgeRun(run) === 'cut_short';
 }

@@ -211,6 +211,21 @@ test('after a failed recognised step, an equal failure could not run, and a new 
   expect(compare(recorded('jest', 'new'), recorded('jest'), missing).status).toBe('failed');
 });
 
+test.each([
+  [20, 2, 'failed_before'],
+  [6, 4, 'could_not_run'],
+])(
+  'after a step that fails on both sides, %i passed and %i failed tests are %s',
+  (passed, failed, status) => {
+    const lines = Array.from(
+      { length: passed + failed },
+      (_, at) => `${at < passed ? 'ok' : 'not ok'} ${at + 1} - case ${at}`,
+    );
+    const run = { output: ['TAP version 13', ...lines, `1..${lines.length}`].join('\n') };
+    expect(compare(run, run, ['The step has failed.']).status).toBe(status);
+  },
+);
+
 test('a failed test behind the exit code 0 gets a notice', () => {
   const check = { name: 'test', run: 'pytest | tee log', isGuessed: false, reports: [] };
   const notices = (exitCode: number) =>

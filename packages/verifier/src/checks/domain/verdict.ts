@@ -8,7 +8,7 @@ import { hasRunnerMessage } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { endOfOutput } from '@whoosh/workspace/domain';
-import { isPass, hasNoTests } from './judge-run.ts';
+import { isPass, hasNoTests, passesNearlyAll } from './judge-run.ts';
 import { quoteError, sharedObstacle } from './obstacle.ts';
 import { countTests, type Outcome, type Tests } from './outcome.ts';
 import { SOURCES } from './report-queries.ts';
@@ -148,8 +148,9 @@ function judgeFailure(
   const { new_failures: added, ...known } = lists;
   if (isObstructed(check, head, base)) return { ...notChecked(head, missing), ...known };
   if (added !== undefined) return { status: 'failed', ...lists };
-  if (missing.length > 0) return notChecked(head, missing);
-  if (onBase.length > 0)
+  // Tests that pass show that the checkout is usable without what both sides lack.
+  if (missing.length > 0 && !passesNearlyAll(head)) return notChecked(head, missing);
+  if (onBase.length > missing.length)
     return failed(
       ['It also fails on the base commit, but in an incomplete environment.', ...onBase].join(' '),
     );

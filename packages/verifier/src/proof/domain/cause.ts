@@ -44,6 +44,8 @@ export function findProofCause(
   if (testChecks.length === 0) return 'no_test_check';
   if (isFirst) return finding === undefined ? 'first_code' : undefined;
   const isUnchecked = results.some((result) => {
+    // The tests of the change can be among those that wait for CI.
+    if (result.is_left_out) return finding === 'not_run';
     const check = testChecks.find(({ name }) => name === result.name);
     if (check === undefined) return result.cause === 'uncovered';
     // The tests of the change can be among the known failures.

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { type Install } from '@whoosh/environment-plan';
+import { type Install, tracedRun } from '@whoosh/environment-plan';
 import { type Layers } from '../layers.ts';
 import { runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';
@@ -61,7 +61,7 @@ export class Installer {
     return step;
   }
 
-  async #install(described: Pick<Step, 'name' | 'run' | 'isGuessed'>, key: string): Promise<Step> {
+  async #install(described: Install & Pick<Step, 'name'>, key: string): Promise<Step> {
     const { report, timeoutMs } = this.#options;
     const { display, commands, toolchain } = this.#tooled;
     const needsSecrets = this.#defaultInstall?.needsSecrets === true;
@@ -94,7 +94,7 @@ export class Installer {
           needsSecrets && entry.manifest.toolchain === toolchain ? restoreEntry : restoreDownloads,
         );
       }
-      const result = await runCommand(described.run, commands, timeoutMs);
+      const result = await runCommand(tracedRun(described), commands, timeoutMs);
       return result.exitCode === 0 ? result : withNotes(withCause(result), notes);
     });
     // An entry that was made for this workspace has passed just now.

@@ -50,8 +50,8 @@ export async function describeChange(
   const tested = present?.head?.acceptance;
   const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
   const { checks = [], proof, search } = head === null ? {} : await evidence.describe(head, task);
-  const explained = evidence.present && explainChecks(checks, prepared.read, task.repository);
-  const recognised = planDetails({ ...prepared.read, plan });
+  const explained = evidence.present && explainChecks(checks, prepared.read.plan, task.repository);
+  const recognised = planDetails(plan);
   const criteria = (task.project?.corrects === 'request' ? task.project.criteria : [])
     .map(({ id }) => id)
     .filter((id) =>

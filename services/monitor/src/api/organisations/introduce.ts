@@ -4,13 +4,7 @@ import { type HandlerOf } from '@whoosh/bus';
 import { environments, organisations, upkeep } from '@whoosh/contracts';
 import { type CheckCause, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { type ForgeRepository } from '@whoosh/forge';
-import {
-  type Candidates,
-  chooseWithoutRuns,
-  planCandidates,
-  planView,
-  neededFiles,
-} from '@whoosh/environment-plan';
+import { type EnvironmentPlan, planRepository, planView, neededFiles } from '@whoosh/environment-plan';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { isoTime } from '@whoosh/stdx';
 import { sql } from 'kysely';
@@ -23,6 +17,7 @@ const TRIALS_AT_ONCE_MAX = 2;
 const RETRY_MS = 60_000;
 const IS_SETUP_RUN = sql<boolean>`kind = 'setup' and head is null`;
 
+type Planner = (isIsolated: boolean) => EnvironmentPlan;
 type Recognised = Pick<organisations.Introduction, 'recognised' | 'checks' | 'problem' | 'plan'>;
 
 export function introduceRepository(
@@ -35,7 +30,7 @@ export function introduceRepository(
     const found = await recognise(forge.within(ctx.signal).repository(giteaId), isoTime(clock.now()));
     // Nobody has asked for this run, so the code of the repository runs only in isolation.
     const conditions =
-      typeof found === 'string' || (found.translation ?? found.guess).checks.length === 0
+      typeof found === 'string' || found(true).checks.length === 0
         ? undefined
         : await bus.call(upkeep.getConditions, {}).catch(() => undefined);
     const isQueued = conditions?.is_isolated === true;
@@ -51,20 +46,19 @@ export function introduceRepository(
   };
 }
 
-function describe(candidates: Candidates | string, mayBeIsolated: boolean): Recognised {
-  if (typeof candidates === 'string') return { recognised: [], checks: [], problem: candidates };
-  const { guess, translation = guess } = candidates;
-  const { checks } = guess.checks.length === 0 && mayBeIsolated ? translation : guess;
+function describe(found: Planner | string, mayBeIsolated: boolean): Recognised {
+  if (typeof found === 'string') return { recognised: [], checks: [], problem: found };
+  const plan = found(mayBeIsolated);
   return {
-    recognised: [...guess.recognised],
-    checks: checks.map(({ name }) => name),
-    plan: planView({ candidates, choice: chooseWithoutRuns(candidates, mayBeIsolated), plan: guess }),
+    recognised: [...plan.recognised],
+    checks: plan.checks.map(({ name }) => name),
+    plan: planView(plan),
     problem: null,
   };
 }
 
 /** Returns the problem when nothing can be recognised. */
-async function recognise(remote: ForgeRepository, now: string): Promise<Candidates | string> {
+async function recognise(remote: ForgeRepository, now: string): Promise<Planner | string> {
   const { defaultBranch, isEmpty } = await remote.get();
   const commit = isEmpty ? undefined : await remote.branches.findCommit(defaultBranch);
   if (commit === undefined) return 'It has no commit yet.';
@@ -78,7 +72,7 @@ async function recognise(remote: ForgeRepository, now: string): Promise<Candidat
   const files = { paths, texts: new Map<string, string>() };
   for (const path of neededFiles(files))
     files.texts.set(path, (await remote.branches.findFile(path, commit)) ?? '');
-  return planCandidates(file, files, now);
+  return (isIsolated) => planRepository(file, files, { today: now, isIsolated });
 }
 
 export function serveTrials({ bus, db, clock, log, lockFor, whileWork }: Shared): void {

@@ -1,11 +1,11 @@
-/** The table `repository_plan_choices`. Unlike the result of a check, a choice does not expire, and a later one replaces it. */
+/** The table `repository_plan_choices` has the repairs of environment plans. A later record replaces the earlier one. */
 import { planChoices } from '@whoosh/contracts';
 import { cleanText } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type Service } from '../../base/service.ts';
 import { readCallerRepository, readRequester } from './callers.ts';
 
-/** Each base branch of a repository can have its own pair of plans. The oldest choices are deleted first. */
+/** Each base branch of a repository can have its own plan. The oldest records are deleted first. */
 const CHOICES_MAX = 50;
 
 export function servePlanChoices({ bus, db, clock }: Pick<Service, 'bus' | 'db' | 'clock'>): void {

@@ -1,12 +1,17 @@
 import type { planChoices } from '@whoosh/contracts';
-import { groupLeftOut, stepSections } from '@whoosh/contracts/plan-words';
+import { describeRepair, groupLeftOut, REPAIRS_TITLE, stepSections } from '@whoosh/contracts/plan-words';
 import { inline } from '../../../live/markdown.ts';
 
-/** Shows which environment plan runs and why, each step with its file, and what is left out of the workflows. */
+/** Shows each step of an environment plan with its file, and what is repaired and left out. */
 export function PlanSteps({ plan, isOpen }: { plan: planChoices.PlanView; isOpen: boolean }) {
   return (
     <div class="plan-sources">
       <p>{inline(plan.summary)}</p>
+      {plan.repairs?.map((repair, index) => (
+        <p key={index}>
+          {REPAIRS_TITLE}: {inline(describeRepair(repair))} <small>{repair.file}</small>
+        </p>
+      ))}
       {stepSections(plan).map(({ title, steps }) => (
         <details key={title} open={isOpen}>
           <summary>{title}</summary>

@@ -1,0 +1,31 @@
+import { findSyntax } from './syntax.ts';
+
+/** What decides whether a test is skipped. `environment` stands for any other condition, such as a file, a variable or a server. */
+export type SkipCondition = 'none' | 'system' | 'version' | 'environment';
+
+const CONTEXT_LINES = 3;
+const LINE_CHARACTERS_MAX = 500;
+const BRANCH = /\b(?:if|elif|else|unless|except|catch|rescue|case)\b|\?|&&|\|\|/;
+/** Examples: `skipif(`, `importorskip(`, `assumeTrue(` and `{ skip: !url }`. */
+const CONDITIONAL_MARK =
+  /(?:skip|run|abled)_?(?:if|unless|on|for)|importorskip|assume|cfg_attr|skip: *(?!true|['"` ])/i;
+const SYSTEM = /platform|GOOS|GOARCH|\bos\.name|windows|win32|darwin|macos|OnOs\b|testing\.Short/i;
+const VERSION = /version|\bPY_?\d|Jre/i;
+const STRING = /'[^']*'|"[^"]*"/g;
+
+/** Returns the condition of each mark that skips tests in this file. */
+export function findSkipConditions(path: string, text: string): SkipCondition[] {
+  const { skips } = findSyntax(path).tests;
+  const lines = text
+    .split('\n')
+    .map((line) => line.slice(0, LINE_CHARACTERS_MAX).replaceAll(STRING, "''").trimEnd());
+  return lines.flatMap((line, at) => {
+    if (!skips.test(line)) return [];
+    const condition = CONDITIONAL_MARK.test(line)
+      ? `${line}${line.endsWith('(') ? lines[at + 1] : ''}`
+      : lines.slice(Math.max(0, at - CONTEXT_LINES), at + 1).findLast((each) => BRANCH.test(each));
+    if (condition === undefined) return 'none';
+    if (VERSION.test(condition)) return 'version';
+    return SYSTEM.test(condition) ? 'system' : 'environment';
+  });
+}

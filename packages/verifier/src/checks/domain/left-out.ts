@@ -1,0 +1,68 @@
+/** Adds to the results how they differ from what the repository's CI checks. */
+import { work } from '@whoosh/contracts';
+import { describeRepair } from '@whoosh/contracts/plan-words';
+import { type EnvironmentPlan, LEFT_OUT_REASONS, shortLine } from '@whoosh/environment-plan';
+
+const WAITING_MAX = 10;
+
+/** @param maySkip whether tests may skip themselves because of a repair */
+export function withLeftOut(
+  results: readonly work.CheckResult[],
+  { checks, leftOut, repairs }: Pick<EnvironmentPlan, 'checks' | 'leftOut' | 'repairs'>,
+  maySkip: boolean,
+): work.CheckResult[] {
+  // A derived check that cannot judge on the base either has no result.
+  const { tests = [], others = [] } = Object.groupBy(
+    checks.filter(({ name }) => !results.some((result) => result.name === name)),
+    ({ isExtra, isLinter }) => (isExtra && !isLinter ? 'tests' : 'others'),
+  );
+  const all = [
+    ...(maySkip
+      ? [waitForCi('the skipped tests', 'They may skip themselves because of a repaired step.')]
+      : []),
+    ...tests.map(({ name }) => waitForCi(name, 'It cannot run on the base commit either.')),
+    ...leftOut
+      .filter(({ role }) => role === 'tests')
+      .map(({ text, file, reason }) => ({
+        ...waitForCi(shortLine(text), `It is left out of \`${file}\`, because ${LEFT_OUT_REASONS[reason]}.`),
+        ...(reason === 'docker' && { cause: reason }),
+      }))
+      // Results are found by their names.
+      .map((each) =>
+        results.some(({ name }) => name === each.name) ? { ...each, name: `${each.name} (in CI)` } : each,
+      ),
+  ];
+  const waiting = [...new Map(all.map((each) => [each.name, each])).values()];
+  const named = [
+    ...[...waiting.slice(WAITING_MAX), ...others].map(({ name }) => name),
+    ...['build', 'lint', 'variant'].flatMap((role) =>
+      leftOut.filter((each) => each.role === role).map(({ text }) => text),
+    ),
+  ].map(shortLine);
+  const changed = repairs.map((each) =>
+    describeRepair({ ...each, from: shortLine(each.from), to: shortLine(each.to) }),
+  );
+  const remarks = {
+    ...(changed.length > 0 && { repairs: fit(changed) }),
+    ...(named.length > 0 && { left_out: fit([...new Set(named)]) }),
+  };
+  const [first, ...rest] = [...results, ...waiting.slice(0, WAITING_MAX)];
+  return first ? [{ ...first, ...remarks }, ...rest] : [];
+}
+
+function waitForCi(name: string, note: string): work.CheckResult {
+  return {
+    name,
+    status: 'could_not_run',
+    cause: 'uncovered',
+    is_left_out: true,
+    exit_code: null,
+    output: '',
+    note,
+  };
+}
+
+function fit(items: string[]): string[] {
+  const max = work.CHECK_TESTS_MAX;
+  return items.length > max ? [...items.slice(0, max - 1), `… and ${items.length - max + 1} more`] : items;
+}

@@ -1,0 +1,66 @@
+/** Finds the derived steps of a run that have failed before their tests could pass. */
+import {
+  type Check,
+  type EnvironmentPlan,
+  failedLine,
+  nextRepairs,
+  type Repair,
+  type StepFailure,
+} from '@whoosh/environment-plan';
+import { type Step } from '@whoosh/workspace/domain';
+import { findObstacle } from '../../checks/domain/obstacle.ts';
+import { countTests, type Outcome } from '../../checks/domain/outcome.ts';
+import { failedTests } from '../../checks/domain/report-queries.ts';
+import { isStaticCheck } from '../../checks/domain/static-checks.ts';
+import { type CommitRun } from '../../checks/types.ts';
+
+/** A later commit does not remove these causes. */
+const OUTSIDE_OF_CODE = new Set(['program', 'service', 'docker', 'machine', 'time']);
+const SERVICE = 'service ';
+
+export type Tried = Pick<CommitRun, 'failedSteps' | 'outcomes'>;
+
+export interface Failure {
+  /** The name of the step or check. */
+  readonly name: string;
+  readonly run: string;
+  readonly isCheck: boolean;
+  /** Whether the environment is its cause. Otherwise the commit may be broken. */
+  readonly isLasting: boolean;
+  /** The best one comes first. */
+  readonly candidates: readonly Repair[];
+}
+
+export function findFailures(plan: EnvironmentPlan, { failedSteps, outcomes }: Tried): Failure[] {
+  return [
+    ...failedSteps.filter(({ isGuessed }) => isGuessed).map((step) => describeStep(plan, step)),
+    ...[...outcomes].flatMap(([check, outcome]) => describeCheck(plan, check, outcome) ?? []),
+  ];
+}
+
+function describeStep(plan: EnvironmentPlan, { name, run, exitCode, output }: Step): Failure {
+  const isCommand = name === 'install' || name === 'setup';
+  const failure: StepFailure = name.startsWith(SERVICE)
+    ? { stage: 'services', name: name.slice(SERVICE.length), output }
+    : { stage: isCommand ? name : 'tools', line: failedLine(output), output };
+  const cause = findObstacle(exitCode, output.split('\n'), 0)?.cause ?? '';
+  const isLasting = !isCommand || OUTSIDE_OF_CODE.has(cause);
+  return { name, run, isCheck: false, isLasting, candidates: nextRepairs(plan, failure) };
+}
+
+/** Tests that start and fail are a result, unless they lack a server. */
+function describeCheck(plan: EnvironmentPlan, check: Check, outcome: Outcome): Failure | undefined {
+  const { name, run, isGuessed } = check;
+  const { exitCode, obstacle } = outcome;
+  if (!isGuessed || exitCode === 0 || isStaticCheck(check)) return undefined;
+  const isLasting = OUTSIDE_OF_CODE.has(obstacle?.cause ?? '');
+  const hasStarted = Boolean(countTests(outcome)?.passed) || (!isLasting && failedTests(outcome).length > 0);
+  if (hasStarted && obstacle?.cause !== 'service') return undefined;
+  const output = `${obstacle?.text ?? ''}\n${outcome.output}`;
+  const candidates = nextRepairs(plan, { stage: 'checks', name, output }).filter(
+    ({ kind }) => !hasStarted || kind === 'server',
+  );
+  return hasStarted && candidates.length === 0
+    ? undefined
+    : { name, run, isCheck: true, isLasting, candidates };
+}

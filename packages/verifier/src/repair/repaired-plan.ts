@@ -1,0 +1,188 @@
+/** The plan of one base with its repairs. Only runs of that base decide on them. */
+import { type planChoices, type upkeep } from '@whoosh/contracts';
+import { type EnvironmentPlan, MANIFESTS_ONLY, planOrigin } from '@whoosh/environment-plan';
+import { type CommitRules } from '@whoosh/workspace';
+import { type Repository } from '@whoosh/workspace/git';
+import { isPass } from '../checks/domain/judge-run.ts';
+import { type CommitRun } from '../checks/types.ts';
+import { type Verifier } from '../checks/verifier.ts';
+import { type Attempt, digestOfPlan, isCurrent, readAttempts, workingIds } from './domain/attempts.ts';
+import { type Failure, findFailures, type Tried } from './domain/failures.ts';
+import { type Trial } from './domain/judge-repair.ts';
+import { ATTEMPTS_MAX, listCandidates, RepairSearch } from './search.ts';
+import { mayCauseSkips } from './skipped-tests.ts';
+
+/** Keeps the repairs of one repository. */
+export interface PlanChoices {
+  /** Whether commands run in a sandbox or a container. Otherwise no step of a CI runs, whatever is stored. */
+  readonly isIsolated: boolean;
+  /** Returns the record for this digest, or else the newest one. */
+  read(digest: string): Promise<planChoices.StoredChoice | null>;
+  write(stored: planChoices.StoredChoice): Promise<unknown>;
+}
+
+export interface PlanRequest {
+  /** A person has asked for it, so the remembered attempts do not count. */
+  readonly anew?: boolean;
+  /** Leaves out the repairs that may hide a defect of the base. */
+  readonly isLastingOnly?: boolean;
+  /** The change is to mend this step or check of the base, so no repair may hide its failure. */
+  readonly failing?: Pick<upkeep.FailingTests, 'check'> | undefined;
+}
+
+interface Options {
+  readonly rules: CommitRules;
+  readonly repository: Repository;
+  readonly choices: PlanChoices;
+  readonly verifierOf: (plan: EnvironmentPlan) => Promise<Verifier>;
+}
+
+/** Applies the remembered repairs, and runs nothing. */
+export async function recallPlan(rules: CommitRules, choices: PlanChoices): Promise<EnvironmentPlan> {
+  return rules.planWith(choices.isIsolated, workingIds(await recall(rules, choices)));
+}
+
+async function recall(rules: CommitRules, choices: PlanChoices): Promise<Attempt[]> {
+  const plan = rules.planWith(choices.isIsolated);
+  if (![...plan.tools, plan.install, plan.setup, ...plan.checks].some((step) => step?.isGuessed)) return [];
+  const digest = digestOfPlan(plan);
+  return readAttempts(await choices.read(digest), digest).filter(
+    ({ id }) => id !== MANIFESTS_ONLY.id || plan.workflows,
+  );
+}
+
+export class RepairedPlan {
+  readonly #options: Options;
+  #attempts: readonly Attempt[] = [];
+  #failing: string | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  get plan(): EnvironmentPlan {
+    return this.#planWith(workingIds(this.#attempts));
+  }
+
+  /** Whether tests may skip themselves because of a repair. */
+  get maySkip(): boolean {
+    return this.#attempts.some((attempt) => attempt.may_skip);
+  }
+
+  /** Applies the remembered repairs. The base runs only when one of them has expired. */
+  async load({ anew = false, isLastingOnly = false, failing }: PlanRequest): Promise<void> {
+    const { rules, choices } = this.#options;
+    const all = await recall(rules, choices);
+    const usable = all.filter((attempt) => !(attempt.only_for && (isLastingOnly || failing)));
+    this.#failing = failing?.check;
+    this.#attempts = usable.filter(
+      (attempt) => isLastingOnly || (!anew && isCurrent(attempt, rules.commit, Date.now())),
+    );
+    if (isLastingOnly) return;
+    const earlier = all.filter((attempt) => attempt.works && !this.#attempts.includes(attempt));
+    if (earlier.some(({ id }) => id === MANIFESTS_ONLY.id)) await this.#leaveDetectedSteps();
+    else if (earlier.length > 0)
+      await this.#search(await this.#run(this.plan, [], ['install', 'setup']), anew ? [] : earlier);
+    if (earlier.length > 0 || (anew && all.length > 0)) await this.#store();
+  }
+
+  /**
+   * Returns whether the plan has changed.
+   *
+   * @param sign a run of the plan on any commit. The base runs only when a failure in it has an untried candidate
+   * @param unneeded the names of the checks that need not run
+   */
+  async repair(sign: Tried, unneeded: readonly string[]): Promise<boolean> {
+    const { plan } = this;
+    const { length } = this.#attempts;
+    const [next] = listCandidates(this.#judge(plan, sign).failures, this.#attempts);
+    if (next === undefined || length >= ATTEMPTS_MAX) return false;
+    const verifier = await this.#options.verifierOf(plan);
+    await verifier.closeCheckouts();
+    const known = verifier.baseRuns.findLast(({ request }) => request.commit === this.#options.rules.commit);
+    await this.#search(known?.run ?? (await this.#run(plan, unneeded, stepOf(next.failure))), [], unneeded);
+    if (this.#attempts.length > length) await this.#store();
+    return this.plan !== plan;
+  }
+
+  /** A repository that has run its detected steps keeps them, until all tests of its whole plan pass. */
+  async #leaveDetectedSteps(): Promise<void> {
+    const { run } = await this.#search(await this.#run(this.plan, [], []), []);
+    const hasFailure = run.outcomes
+      .entries()
+      .some(([{ isLinter }, outcome]) => !isLinter && !isPass(outcome));
+    const hasLostTests =
+      this.maySkip || this.plan.leftOut.some(({ role, reason }) => role === 'tests' && reason === 'repaired');
+    if (run.failedSteps.length > 0 || hasFailure || hasLostTests)
+      this.#attempts = [{ id: MANIFESTS_ONLY.id, works: true, at_ms: Date.now() }];
+  }
+
+  async #search(first: Tried, earlier: readonly Attempt[], unneeded: readonly string[] = []): Promise<Trial> {
+    const { repository, rules } = this.#options;
+    const search = new RepairSearch(
+      {
+        commit: rules.commit,
+        known: this.#attempts,
+        earlier,
+        run: async (ids, failure) => {
+          const plan = this.#planWith(ids);
+          return this.#judge(
+            plan,
+            await this.#run(plan, unneeded, stepOf(failure), 'on the base, with a repair'),
+          );
+        },
+        mayCauseSkips: (repair, { run }) => mayCauseSkips(repository, rules.commit, repair, run),
+      },
+      this.#judge(this.plan, first),
+    );
+    this.#attempts = await search.finish();
+    return search.best;
+  }
+
+  #judge(plan: EnvironmentPlan, run: Tried): Trial {
+    const failures = findFailures(plan, run);
+    const isToMend = failures.some((each) => this.#failing === (each.isCheck ? each.name : each.run));
+    return {
+      plan,
+      run,
+      failures: isToMend ? failures.map((each) => ({ ...each, candidates: [] })) : failures,
+    };
+  }
+
+  /** The verifier keeps the outcomes, so that a change need not repeat them on its base. */
+  async #run(
+    plan: EnvironmentPlan,
+    unneeded: readonly string[],
+    needsSteps: readonly string[],
+    label = 'on the base',
+  ): Promise<CommitRun> {
+    const { rules, verifierOf } = this.#options;
+    const verifier = await verifierOf(plan);
+    const checks = plan.checks.filter(({ name }) => !unneeded.includes(name));
+    const run = await verifier.run({
+      commit: rules.commit,
+      checks,
+      among: checks,
+      needsSteps,
+      label,
+      reason: 'plan_choice',
+      isBase: true,
+    });
+    verifier.options.signal.throwIfAborted();
+    return run;
+  }
+
+  async #store(): Promise<void> {
+    if (this.#failing !== undefined) return;
+    const choice = { ...planOrigin(this.plan), attempts: [...this.#attempts] };
+    await this.#options.choices.write({ digest: digestOfPlan(this.#planWith([])), choice, only_for: null });
+  }
+
+  #planWith(repairs: readonly string[]): EnvironmentPlan {
+    return this.#options.rules.planWith(this.#options.choices.isIsolated, repairs);
+  }
+}
+
+function stepOf({ name, isCheck }: Failure): string[] {
+  return isCheck ? [] : [name];
+}
