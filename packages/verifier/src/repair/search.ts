@@ -82,9 +82,9 @@ export class RepairSearch {
     const { commit, earlier, mayCauseSkips } = this.#options;
     this.best = trial ?? { ...this.best, failures: [] };
     for (const { repair, failure } of path) {
-      const { id, kind } = repair;
+      const { id, kind, from } = repair;
       const maySkip = trial ? await mayCauseSkips(repair, trial) : earlier.some((each) => each.may_skip);
-      const isLasting = failure.isLasting || kind === 'version' || kind === 'server';
+      const isLasting = failure.isLasting || kind === 'version' || from === '';
       this.#attempts.delete(id);
       this.#attempts.set(id, {
         id,

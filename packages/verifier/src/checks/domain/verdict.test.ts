@@ -205,9 +205,9 @@ test('a missing program or the time limit only with the change has failed', () =
     expect(compare({ exitCode, output: '' }, { output: '' }).status).toBe('failed');
 });
 
-test('after a failed recognised step, an equal failure could not run, and a new one has failed', () => {
+test('after a failed recognised step, an equal failure is known, and a new one has failed', () => {
   const missing = ['The step has failed.'];
-  expect(compare(recorded('jest'), recorded('jest'), missing).status).toBe('could_not_run');
+  expect(compare(recorded('jest'), recorded('jest'), missing).status).toBe('failed_before');
   expect(compare(recorded('jest', 'new'), recorded('jest'), missing).status).toBe('failed');
 });
 

@@ -27,6 +27,8 @@ export interface Failure {
   readonly isCheck: boolean;
   /** Whether the environment is its cause. Otherwise the commit may be broken. */
   readonly isLasting: boolean;
+  /** The words of its output that show a cause in the environment. */
+  readonly signs: readonly string[];
   /** The best one comes first. */
   readonly candidates: readonly Repair[];
 }
@@ -43,24 +45,26 @@ function describeStep(plan: EnvironmentPlan, { name, run, exitCode, output }: St
   const failure: StepFailure = name.startsWith(SERVICE)
     ? { stage: 'services', name: name.slice(SERVICE.length), output }
     : { stage: isCommand ? name : 'tools', line: failedLine(output), output };
-  const cause = findObstacle(exitCode, output.split('\n'), 0)?.cause ?? '';
+  const { cause = '', signs = [] } = findObstacle(exitCode, output.split('\n'), 0) ?? {};
   const isLasting = !isCommand || OUTSIDE_OF_CODE.has(cause);
-  return { name, run, isCheck: false, isLasting, candidates: nextRepairs(plan, failure) };
+  return { name, run, isCheck: false, isLasting, signs, candidates: nextRepairs(plan, failure) };
 }
 
-/** Tests that start and fail are a result, unless they lack a server. */
+/** Tests that start and fail are a result. They can only get what they lack, such as a server. */
 function describeCheck(plan: EnvironmentPlan, check: Check, outcome: Outcome): Failure | undefined {
   const { name, run, isGuessed } = check;
-  const { exitCode, obstacle } = outcome;
-  if (!isGuessed || exitCode === 0 || isStaticCheck(check)) return undefined;
-  const isLasting = OUTSIDE_OF_CODE.has(obstacle?.cause ?? '');
-  const hasStarted = Boolean(countTests(outcome)?.passed) || (!isLasting && failedTests(outcome).length > 0);
-  if (hasStarted && obstacle?.cause !== 'service') return undefined;
-  const output = `${obstacle?.text ?? ''}\n${outcome.output}`;
-  const candidates = nextRepairs(plan, { stage: 'checks', name, output }).filter(
-    ({ kind }) => !hasStarted || kind === 'server',
+  if (!isGuessed || outcome.exitCode === 0 || isStaticCheck(check)) return undefined;
+  const { cause = '', signs = [], text = '' } = outcome.obstacle ?? {};
+  const isLasting = OUTSIDE_OF_CODE.has(cause);
+  const hasStarted =
+    cause === 'time' ||
+    Boolean(countTests(outcome)?.passed) ||
+    (!isLasting && failedTests(outcome).length > 0);
+  const stage = outcome.isUnprepared ? 'install' : 'checks';
+  const candidates = nextRepairs(plan, { stage, name, output: `${text}\n${outcome.output}` }).filter(
+    ({ from }) => !hasStarted || (from === '' && cause !== ''),
   );
   return hasStarted && candidates.length === 0
     ? undefined
-    : { name, run, isCheck: true, isLasting, candidates };
+    : { name, run, isCheck: true, isLasting, signs, candidates };
 }

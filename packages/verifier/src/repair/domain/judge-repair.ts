@@ -19,7 +19,9 @@ export function isRepaired(failure: Failure, before: Trial, after: Trial): boole
     (each) => !findFailure(before, each) && (failure.isCheck || !each.isCheck),
   );
   if (hasNewFailure || findFailure(after, failure)) return false;
-  if (earlier.entries().some(([name, outcome]) => losesTests(outcome, now.get(name)))) return false;
+  const gainOf = (name: string): number => countPassed(now.get(name)) - countPassed(earlier.get(name));
+  if (earlier.keys().some((name) => gainOf(name) < 0)) return false;
+  if (failure.isCheck && now.has(failure.name) && gainOf(failure.name) === 0) return false;
   const isConcerned = (name: string): boolean =>
     !failure.isCheck || name === failure.name || !before.plan.checks.some((check) => check.name === name);
   const concerned = [...now]
@@ -31,7 +33,12 @@ export function isRepaired(failure: Failure, before: Trial, after: Trial): boole
 /** Whether the run has come further, so that a second repair can complete the first. */
 export function hasAdvanced(failure: Failure, after: Trial): boolean {
   const known = new Set(failure.candidates.map(({ id }) => id));
-  return findFailure(after, failure)?.candidates.some(({ id }) => !known.has(id)) ?? true;
+  const now = findFailure(after, failure);
+  return (
+    now === undefined ||
+    now.candidates.some(({ id }) => !known.has(id)) ||
+    now.signs.some((sign) => !failure.signs.includes(sign))
+  );
 }
 
 function findFailure(
@@ -41,10 +48,8 @@ function findFailure(
   return failures.find((each) => each.name === name && each.isCheck === isCheck);
 }
 
-function losesTests(before: Outcome, after: Outcome | undefined): boolean {
-  const passed = (outcome: Outcome | undefined): number =>
-    outcome ? (countTests(outcome)?.passed ?? Number(outcome.exitCode === 0)) : 0;
-  return passed(after) < passed(before);
+function countPassed(outcome: Outcome | undefined): number {
+  return outcome ? (countTests(outcome)?.passed ?? Number(outcome.exitCode === 0)) : 0;
 }
 
 function testsByName({ run }: Trial): Map<string, Outcome> {
