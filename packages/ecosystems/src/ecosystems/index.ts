@@ -2,7 +2,8 @@ export { type ScriptManifest } from './build-format.ts';
 export { keysAt, textAt, textsAt, valueAt } from './common/parsed-data.ts';
 export { isListedFolder, resolvePath } from './common/patterns.ts';
 export { type Folder, type Linter, type Project, type ProjectCheck } from './common/project.ts';
-export { commandsOf, quote } from './common/shell.ts';
+export { quote } from './common/shell.ts';
+export * from '../shell/read-script.ts';
 export {
   anyVersion,
   pinnedVersion,
@@ -24,4 +25,4 @@ export * from './queries/network.ts';
 export * from './queries/output.ts';
 export * from './queries/programs.ts';
 export * from './queries/workflows.ts';
-export { type CommandTranslation, type ToolWish } from './common/workflow.ts';
+export { type CommandTranslation, type InnerScripts, type ToolWish } from './common/workflow.ts';

@@ -53,6 +53,7 @@ export interface Service {
   readonly server?: ServerSettings & {
     readonly port?: number | undefined;
     readonly host?: string | undefined;
+    readonly alias?: string | undefined;
   };
   /** The packages of such a server. They are installed apart from the tools of the project. */
   readonly tools?: readonly string[];

@@ -46,7 +46,7 @@ function findUnusedSettings({ services }: RulesFile): Problem[] {
     const kind = typeof entry === 'object' && 'server' in entry && chooseServer(entry.server)?.kind;
     if (!kind) return [];
     return Object.keys(entry)
-      .filter((key) => !['server', 'port', 'host', ...kind.settings].includes(key))
+      .filter((key) => !['server', 'port', 'host', 'alias', ...kind.settings].includes(key))
       .map((key) => ({ path: ['services', name, key], message: `${kind.title} has no such setting` }));
   });
 }

@@ -88,6 +88,11 @@ export const ServerEntry = z.strictObject({
     .regex(/^[A-Za-z][\w.-]{0,62}$/, 'write a name such as `db`, and no address')
     .optional()
     .describe('A name besides localhost under which the tests expect it'),
+  alias: z
+    .string()
+    .regex(/^[A-Za-z][\w.-]{0,62}:[1-9]\d{0,4}$/, 'write a name and a port, such as `db:5432`')
+    .optional()
+    .describe('A second address, such as `db:5432`. It exists only in a sandbox with a network of its own'),
 });
 export type ServerEntry = z.infer<typeof ServerEntry>;
 

@@ -31,8 +31,23 @@ export interface WorkflowFacts {
   readonly supersedes?: (command: string, other: string) => boolean;
   /** Returns the shell text of the scripts or targets that a command starts. */
   readonly scripts?: (words: readonly string[], folder: Folder) => readonly string[];
+  /** Unlike `scripts`, the result can run in place of the command. Returns undefined when it might do something else. */
+  readonly unwrap?: (words: readonly string[], folder: Folder, env: Texts) => InnerScripts | undefined;
+  /** Matches the beginning of a command that installs the project into an environment of its own, and tests it there. */
+  readonly installsAndTests?: RegExp;
+  /** Returns an install command without the versions of the packages that it names. */
+  readonly withoutPins?: (command: string) => string;
   /** Returns undefined for a command that runs as it is written. */
   readonly translate?: (command: string, context: CommandContext) => CommandTranslation | undefined;
+}
+
+export interface InnerScripts {
+  /** Each one runs in a shell of its own. */
+  readonly scripts: readonly string[];
+  /** These statements give each shell the surroundings that the wrapper would. */
+  readonly prelude?: readonly string[];
+  /** The commands for what the wrapper checks besides. */
+  readonly others?: readonly string[];
 }
 
 export interface ToolWish {

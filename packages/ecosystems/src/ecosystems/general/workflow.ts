@@ -16,5 +16,5 @@ export const workflow: WorkflowFacts = {
     },
   ],
   skipsTests: / --(?:version|help)$/,
-  wrapper: /(?:env|exec|time|timeout|nice|xvfb-run)(?: [-\d]\S*)*|(?:ba)?sh(?: -[euxv]+)*(?! -)|\w+=\S*/,
+  wrapper: /xargs(?: (?:-[nPLIda] \S+|-\S+))*|(?:env|exec|time|timeout|nice|xvfb-run)(?: [-\d]\S*)*|(?:ba)?sh(?: -[euxv]+)*(?! -)|\w+=\S*/,
 };

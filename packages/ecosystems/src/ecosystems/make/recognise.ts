@@ -1,5 +1,5 @@
 import { type Folder, type Linter, type LintRules } from '../common/project.ts';
-import { commandsOf } from '../common/shell.ts';
+import { commandsOf } from '../../shell/read-script.ts';
 import { anyVersion, type Program } from '../common/tool-needs.ts';
 import { type Recogniser } from '../ecosystem.ts';
 import { C_COMPILER, CXX_COMPILER } from '../native/native.ts';

@@ -1,6 +1,6 @@
 import { keysAt, textAt } from '../common/parsed-data.ts';
 import { type Folder, type LintRules, type Project, type ProjectCheck } from '../common/project.ts';
-import { commandsOf } from '../common/shell.ts';
+import { commandsOf } from '../../shell/read-script.ts';
 import { managerNames, type PackageManager } from './package-manager.ts';
 
 /** Scripts such as `lint` and `check-types` count also when no workflow starts them. */

@@ -1,3 +1,4 @@
+import { simpleCommands } from '../../shell/read-script.ts';
 import { keysAt, textAt, valueAt } from '../common/parsed-data.ts';
 import { anyPattern, isListedFolder } from '../common/patterns.ts';
 import { type Folder, type LintRules, type Project, type ProjectCheck } from '../common/project.ts';
@@ -128,8 +129,7 @@ function checksOf(
 
 function runsTests(script: string | undefined): boolean {
   if (script === undefined) return false;
-  const commands = script.replaceAll(/"[^"]*"|'[^']*'/g, '').split(/[&|;]+/);
-  const isPlaceholder = commands.every((command) => /^(echo\b.*|exit \d+|true|:|)$/.test(command.trim()));
+  const isPlaceholder = simpleCommands(script).every((command) => /^(echo\b.*|exit \d+|true|:)$/s.test(command));
   return !isPlaceholder && !/--watch(All)?(?![\w=-])/.test(script);
 }
 

@@ -4,6 +4,7 @@ import { quote } from '../common/shell.ts';
 import {
   type CommandContext,
   type CommandTranslation,
+  type InnerScripts,
   setupAction,
   type WorkflowFacts,
 } from '../common/workflow.ts';
@@ -49,6 +50,7 @@ export const workflow: WorkflowFacts = {
   folderOption:
     /(?<=^(?:npm|pnpm|yarn|bun)\b(?:(?! -- ).)*) (?:--prefix|--cwd|(?<=^pnpm )(?:--dir|-C))[ =]([\w./-]+)/,
   scripts,
+  unwrap,
   translate,
 };
 
@@ -69,6 +71,21 @@ function scripts([program = '', ...words]: readonly string[], folder: Folder): s
   return wanted
     .flatMap((name) => [`pre${name}`, name, `post${name}`])
     .flatMap((name) => textAt(manifest, 'scripts', name) ?? []);
+}
+
+function unwrap([program = '', ...words]: readonly string[], folder: Folder): InnerScripts | undefined {
+  const [name = '', ...rest] = /^run(?:-script)?$/.test(words[0] ?? '') ? words.slice(1) : words;
+  const manifest = folder.json('package.json');
+  const [before, script, after] = ['pre', '', 'post'].map((it) => textAt(manifest, 'scripts', it + name));
+  const isManager = /^(?:npm|pnpm|yarn)$/.test(program) || (program === 'bun' && words[0] !== 'test');
+  // npm takes the options before `--` for itself.
+  if (!isManager || script === undefined || (program === 'npm' && /^-(?!-$)/.test(rest[0] ?? ''))) return undefined;
+  const passed = rest.slice(rest[0] === '--' ? 1 : 0).map(quote);
+  const levels = folder.pathOf('').split('/').map((_, depth) => `$PWD/${'../'.repeat(depth)}node_modules/.bin`);
+  return {
+    scripts: [before, [script, ...passed].join(' '), after].filter((it) => it !== undefined),
+    prelude: [`export PATH="${levels.join(':')}:$PATH"`],
+  };
 }
 
 /** Returns `cd web && pnpm test` for `pnpm --filter @shop/web test`. */

@@ -1,4 +1,5 @@
 /** Finds the members of a workspace, and decides whether the test script of its root runs their tests. */
+import { simpleCommands } from '../../shell/read-script.ts';
 import { keysAt, textAt, textsAt, valueAt } from '../common/parsed-data.ts';
 import { type Folder, type ProjectCheck } from '../common/project.ts';
 import { type PackageManager } from './package-manager.ts';
@@ -63,8 +64,8 @@ function expandScripts(manifest: unknown, line: string): string[] {
     const started = /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|run-[sp]|npm-run-all) (.*)/.exec(command)?.[1] ?? '';
     if (RECURSIVE.test(command) || command.search(FILTER) >= 0) continue;
     for (const name of started.split(' '))
-      for (const inner of textAt(manifest, 'scripts', name)?.split(/[&|;]+/) ?? [])
-        commands.add(inner.trim());
+      for (const inner of simpleCommands(textAt(manifest, 'scripts', name) ?? ''))
+        commands.add(inner);
   }
   return [...commands];
 }

@@ -11,6 +11,8 @@ const IN_TEST_FOLDER = /^(tests?|testing)\//;
 const PACKAGES_MAX = 50;
 /** A name, with extras, versions and markers. An option, a path and an address do not match. */
 const PACKAGE = /^[A-Za-z][\w.-]*(\[[\w, -]+\])? *([<>=!~][\w<>=!~.,* ]+)?(;[\w<>=!~.'" ]+)?$/;
+/** These versions cannot start with Python 3.10 or later, so such a pin is in a file that nobody uses. */
+const OLD_PYTEST = /^pytest(?![\w-]).*(?:[=~<]= *[2-5]\b|< *[3-6](?:\.0)*$).*/;
 const PLAIN_NAME = /^\w[\w./-]*$/;
 /** The first pattern that matches any name decides. */
 const PURPOSES = [
@@ -92,7 +94,7 @@ function findTestPackages(folder: Folder): { name: string; file: string }[] {
     ['setup.py', [...(inCode ?? '').matchAll(/#.*|(["'])(.*?)\1/g)].flatMap((match) => match[2] ?? [])],
   ];
   return lists.flatMap(([file, names]) =>
-    names.filter((it) => PACKAGE.test(it)).map((name) => ({ name, file })),
+    names.filter((it) => PACKAGE.test(it)).map((name) => ({ name: name.replace(OLD_PYTEST, 'pytest'), file })),
   );
 }
 
@@ -121,7 +123,7 @@ export function listedPackages(
   ];
 }
 
-function toxList(folder: Folder, key: string): string[] {
+export function toxList(folder: Folder, key: string): string[] {
   return toxLists(folder, key).flatMap(([, entries]) => entries);
 }
 

@@ -7,6 +7,7 @@ import {
   type WorkflowFacts,
 } from '../common/workflow.ts';
 import { CREATE_VENV } from './project.ts';
+import { unwrapTox } from './tox.ts';
 
 /** These packages have no wheels for Linux. */
 const HEADERS = { mysqlclient: 'libmysqlclient-dev', psycopg2: 'libpq-dev' };
@@ -61,6 +62,9 @@ export const workflow: WorkflowFacts = {
   wrapper:
     /poetry run|coverage run(?: (?:--(?:source|omit|include|rcfile) \S+|-\S+))*|\S*python[\d.]*(?: (?:-[WX] \S+|-[^c ]\S*))*(?! -)/,
   folderOption: /(?<=^(?:uv|poetry)(?: run| sync| install)?) (?:--directory|-C)[ =]([\w./-]+)/,
+  unwrap: unwrapTox,
+  installsAndTests: /[tn]ox|hatch test/,
+  withoutPins: (command) => PIP_INSTALL.test(command) ? command.replaceAll(/(?<= ['"]?[\w.[\]-]+) ?[<>=~!]=? ?\d[\w.*<>=~!,]*/g, (pin) => /<|[=~]=/.test(pin) ? '' : pin) : command,
   translate(command, context) {
     const translation = translate(command, context);
     if (!translation?.installsProject) return translation;

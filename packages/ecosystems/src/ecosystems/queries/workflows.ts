@@ -2,13 +2,13 @@
 import { RUNNERS } from '../../runners/index.ts';
 import { anyPattern } from '../common/patterns.ts';
 import { type Folder } from '../common/project.ts';
-import { type ActionTranslation, type ToolWish, type WorkflowFacts } from '../common/workflow.ts';
+import { type ActionTranslation, type InnerScripts, type ToolWish, type WorkflowFacts } from '../common/workflow.ts';
 import { collectFacts } from '../list.ts';
 import { LINT_RULES } from './lint-commands.ts';
 
 const ALL = collectFacts((it) => it.workflow);
 const any = (
-  fact: 'tests' | 'builds' | 'testsAndLints' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper',
+  fact: 'installsAndTests' | 'tests' | 'builds' | 'testsAndLints' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper',
 ): RegExp => anyPattern(ALL.map((it) => it[fact]));
 const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
 const WRAPPER = new RegExp(`^${any('wrapper').source} +`);
@@ -20,6 +20,7 @@ const BUILDS = beginning(
     /(?:(?!(?:cd|ls|rm|mkdir|cp|mv|du|find|tree|echo|rmdir|pushd) )\S+ (?:-m |--)?)?build/,
   ]),
 );
+const INSTALLS_AND_TESTS = beginning(any('installsAndTests'));
 const PUBLISHES = beginning(any('publishes'));
 const [SKIPS_TESTS, CHOOSES_MEMBERS] = [any('skipsTests'), any('choosesMembers')];
 const TASK_RUNNERS = collectFacts((it) => it.commands?.taskRunners);
@@ -72,6 +73,14 @@ export function taskNames(bare: string): string[] {
 
 export function findScripts(bare: string, folder: Folder): string[] {
   return ALL.flatMap(({ scripts }) => scripts?.(bare.split(/ +/), folder) ?? []);
+}
+
+export function findInnerScripts(words: readonly string[], folder: Folder, env: Readonly<Record<string, string>>): InnerScripts | undefined {
+  return ALL.map(({ unwrap }) => unwrap?.(words, folder, env)).find(Boolean);
+}
+
+export function installsAndTests(bare: string): boolean {
+  return INSTALLS_AND_TESTS.test(bare);
 }
 
 /** Returns `web` and `make test` for `make -C web test`. */

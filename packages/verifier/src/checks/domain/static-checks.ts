@@ -1,4 +1,5 @@
 /** Tells the checks that run tests from linters, type checks and builds. */
+import { simpleCommands } from '@whoosh/ecosystems';
 import { namesStaticTool } from '@whoosh/ecosystems/languages';
 import { isBuildCommand, mayBuild, mayRunTests } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/environment-plan';
@@ -18,10 +19,8 @@ export function isStaticCheck({ name, run, isLinter }: Pick<Check, 'name' | 'run
   if (isLinter) return true;
   if (name !== run && /^(?:\w+ )?(?:unit|tests?)$/i.test(name)) return false;
   const isNamedStatic = name !== run && looksStatic(name) && !/test/i.test(name);
-  return run
-    .split(/&&|[;|\n]/)
-    .map((command) => command.trim())
-    .filter((command) => !/^(?:$|(?:cd|export|set|source|\.|mkdir|echo|true)(?: |$))/.test(command))
+  return simpleCommands(run)
+    .filter((command) => !/^(?:cd|export|set|source|\.|mkdir|echo|true)(?: |$)/.test(command))
     .every((command) => (isNamedStatic || looksStatic(command)) && !mayRunTests(command));
 }
 

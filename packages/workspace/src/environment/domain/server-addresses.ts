@@ -74,6 +74,22 @@ export function serverHosts(plan: Pick<Plan, 'services'>): string[] {
   return expectedServers(plan).flatMap(({ host }) => host ?? []);
 }
 
+/** Returns the names that the servers have in a network of their own. */
+export function hostsAndAliases(plan: Pick<Plan, 'services'>): string[] {
+  const aliases = plan.services.flatMap(({ server }) => server?.alias?.split(':')[0] ?? []);
+  return [...new Set([...serverHosts(plan), ...aliases])].filter((name) => name !== 'localhost');
+}
+
+/** Returns the beginning of a server's command that forwards the port of its alias. All names share one address, so that port must be unique. */
+export function forwardAlias(plan: Pick<Plan, 'services'>, name: string): string {
+  const ports = new Map(plan.services.map((it) => [it.name, Number(it.server?.alias?.split(':')[1])]));
+  const port = ports.get(name);
+  const all = [...ports.values(), ...expectedServers(plan).map((it) => it.port)];
+  if (all.filter((it) => it === port).length !== 1) return '';
+  const pipe = 'stream.pipeline(client, net.connect({port}, "127.0.0.1"), client, () => client.destroy())';
+  return `{node} -e 'net.createServer((client) => ${pipe}).listen(${port})' &\n`;
+}
+
 /** Writes localhost where one of the names is certainly a host, as in `redis://cache`, `cache:6379`, `-h cache` and `DB_HOST=db`. */
 export function replaceHosts(text: string, hosts: readonly string[]): string {
   const name = anyOf(hosts);

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { chooseServer, type ChosenServer } from '@whoosh/ecosystems/servers';
 import { type EnvironmentPlan, type Service } from '@whoosh/environment-plan';
-import { placeServers, replaceHosts, type ServerAddress, serverHosts } from '../domain/server-addresses.ts';
+import { forwardAlias, hostsAndAliases, placeServers, replaceHosts, type ServerAddress, serverHosts } from '../domain/server-addresses.ts';
 import { fillPlaceholders, type Variables } from '../domain/variables.ts';
 import { toolEnvironment } from '../machine.ts';
 import { shellWord } from '../programs.ts';
@@ -86,7 +86,7 @@ export class Services implements AsyncDisposable {
       if (!isConfined) await symlink(folder, shown);
     }
     const { addresses, env } = placeServers(options.plan, ownNetwork?.isFree);
-    ownNetwork?.addHosts(serverHosts(options.plan));
+    ownNetwork?.addHosts(hostsAndAliases(options.plan));
     const slots: Slot[] = [];
     for (const service of services) {
       const [chosen, address] = [chooseServer(service.server?.server ?? ''), addresses.get(service.name)];
@@ -110,7 +110,7 @@ export class Services implements AsyncDisposable {
     if (this.#slots.every(({ server }) => server === undefined)) return plan;
     const env = { ...plan.env };
     for (const name of isolation.ownNetwork ? ['NO_PROXY', 'no_proxy'] : [])
-      env[name] = [env[name] ?? isolation.proxyVariables[name], ...serverHosts(plan)].join(',');
+      env[name] = [env[name] ?? isolation.proxyVariables[name], ...hostsAndAliases(plan)].join(',');
     return { ...plan, env, path: [...plan.path, `{home}/${CLIENTS}`] };
   }
 
@@ -279,7 +279,8 @@ export class Services implements AsyncDisposable {
     await files.link(dirname(slot.data), dirname(folder)).catch(() => undefined);
     if (this.#user !== undefined) await chown(folder, this.#user.uid, this.#user.gid);
     const described = this.#describe(slot, tooled);
-    const line = this.#fill(launch.run, slot, tooled);
+    const forward = slot.server?.mode === 'own' ? forwardAlias(this.#options.plan, service.name) : '';
+    const line = this.#fill(forward + launch.run, slot, tooled);
     await using failed = new AsyncDisposableStack();
     const command = failed.use(new Command(line, this.#asServiceUser(serviceContext(slot, tooled))));
     command.endWithParent();

@@ -36,10 +36,15 @@ export function serverOf(
   ).test(jobText);
   const usesName = isInContainer || isNamed || ports.length === 0;
   const hasHost = usesName || /^\.(?:gitea|forgejo)/.test(file);
+  const outer = Number(published ?? found.port);
+  // A settings file can use the other address.
+  const alias = usesName ? `localhost:${outer}` : `${name}:${found.port}`;
+  const hasAlias = (outer !== found.port || !hasHost) && ServerEntry.shape.alias.safeParse(alias).success;
   return checked(name, file, {
     ...found,
-    port: usesName ? found.port : Number(published ?? found.port),
+    port: usesName ? found.port : outer,
     ...(hasHost && { host: name }),
+    ...(hasAlias && { alias }),
   });
 }
 

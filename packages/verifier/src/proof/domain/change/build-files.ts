@@ -1,12 +1,12 @@
 /** Decides which changes of build files and manifests the tests need on the base. The others stay a part of the change. */
-import { findBuildFormat, type ScriptManifest } from '@whoosh/ecosystems';
+import { findBuildFormat, type ScriptManifest, simpleCommands } from '@whoosh/ecosystems';
 import { findLanguage } from '@whoosh/ecosystems/languages';
 import { runnerSections } from '@whoosh/ecosystems/runners';
 import { diffLines } from 'diff';
 import { baseName, type ChangedFile, linesOf, mentions, subtract } from './changed-file.ts';
 import { codeLines } from './code-lines.ts';
 import { isInTestFolder } from './file-roles.ts';
-import { onlyListsTests, reachableScripts, splitCommands } from './scripts.ts';
+import { onlyListsTests, reachableScripts } from './scripts.ts';
 
 /** With more changed lines, the whole file is one hunk. */
 const EDITS_MAX = 2_000;
@@ -109,7 +109,7 @@ function registers(path: string, { removed, added }: Hunk, names: readonly strin
   if (!names.some((name) => count(added, name) !== count(removed, name))) return false;
   const isCommand = (line: string) =>
     findBuildFormat(path)?.commandLine?.test(line) ?? findLanguage(path)?.hasCommands;
-  const commands = (text: string) => codeLines(path, text).filter(isCommand).flatMap(splitCommands);
+  const commands = (text: string) => codeLines(path, text).filter(isCommand).flatMap(simpleCommands);
   return subtract(commands(added), commands(removed)).every(
     (command) => HARMLESS_COMMAND.test(command) || names.some((name) => mentions(command, name)),
   );

@@ -1,5 +1,5 @@
 /** Guesses which check runs the tests of a change, before any report tells. */
-import { bareCommand, findLanguage as findCommandLanguage } from '@whoosh/ecosystems';
+import { bareCommand, findLanguage as findCommandLanguage, simpleCommands } from '@whoosh/ecosystems';
 import { findLanguage } from '@whoosh/ecosystems/languages';
 
 /** Prefers the first check with a program in the language of the test files, and then the first whose language is unknown, such as a script. */
@@ -9,8 +9,8 @@ export function findLikelyCheck<Check extends { readonly run: string }>(
 ): Check | undefined {
   const wanted = new Set(testPaths.flatMap((path) => findLanguage(path) ?? []));
   const languagesOf = ({ run }: Check) =>
-    run.split(/[&;|()\n]/).flatMap((part) => {
-      const { extension } = findCommandLanguage(bareCommand(part.trim())) ?? {};
+    simpleCommands(run).flatMap((part) => {
+      const { extension } = findCommandLanguage(bareCommand(part)) ?? {};
       return (extension && findLanguage(`any${extension}`)) || [];
     });
   return (

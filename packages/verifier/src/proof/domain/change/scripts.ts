@@ -1,5 +1,5 @@
 /** The named commands in the manifest of a package, such as its script `test`. */
-import { findBuildFormat } from '@whoosh/ecosystems';
+import { findBuildFormat, simpleCommands } from '@whoosh/ecosystems';
 import { mentions } from './changed-file.ts';
 
 /** The scripts that the checks can reach: those for tests, those that a command names, those that these name, and so on. */
@@ -23,15 +23,11 @@ export function reachableScripts(
 /** Whether a command line only gains or loses these tests, as from `run old` to `run old new`, or to `run old && run new`. */
 export function onlyListsTests(before: string, after: string, tests: readonly string[]): boolean {
   const withoutTests = (line: string, other: string): string[] =>
-    splitCommands(line).flatMap((command) => {
+    simpleCommands(line).flatMap((command) => {
       const words = command.split(/\s+/);
       const kept = words.filter((word) => !tests.some((name) => mentions(word, name))).join(' ');
-      const isOnlyForTest = kept !== command && !splitCommands(other).includes(kept);
+      const isOnlyForTest = kept !== command && !simpleCommands(other).includes(kept);
       return isOnlyForTest ? [] : [kept];
     });
   return withoutTests(before, after).join('\n') === withoutTests(after, before).join('\n');
-}
-
-export function splitCommands(line: string): string[] {
-  return line.split(/&&|\|\||;/).flatMap((command) => command.trim() || []);
 }
