@@ -6,9 +6,9 @@ export { REFERENCE, type Reference, referencedPaths } from './facts/manifests/re
 export { isWithin } from './repository/repository-folder.ts';
 export { findUncovered } from './scope/find-uncovered.ts';
 export * from './plan/plan.ts';
-export { planEnvironment } from './merge/plan-environment.ts';
 export { LEFT_OUT_REASONS } from './plan/left-out.ts';
 export { neededFiles } from './needed-files.ts';
 export { planRepository } from './plan-repository.ts';
-export { MANIFESTS_ONLY, nextRepairs } from './repair/next-repairs.ts';
-export { failedLine, tracedRun } from './merge/steps.ts';
+export { MANIFESTS_ONLY } from './repair/choices.ts';
+export { nextRepairs } from './repair/next-repairs.ts';
+export { failedLine, tracedRun } from './shell/render.ts';

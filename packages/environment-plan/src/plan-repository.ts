@@ -1,25 +1,35 @@
 import { type RulesFile } from '@whoosh/repository-rules';
-import { planEnvironment } from './merge/plan-environment.ts';
-import { planFromWorkflows } from './merge/plan-from-workflows.ts';
+import { collectFacts, type Facts } from './facts/facts.ts';
+import { mergeFacts } from './merge/merge-facts.ts';
+import { withoutOverridden } from './merge/overridden.ts';
+import { withServersOfScripts } from './merge/servers.ts';
+import { withoutCi } from './merge/without-ci.ts';
 import { type EnvironmentPlan, type PlanOptions, type RepositoryFiles } from './plan/plan.ts';
-import { MANIFESTS_ONLY } from './repair/next-repairs.ts';
+import { renderPlan } from './render/render-plan.ts';
+import { chooseRunners } from './repair/bare-runners.ts';
+import { Choices, MANIFESTS_ONLY } from './repair/choices.ts';
+import { chooseDetectedSteps } from './repair/detected-steps.ts';
+import { chooseLines } from './repair/lines.ts';
+import { chooseOwnEnvironments } from './repair/own-environments.ts';
+import { chooseServers, chooseVariables } from './repair/stacks.ts';
+import { chooseVersions, wantedVersions } from './repair/versions.ts';
 
 /** Returns the one plan of a commit. `files` must have the texts of `neededFiles`. */
-export function planRepository(
-  file: RulesFile,
-  files: RepositoryFiles,
-  { today, isIsolated, repairs = [] }: PlanOptions,
-): EnvironmentPlan {
-  const { plan, leftOut } = planFromWorkflows(file, files, today);
-  if (plan && isIsolated && !repairs.includes(MANIFESTS_ONLY.id))
-    return { ...plan, leftOut, secrets: file.install === undefined ? [] : plan.secrets };
-  const reason = isIsolated ? 'repaired' : 'not_isolated';
-  const unused = (plan?.workflows?.files ?? []).map(
-    (path) => ({ text: 'all jobs', file: path, reason }) as const,
+export function planRepository(file: RulesFile, files: RepositoryFiles, { today, isIsolated, repairs = [] }: PlanOptions): EnvironmentPlan {
+  const found = collectFacts(files, today, wantedVersions(repairs));
+  if (file.checks !== undefined) return planUnchanged(file, { ...found, jobs: [], versions: [], leftOut: [] });
+  if (repairs.includes(MANIFESTS_ONLY.id)) return { ...planUnchanged(file, withoutCi(found, 'kept_steps')), repairs: [MANIFESTS_ONLY] };
+
+  const choices = new Choices(repairs);
+  const allowed = isIsolated ? withoutOverridden(file, found) : withoutCi(found, 'not_isolated');
+  const facts = chooseDetectedSteps(chooseOwnEnvironments(allowed, choices, file), choices);
+  const draft = [chooseServers, chooseVariables, chooseVersions, chooseLines, chooseRunners].reduce(
+    (current, choose) => choose(current, { file, facts, choices }),
+    withServersOfScripts(mergeFacts(file, facts), facts),
   );
-  return {
-    ...planEnvironment(file, files, today),
-    leftOut: [...unused, ...leftOut],
-    repairs: plan && isIsolated ? [MANIFESTS_ONLY] : [],
-  };
+  return { ...renderPlan(file, facts, draft), repairs: choices.applied, candidates: choices.open };
+}
+
+function planUnchanged(file: RulesFile, facts: Facts): EnvironmentPlan {
+  return { ...renderPlan(file, facts, mergeFacts(file, facts)), repairs: [] };
 }

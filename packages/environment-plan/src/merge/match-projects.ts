@@ -1,16 +1,16 @@
-/** Says which of the recognised projects the jobs install and test. The guess remains for all the rest. */
+/** Says which of the recognised projects the jobs install and test. The detected steps remain for all the rest. */
 import { choosesMembers, findLanguage, runnerCommand } from '@whoosh/ecosystems';
 import { type CheckedProject } from '../plan/plan.ts';
 import { type FoundProject, hasCheck, isMemberOf } from '../facts/manifests/find-projects.ts';
 import { isWithin } from '../repository/repository-folder.ts';
 import { type ChosenJob } from './jobs/sort-lines.ts';
 import { pathInRepository } from '../repository/paths.ts';
-import { reachCommands, type ReachedCommand, splitStatements } from '../shell/statements.ts';
+import { type ReachedCommand, reachLine } from '../shell/statements.ts';
 import { type JobLine, type RepositoryView } from '../facts/ci/translate/job.ts';
 import { findObstacle } from '../facts/ci/translate/roles.ts';
 import { findUntestedParts, type UntestedParts } from './untested-parts.ts';
 
-type RemainingProject = FoundProject & Pick<UntestedParts, 'unrun'>;
+export type RemainingProject = FoundProject & Partial<Pick<UntestedParts, 'unrun'>>;
 type Place = Omit<CheckedProject, 'checks'>;
 
 /** The last runners of a check show what it tests. Without any, its other commands do, and then the installs of its job. */
@@ -27,6 +27,14 @@ export function testedPlaces(
   if (places.length > 0) return isPartial ? places.map((it) => ({ ...it, members: [] })) : places;
   const here = projects.filter((it) => it.folder.name === folder);
   return here.length > 0 ? here.map(placeOf) : [{ folder, members: [] }];
+}
+
+/** Returns the project with detected checks that a line tests. */
+export function testedProject(line: JobLine, job: ChosenJob, projects: readonly FoundProject[]): FoundProject | undefined {
+  const places = testedPlaces(line, job, projects);
+  return projects.findLast(
+    (it) => hasCheck(it) && places.some(({ folder, extension = it.extension }) => isWithin(folder, it.folder.name) && (it.extension ?? extension) === extension),
+  );
 }
 
 /** A command works on the projects of its language that it names, or else in its folder. */
@@ -85,7 +93,7 @@ export function remainingProjects(
     const isTested =
       tested.includes(project) ||
       (extension === undefined && places.some((it) => isWithin(it.folder, folder.name)));
-    const guessed = project.checks.map(({ run }) => commandsOf(run, folder.name, view));
+    const guessed = project.checks.map(({ run }) => reachLine({ text: run, folder: folder.name }, view.folderAt));
     const canRun = guessed.every((reached) => findObstacle('', [], reached) === undefined);
     const ofJobs = tests
       .filter((it) => it.places.flatMap(nearest).includes(project))
@@ -119,8 +127,4 @@ export function remainingProjects(
       },
     ];
   });
-}
-
-function commandsOf(line: string, folder: string, { folderAt }: RepositoryView): ReachedCommand[] {
-  return (splitStatements(line) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
 }

@@ -1,17 +1,16 @@
 import { type RulesFile } from '@whoosh/repository-rules';
 import { type LeftOut } from '../plan/plan.ts';
-import { type ChosenJob } from './jobs/sort-lines.ts';
+import { type Facts } from '../facts/facts.ts';
 import { type JobLine } from '../facts/ci/translate/job.ts';
 
-interface Chosen {
-  readonly jobs: readonly ChosenJob[];
-  readonly leftOut: readonly LeftOut[];
+export function hasOwnInstall({ install, setup, secrets }: RulesFile): boolean {
+  return install !== undefined || setup !== undefined || secrets.length > 0;
 }
 
 /** A key of `.whoosh.yaml` replaces that part of the jobs. An install that gets secrets has no line of a workflow. */
-export function withoutOverridden(file: RulesFile, chosen: Chosen): Chosen {
-  const leftOut = [...chosen.leftOut];
-  const hasInstall = file.install !== undefined || file.setup !== undefined || file.secrets.length > 0;
+export function withoutOverridden(file: RulesFile, facts: Facts): Facts {
+  const leftOut = [...facts.leftOut];
+  const hasInstall = hasOwnInstall(file);
   const hasServices = Object.keys(file.services).length > 0;
   const withOwnVariables = (line: JobLine): JobLine => ({
     ...line,
@@ -29,7 +28,7 @@ export function withoutOverridden(file: RulesFile, chosen: Chosen): Chosen {
     );
     return lines.filter((line) => !isOverridden(line)).map(withOwnVariables);
   };
-  const jobs = chosen.jobs.map((job) => {
+  const jobs = facts.jobs.map((job) => {
     if (hasServices)
       leftOut.push(
         ...job.servers.map(({ name, file: path }): LeftOut => ({
@@ -53,5 +52,7 @@ export function withoutOverridden(file: RulesFile, chosen: Chosen): Chosen {
       })),
     };
   });
-  return { jobs, leftOut };
+  // The variables of the plan also reach the install, where they could send its secrets elsewhere.
+  const stacks = facts.stacks.map((it) => (file.secrets.length > 0 ? { ...it, env: {} } : it));
+  return { ...facts, jobs, leftOut, stacks: hasServices ? [] : stacks };
 }

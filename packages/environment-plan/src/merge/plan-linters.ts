@@ -1,6 +1,5 @@
-import { type Folder, LINT_RULES, type Linter, type ProjectCheck } from '@whoosh/ecosystems';
+import { LINT_RULES, type Linter, type ProjectCheck } from '@whoosh/ecosystems';
 import { type RulesFile } from '@whoosh/repository-rules';
-import { findLinters } from '../facts/manifests/find-linters.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 
 const LINTERS_MAX = 8;
@@ -19,21 +18,23 @@ export interface PlannedLinters {
   readonly projects: readonly FoundProject[];
   /** A line of Markdown about the other linters, if there are any. */
   readonly recognised: readonly string[];
+  /** The commands that run in each folder that has them. */
+  readonly covered: ReadonlySet<string>;
 }
 
 /** Each lint or type command of the repository becomes a check, or is named as not run. */
 export function planLinters(
   { checks: declared }: RulesFile,
-  root: Folder,
+  found: readonly Linter[],
   projects: readonly FoundProject[],
   installed: readonly FoundProject[],
   running: readonly RunningCommand[],
 ): PlannedLinters {
   const ofManifests = projects.flatMap(({ linters = [] }) => linters);
-  const folders = new Map([root, ...projects.map(({ folder }) => folder)].map((it) => [it.name, it]));
   const added = new Map<string, { readonly project: FoundProject; readonly check: ProjectCheck }>();
   const notRun = new Map<string, Linter>();
-  const linters = [...findLinters(root, [...folders.values()]), ...ofManifests];
+  const missing = new Set<string>();
+  const linters = [...found, ...ofManifests];
   // The linters of nested projects must not use up the limit.
   const rank = ({ folder }: Linter) =>
     Number(projects.some((it) => it.isNested && it.folder.name === folder));
@@ -48,12 +49,15 @@ export function planLinters(
     const isListed = declared?.some((check) =>
       [command, run ?? command].some((it) => (typeof check === 'string' ? check : check.run).includes(it)),
     );
+    if (notRun.has(key)) missing.add(command);
     if (run === null || isListed || added.has(key) || notRun.has(key)) continue;
-    if (project === undefined || run === undefined || !standsAlone || declared || added.size === LINTERS_MAX)
+    if (project === undefined || run === undefined || !standsAlone || declared || added.size === LINTERS_MAX) {
       notRun.set(key, linter);
-    else added.set(key, { project, check: { name: command, run, isLinter: true, file: linter.file } });
+missing.add(command);
+}    else added.set(key, { project, check: { name: command, run, isLinter: true, file: linter.file } });
   }
   return {
+    covered: new Set(linters.map(({ command }) => command)).difference(missing),
     projects: projects.map((project) => ({
       ...project,
       checks: [

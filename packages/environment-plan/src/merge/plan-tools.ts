@@ -2,6 +2,7 @@ import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
 import { sharedLibraries } from '@whoosh/ecosystems/servers';
 import { RULES_FILE, type RulesFile } from '@whoosh/repository-rules';
 import { type StepSource, type Tool } from '../plan/plan.ts';
+import { type DraftTool } from './draft.ts';
 
 /**
  * The tools of the file, and the needed ones that it does not name.
@@ -10,7 +11,7 @@ import { type StepSource, type Tool } from '../plan/plan.ts';
  */
 export function planTools(
   declared: RulesFile['tools'],
-  wanted: readonly (ToolNeed & Pick<Tool, 'isOptional'>)[],
+  wanted: readonly DraftTool[],
 ): {
   readonly tools: readonly Tool[];
   readonly recognised: readonly string[];
@@ -25,7 +26,7 @@ export function planTools(
       ...(tool.unless === undefined ? {} : { probe: tool.unless }),
     };
   });
-  const needs = [
+  const needs: DraftTool[] = [
     ...wanted,
     ...wanted.flatMap(({ spec, file, isOptional }) =>
       (programNamed(packageName(spec))?.companions ?? []).map((it) => ({
@@ -39,7 +40,7 @@ export function planTools(
   const chosen = needs.filter(
     (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
   );
-  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, file: _file, ...tool }): Tool => ({
+  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, file: _file, equals: _equals, isOfCi: _isOfCi, ...tool }): Tool => ({
     ...tool,
     ...(sharedLibraries([tool.spec]).length > 0 && { probe: joinProbes(needs, tool.spec) }),
     isGuessed: true,

@@ -1,47 +1,66 @@
-/** Renders the lines of a step for `sh -c`. */
-import { quote } from '@whoosh/ecosystems';
-import { joinLines } from '../facts/ci/translate/lines.ts';
-import { type Command, type StepLine } from '../plan/plan.ts';
+/** Merges the installs and setups of projects and jobs. */
+import { listsDependencies } from '@whoosh/ecosystems';
+import { type Texts } from '../facts/ci/read/expressions.ts';
+import { type JobLine } from '../facts/ci/translate/job.ts';
+import { type Facts } from '../facts/facts.ts';
+import { type FoundProject } from '../facts/manifests/find-projects.ts';
+import { type StepLine } from '../plan/plan.ts';
+import { pathInRepository } from '../repository/paths.ts';
+import { distinct } from './draft.ts';
+import { type ChosenJob } from './jobs/sort-lines.ts';
 
-const FAILED_LINE = /^Command (\d+) of this step failed\.$/gm;
+const KEY_PATTERNS_MAX = 200;
 
-/** After the failure of one group the others go on, and the step fails at its end. */
-export function renderLines(lines: readonly StepLine[]): string {
-  const groups = renderGroups(lines);
-  if (groups.length < 2) return groups.join('');
-  return `{ failed=0; ${groups.map((it) => `${it} || failed=1; `).join('')}test $failed = 0; }`;
+type Stage = 'install' | 'setup';
+
+export function lineOfProject({ name, folder, evidence, stepFiles }: FoundProject, role: StepLine['role'], text: string, file?: string): StepLine {
+  return {
+    text,
+    folder: folder.name,
+    role,
+    origin: 'manifest',
+    file: stepFiles?.[text] ?? file ?? folder.pathOf(evidence),
+    group: `${name} in ${folder.name}/`,
+    env: {},
+    prelude: [],
+  };
 }
 
-/** Returns a script that does what `run` does. After a failure, its output ends with a sentence for `failedLine`. */
-export function tracedRun({ run, lines = [] }: Pick<Command, 'run' | 'lines'>): string {
-  if (lines.length < 2) return run;
-  const marked = lines.flatMap((line, index) => [
-    { ...line, text: `echo ${index + 1} >>"$STEP_TRACE"` },
-    line,
-  ]);
-  return [
-    'export STEP_TRACE="$(mktemp || echo /dev/null)"; failed=0 first=',
-    ...renderGroups(marked).map(
-      (it) => `( ${it} ) || { failed=$?; first=\${first:-$(tail -n 1 "$STEP_TRACE")}; }`,
-    ),
-    '[ ! -f "$STEP_TRACE" ] || rm "$STEP_TRACE"',
-    String.raw`[ -z "$first" ] || printf '\nCommand %s of this step failed.\n' "$first" >&2`,
-    'exit $failed',
-  ].join('\n');
+export function linesOfProject(project: FoundProject, stage: Stage): StepLine[] {
+  return ((stage === 'install' ? project.install?.steps : project.setup) ?? []).map((text) => lineOfProject(project, stage, text));
 }
 
-/** Returns the index of the first line that has failed in a run of `tracedRun`. */
-export function failedLine(output: string): number | undefined {
-  const number = [...output.matchAll(FAILED_LINE)].at(-1)?.[1];
-  return number === undefined ? undefined : Number(number) - 1;
+/** @param common the variables that all commands get from the plan */
+export function lineOfJob({ job }: ChosenJob, line: JobLine, common: Texts): StepLine {
+  const { text, folder, role, file, prelude, needsErrexit, startedBy } = line;
+  const env = Object.fromEntries(Object.entries(line.env).filter(([name, value]) => common[name] !== value));
+  return { text, folder, role, origin: 'ci', file, group: groupOfJob(job), env, prelude, ...(needsErrexit && { needsErrexit }), ...(startedBy && { startedBy }) };
 }
 
-function renderGroups(lines: readonly StepLine[]): string[] {
-  const groups = [...Map.groupBy(lines, ({ group }) => group).values()];
-  return groups.map((group) => {
-    const { origin, folder } = group[0] ?? {};
-    if (origin === 'ci') return groups.length === 1 ? joinLines(group, {}) : `( ${joinLines(group, {})} )`;
-    const line = group.map(({ text }) => text).join(' && ');
-    return folder ? `(cd ${quote(folder)} && ${line})` : line;
-  });
+export function groupOfJob({ file, name, entry }: ChosenJob['job']): string {
+  return `job ${name}${entry ? ` (${entry})` : ''} in ${file}`;
+}
+
+/** The projects come first. A job does not repeat a line of an earlier job. */
+export function mergeLines(stage: Stage, projects: readonly FoundProject[], jobs: readonly ChosenJob[], common: Texts): StepLine[] {
+  const ofJobs: StepLine[] = [];
+  for (const job of jobs) {
+    const added = job[stage].filter((line) => !ofJobs.some(({ text, folder }) => text === line.text && folder === line.folder));
+    ofJobs.push(...added.map((line) => lineOfJob(job, line, common)));
+  }
+  return [...projects.flatMap((it) => linesOfProject(it, stage)), ...ofJobs];
+}
+
+export function keyOfProjects(projects: readonly FoundProject[]): string[] {
+  return distinct(projects.flatMap(({ folder, install }) => (install?.key ?? []).map((it) => folder.pathOf(it))));
+}
+
+/** One list of dependencies can include another, so all of them count, and each file that a command names. */
+export function keyOfJobs({ jobs, projects, files }: Facts): string[] {
+  const named = jobs.flatMap(({ install }) => install).flatMap(({ text, prelude, folder }) =>
+    [...prelude, text].join(' ').split(/[\s='"]+/).map((word) => pathInRepository(folder, word)),
+  );
+  const key = distinct([...keyOfProjects(projects), ...files.paths.filter((path) => listsDependencies(path) || named.includes(path))]);
+  const short = key.filter((path) => path.startsWith('**/') || !key.includes(path.replace(/^(?:.*\/)?/, '**/')));
+  return short.length > KEY_PATTERNS_MAX || short.length === 0 || short.includes('**') ? ['**'] : short;
 }

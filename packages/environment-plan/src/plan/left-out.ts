@@ -6,6 +6,8 @@ export const LEFT_OUT_REASONS = {
   browser: 'it needs a browser, and WHOOSH takes no such step from a workflow',
   matrix_entry: `WHOOSH runs at most ${MATRIX_ENTRIES_MAX} entries of a matrix, and in one folder only those with the same install and servers`,
   not_isolated: 'the steps of CI run by themselves only in the sandbox or a container',
+  kept_steps: 'the repository keeps the detected steps, with which its checks have passed',
+  own_environment: 'it needs an install of its own',
   repaired: 'it cannot run here, and a repair has replaced it',
   secret: 'it needs a secret',
   publishes: 'it deploys or publishes',

@@ -7,7 +7,8 @@ export interface StepLine {
   /** Undefined when it is outside of the repository, or known only at run time. */
   readonly folder: string | undefined;
   readonly role: 'install' | 'setup' | 'tests' | 'lint';
-  readonly origin: 'manifest' | 'ci';
+  /** A `script` is one that a detected command starts. */
+  readonly origin: 'manifest' | 'script' | 'ci';
   readonly file: string;
   /** Names its project or job. A failure ends only the lines of the same group. */
   readonly group: string;
@@ -15,6 +16,10 @@ export interface StepLine {
   readonly env: Readonly<Record<string, string>>;
   /** The earlier statements that have changed its shell, such as `cd web`. */
   readonly prelude: readonly string[];
+  /** Whether a failure inside of it counts only with `set -e`. */
+  readonly needsErrexit?: boolean;
+  /** The wrapper in whose place it runs. */
+  readonly startedBy?: string;
 }
 
 /** A step is guessed when WHOOSH has recognised it in the files, and `.whoosh.yaml` does not set it. */
@@ -113,7 +118,7 @@ export interface LeftOut {
 export interface Repair {
   /** It stays the same from commit to commit, as long as the step does. */
   readonly id: string;
-  readonly kind: 'version' | 'server' | 'install' | 'without_line' | 'bare_runner' | 'manifests_only';
+  readonly kind: 'version' | 'server' | 'install' | 'without_line' | 'bare_runner' | 'detected_check' | 'variables' | 'manifests_only';
   /** Plain text, such as a command or `python=3.14`. Empty when the repair only adds something. */
   readonly from: string;
   /** Empty when the repair only removes something. */
@@ -129,6 +134,19 @@ export interface StepFailure {
   /** An index into the `lines` of the step. */
   readonly line?: number | undefined;
   readonly output: string;
+}
+
+/** A repair, and the failures that it can help with. */
+export interface Candidate {
+  readonly repair: Repair;
+  readonly stages: readonly StepFailure['stage'][];
+  readonly line?: Pick<StepLine, 'text' | 'folder'>;
+  readonly service?: string;
+  /** It helps only commands in the language with this file extension. */
+  readonly extension?: string | undefined;
+  /** The source of a regular expression. When it matches the output, this repair is tried early. */
+  readonly sign?: string;
+  readonly needsSign?: boolean;
 }
 
 export interface PlanOptions {
@@ -162,8 +180,10 @@ export interface EnvironmentPlan {
   readonly leftOut: readonly LeftOut[];
   /** The repairs that are applied. */
   readonly repairs: readonly Repair[];
-  /** Only a plan that is translated from workflows has this. */
-  readonly workflows?: { readonly files: readonly string[]; readonly leftOut: readonly LeftOut[] };
+  /** The repairs that `nextRepairs` chooses from. */
+  readonly candidates?: readonly Candidate[];
+  /** Only a plan with steps of a CI has this. */
+  readonly workflows?: { readonly files: readonly string[] };
 }
 
 /** The files of one commit. */

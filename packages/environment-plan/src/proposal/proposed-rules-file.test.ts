@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { type EnvironmentPlan } from '../plan/plan.ts';
-import { type Files, NPM_PROJECT, planOf } from '../testing/plan-of.ts';
+import { type Files, NPM_PROJECT, planOf, planWith } from '../testing/plan-of.ts';
+import { CI_FILE, job, workflow } from '../testing/translate.ts';
 import { proposedRulesFile } from './proposed-rules-file.ts';
 
 const FILES: Files = {
@@ -48,4 +49,28 @@ test('the text of an existing file stays, with its line ends', () => {
 
 test('nothing is proposed when nothing was recognised', () => {
   expect(proposedRulesFile(undefined, planOf({}))).toBeUndefined();
+});
+
+test.each([
+  undefined,
+  '# Ours',
+  'tools: [jq]\nenv: {A: b}\npath: [bin]\nservices: {cache: redis}\n',
+  'setup: make generate\n',
+  'install: make deps\n',
+  'secrets: [TOKEN]\n',
+  'env:\n',
+  '{"agent": "codex"}',
+])('the proposal of the steps of CI for %j means the same, and names its sources', (source) => {
+  const more = { services: { db: { image: 'postgres:16', ports: ['5433:5432'] } }, env: { STAGE: 'test' } };
+  const tests = job(['npm ci', 'mkdir data', 'npx eslint .', 'npm test', { uses: 'acme/notify@v1' }], more);
+  const files = { ...NPM_PROJECT, ...workflow({ tests }, { on: { pull_request: { paths: ['src/**'] } } }) };
+  const plan = planWith(files, {}, source);
+  const proposed = proposedRulesFile(source, plan);
+  const stepsOf = ({ tools, install, services, setup, env, path, checks }: EnvironmentPlan) => [
+    [tools.map(({ spec, probe }) => [spec, probe]), install?.run, services, setup?.run, env, path],
+    checks.map(({ name, run, paths, isLinter }) => [name, run, paths, isLinter]),
+  ];
+  expect(stepsOf(planOf(files, proposed))).toEqual(stepsOf(plan));
+  expect(proposed).toContain(`# From ${CI_FILE}`);
+  expect(proposed).toMatch(/# Left out of .*acme\/notify/);
 });

@@ -15,7 +15,7 @@ const COMMENT_CHARACTERS_MAX = 200;
 export function proposedRulesFile(
   source: string | undefined,
   plan: EnvironmentPlan,
-  leftOut: readonly LeftOut[] = plan.workflows?.leftOut ?? [],
+  leftOut: readonly LeftOut[] = plan.leftOut,
 ): string | undefined {
   const text = cleanFile(source ?? '');
   const file = readRulesFile(text);

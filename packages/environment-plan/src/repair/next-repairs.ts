@@ -1,16 +1,38 @@
-import { type EnvironmentPlan, type Repair, type StepFailure } from '../plan/plan.ts';
+import { bareCommand, findLanguage } from '@whoosh/ecosystems';
+import { type Candidate, type EnvironmentPlan, type Repair, type StepFailure, type StepLine } from '../plan/plan.ts';
 
-/** Keeps the steps of a repository for which an earlier release has chosen the detected ones. */
-export const MANIFESTS_ONLY: Repair = {
-  id: 'manifests_only',
-  kind: 'manifests_only',
-  from: 'the steps of CI',
-  to: 'the detected steps',
-  file: '',
-};
+/** Without a sign in the output, the repair that changes least comes first. */
+const ORDER: readonly Repair['kind'][] = ['without_line', 'bare_runner', 'install', 'version', 'detected_check', 'variables', 'server'];
 
 /** Returns the next candidates for a derived step that has failed, best first. */
-export function nextRepairs(plan: EnvironmentPlan, { stage }: StepFailure): readonly Repair[] {
-  const isDeclared = (stage === 'install' || stage === 'setup') && plan[stage]?.isGuessed === false;
-  return plan.workflows === undefined || isDeclared ? [] : [MANIFESTS_ONLY];
+export function nextRepairs(plan: EnvironmentPlan, failure: StepFailure): readonly Repair[] {
+  const { stage, name, line, output } = failure;
+  const check = plan.checks.find((it) => it.name === name);
+  const step = check ?? (stage === 'install' || stage === 'setup' ? plan[stage] : undefined);
+  if (step?.isGuessed === false) return [];
+  const lines = (step?.lines ?? []).filter((_, index) => check !== undefined || (line ?? index) === index);
+  // A repair of one line needs to know which one has failed.
+  const known = check === undefined && lines.length > 1 ? [] : lines;
+  const extensions = lines.flatMap(({ text }) => findLanguage(bareCommand(text))?.extension ?? []);
+  const hasSign = ({ sign }: Candidate): boolean => sign !== undefined && new RegExp(sign, 'i').test(output);
+  const fitting = (plan.candidates ?? []).filter(
+    (it) =>
+      it.stages.includes(stage) &&
+      (it.line === undefined || known.some((each) => isLine(each, it))) &&
+      (it.service === undefined || [it.service, `service ${it.service}`].includes(name ?? '')) &&
+      (it.extension === undefined || extensions.length === 0 || extensions.includes(it.extension)) &&
+      (!it.needsSign || hasSign(it)),
+  );
+  // The attempts are limited, so each kind gets its turn before one gets a second.
+  const rank = (candidate: Candidate): number => {
+    const { kind } = candidate.repair;
+    const same = fitting.filter((it) => it.repair.kind === kind && hasSign(it) === hasSign(candidate));
+    const turn = same.indexOf(candidate) + plan.repairs.filter((it) => it.kind === 'version' && it.kind === kind).length;
+    return turn * ORDER.length + (hasSign(candidate) ? -1 - ORDER.indexOf(kind) : ORDER.indexOf(kind));
+  };
+  return fitting.toSorted((one, other) => rank(one) - rank(other)).map(({ repair }) => repair);
+}
+
+function isLine({ text, folder, startedBy }: StepLine, { line }: Candidate): boolean {
+  return startedBy === line?.text || (text === line?.text && folder === line.folder);
 }

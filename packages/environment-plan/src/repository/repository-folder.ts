@@ -1,4 +1,4 @@
-import { type Folder, quote } from '@whoosh/ecosystems';
+import { type Folder } from '@whoosh/ecosystems';
 import { parse } from 'smol-toml';
 import { cleanFile } from '@whoosh/stdx';
 import { type RepositoryFiles } from '../plan/plan.ts';
@@ -57,8 +57,9 @@ function parseOrUndefined(parser: (text: string) => unknown, text: string): unkn
   }
 }
 
-export function inFolder({ name }: Folder, line: string): string {
-  return name === '' ? line : `(cd ${quote(name)} && ${line})`;
+export function foldersOf(files: RepositoryFiles): (name: string) => Folder {
+  const folders = new Map<string, Folder>();
+  return (name) => folders.getOrInsertComputed(name, () => new RepositoryFolder(files, name));
 }
 
 /** Whether the path is that of the folder, or lies in it. */

@@ -1,18 +1,17 @@
-import { readRulesFile } from '@whoosh/repository-rules';
-import { planFromWorkflows, type Translation } from '../merge/plan-from-workflows.ts';
-import { neededFiles } from '../needed-files.ts';
-import { type Files } from './plan-of.ts';
+import { type EnvironmentPlan, type LeftOut } from '../plan/plan.ts';
+import { type Files, planWith } from './plan-of.ts';
 
 export const CI_FILE = '.github/workflows/ci.yml';
 
-/** Translates as the host does, with only the texts that the translation has asked for. Objects become JSON. */
+export interface Translation {
+  /** Undefined when no step of a CI runs. */
+  readonly plan: EnvironmentPlan | undefined;
+  readonly leftOut: readonly LeftOut[];
+}
+
 export function translate(files: Files, rules?: string): Translation {
-  const file = readRulesFile(rules);
-  if (typeof file === 'string') throw new Error(file);
-  const read = { paths: Object.keys(files), texts: new Map<string, string>() };
-  for (const path of neededFiles(read))
-    read.texts.set(path, typeof files[path] === 'string' ? files[path] : JSON.stringify(files[path]));
-  return planFromWorkflows(file, read, '2027-01-01');
+  const plan = planWith(files, {}, rules);
+  return { plan: plan.workflows && plan, leftOut: plan.leftOut };
 }
 
 /** A text among the steps is a script. */

@@ -35,6 +35,8 @@ export interface WorkflowFacts {
   readonly unwrap?: (words: readonly string[], folder: Folder, env: Texts) => InnerScripts | undefined;
   /** Matches the beginning of a command that installs the project into an environment of its own, and tests it there. */
   readonly installsAndTests?: RegExp;
+  /** Returns the form of such a command that only installs. */
+  readonly installOnly?: (command: string) => string | undefined;
   /** Returns an install command without the versions of the packages that it names. */
   readonly withoutPins?: (command: string) => string;
   /** Returns undefined for a command that runs as it is written. */

@@ -33,7 +33,7 @@ export interface ProjectFolders {
   readonly unread: readonly string[];
 }
 
-/** The files whose texts `planEnvironment` needs. */
+/** The files whose texts `findProjects` needs. */
 export function filesToRead(paths: readonly string[]): readonly string[] {
   return projectFolders({ paths, texts: new Map() }).toRead;
 }

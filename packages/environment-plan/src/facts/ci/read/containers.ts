@@ -31,6 +31,7 @@ const SWITCH = /^(?:-[ditP]+|--(?:rm|detach|init|privileged|tty|interactive|quie
 
 export function findContainers(written: readonly string[], scope: CommandScope): Container[] {
   const words = written
+    .slice(written.findIndex((word) => /^(?:docker|podman)/.test(word)))
     .flatMap((word) => /^(--[\w-]+)=(.*)/.exec(word)?.slice(1) ?? word)
     .map((word) => expand(word, scope.env));
   if (words.slice(0, 2).some((word) => word.endsWith('compose')))
@@ -137,7 +138,7 @@ function valuesOf(words: readonly string[], ...options: readonly string[]): stri
 }
 
 /** Reads lines such as `NAME="value" # comment`. A name alone takes its value from `outer`. */
-function readVariables(lines: readonly string[], outer: Texts): Texts {
+export function readVariables(lines: readonly string[], outer: Texts): Texts {
   return Object.fromEntries(
     lines.flatMap((line) => {
       const [, name = '', value = outer[name]] = /^(?:export )?(\w+)(?:=(.*))?$/.exec(line.trim()) ?? [];

@@ -13,6 +13,10 @@ export interface Line {
   readonly prelude: readonly string[];
   /** Whether a failure inside of it counts only with `set -e`. */
   readonly needsErrexit?: boolean;
+  /** The wrapper in whose place it runs. */
+  readonly startedBy?: string;
+  /** A detected check has this, when it runs in place of the tests of a job. */
+  readonly detected?: { readonly name: string; readonly reports: readonly string[] };
 }
 
 /** Matches what only bash understands, such as `[[`, `<(…)`, `{a,b}` and `${NAME/a/b}`. */

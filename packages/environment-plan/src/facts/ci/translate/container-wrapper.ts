@@ -1,0 +1,28 @@
+import { type Folder } from '@whoosh/ecosystems';
+import { type ReachedCommand, reachLine } from '../../../shell/statements.ts';
+import { unwrapLine } from '../../../shell/unwrap.ts';
+import { findContainers } from '../read/containers.ts';
+import { type Line } from './lines.ts';
+import { CONTAINER_COMMAND, roleOf } from './roles.ts';
+import { serverOf } from './servers.ts';
+
+/** Such a command only starts, awaits or stops containers. */
+const MANAGES_CONTAINERS = / (?:up(?!.*--(?:exit-code-from|abort-on))|down|stop|kill|rm|pull|ps|logs|run (?:.* )?(?:-d|--detach)|exec .*(?:isready|ping))\b/;
+
+/** Returns the commands of a script such as `docker compose up -d && vitest run`, which needs Docker only for servers that WHOOSH has. */
+export function withoutContainerWrapper<Wrapper extends Line>(wrapper: Wrapper, folderAt: (name: string) => Folder): readonly Wrapper[] | undefined {
+  const containerCommands = (reached: readonly ReachedCommand[]) => reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
+  const lines = unwrapLine(wrapper, folderAt, (reached) => containerCommands(reached).length > 0)?.lines ?? [];
+  const { own = [], ofDocker = [] } = Object.groupBy(
+    lines.map((line) => reachLine(line, folderAt)),
+    (reached) => (containerCommands(reached).length > 0 ? 'ofDocker' : 'own'),
+  );
+  const commands = ofDocker.flatMap(containerCommands);
+  const scope = { ...wrapper, root: folderAt(''), leave: () => undefined };
+  const isReplaceable =
+    own.length > 0 &&
+    commands.every(({ bare }) => MANAGES_CONTAINERS.test(bare)) &&
+    ofDocker.every((reached) => roleOf(reached) !== 'tests') &&
+    commands.some(({ words, folder }) => findContainers(words, { ...scope, folder }).some((it) => serverOf(it, '', false)));
+  return isReplaceable ? lines : undefined;
+}

@@ -1,0 +1,87 @@
+/** Finds the servers and variables that a repository describes outside of the jobs that run. */
+import { type Folder } from '@whoosh/ecosystems';
+import { SERVER_KINDS } from '@whoosh/ecosystems/servers';
+import { VariableName } from '@whoosh/repository-rules';
+import { type LeftOut } from '../plan/plan.ts';
+import { parentFolder } from '../repository/repository-folder.ts';
+import { type Container, findContainers, readVariables } from './ci/read/containers.ts';
+import { findMissing, type Texts } from './ci/read/expressions.ts';
+import { type TranslatedJob } from './ci/translate/job.ts';
+import { type Server, serverOf } from './ci/translate/servers.ts';
+
+const FILES_MAX = 6;
+const VARIABLES_MAX = 100;
+const COMPOSE_FILE = /(?:^|\/)(?:docker-)?compose(?![.-](?:override|prod))(?:[.-][\w.-]+)?\.ya?ml$/;
+const COMPOSE_FOLDER = /^(?:\.?(?:docker|dev|devcontainer|ci)|tests?|infra)$/;
+const EXAMPLE_FILE = /(?:^|\/)(?:\.?env(?:[._-]test(?:ing)?)?[._-](?:example|sample|dist|template|ci)|(?:example|sample)\.env)$/;
+const FOR_TESTS = /(?<![a-z])(?:test(?:s|ing)?|ci)(?![a-z])/;
+/** A runner sets the mode itself, and an install in production mode lacks the runner. */
+const OTHER_MODE = /^(?:prod(?:uction)?|dev(?:elopment)?|)$/;
+
+/** Servers, and the variables with which the application finds them. */
+export interface Stack {
+  readonly origin: 'ci' | 'compose' | 'example';
+  readonly file: string;
+  readonly servers: readonly Server[];
+  readonly env: Texts;
+  /** Whether the tests probably need it. Otherwise it is tried only after a failure. */
+  readonly isLikely: boolean;
+  readonly leftOut: readonly LeftOut[];
+}
+
+export function stackOfJob({ job, servers, leftOut }: TranslatedJob): Stack {
+  const ofSteps = job.steps.filter(({ skip }) => skip !== 'publishes' && skip !== 'condition').flatMap(({ name, run, env }) =>
+    /test|spec/i.test(name + run) || SERVER_KINDS.some(({ words }) => words.test(JSON.stringify(env))) ? Object.entries(env) : [],
+  );
+  const isLikely = !leftOut.some(({ reason }) => reason === 'browser');
+  return { origin: 'ci', file: job.file, servers, env: usable([...Object.entries(job.env), ...ofSteps]), isLikely, leftOut: [] };
+}
+
+/** @param folders the root, and the folders of the projects */
+export function findStacks(root: Folder, folders: readonly string[]): Stack[] {
+  const rank = (path: string): number => (FOR_TESTS.test(path) ? 0 : /[.-](?:dev|local)/.test(path) ? 1 : 2);
+  const list = (name: RegExp): string[] =>
+    root.paths
+      .filter((path) => name.test(path) && (folders.includes(parentFolder(path)) || COMPOSE_FOLDER.test(parentFolder(path))))
+      .toSorted((one, other) => rank(one) - rank(other) || one.length - other.length)
+      .slice(0, FILES_MAX);
+  return [
+    ...list(COMPOSE_FILE).map((file) => readCompose(root, file)).filter(({ servers, leftOut }) => servers.length + leftOut.length > 0),
+    ...list(EXAMPLE_FILE).map((file): Stack => {
+      const env = usable(Object.entries(readVariables(root.text(file).split('\n'), {})));
+      return { origin: 'example', file, servers: [], env, isLikely: false, leftOut: [] };
+    }),
+  ];
+}
+
+/** A server with a published port is there for programs outside of the containers, such as the tests. */
+function readCompose(root: Folder, file: string): Stack {
+  const leftOut: LeftOut[] = [];
+  const words = ['docker', 'compose', '-f', file, '-f', file.replace(/\.ya?ml$/, '.override$&'), 'up'];
+  const containers = findContainers(words, { root, file, folder: '', env: {}, leave: (part) => leftOut.push(part) });
+  const { known = [], others = [] } = Object.groupBy(containers, (it) => (serverOf(it, '', false) ? 'known' : 'others'));
+  const application = others.find(({ image }) => image === '');
+  return {
+    ...stackOfContainers(known, file, leftOut),
+    env: usable(Object.entries(application?.env ?? {})),
+    isLikely: FOR_TESTS.test(file) || known.some(({ ports }) => ports.length > 0),
+  };
+}
+
+export function stackOfContainers(containers: readonly Container[], file: string, unread: readonly LeftOut[]): Stack {
+  const lost = containers.flatMap((it) =>
+    (serverOf(it, '', false) ? (it.initFiles ?? []).map((path) => `the start script ${path}`) : [`service ${it.name}`]).map(
+      (text): LeftOut => ({ text, file: it.file, reason: 'container' }),
+    ),
+  );
+  const servers = containers.flatMap((it) => serverOf(it, '', false) ?? []);
+  return { origin: 'compose', file, servers, env: {}, isLikely: true, leftOut: [...unread, ...lost] };
+}
+
+function usable(variables: readonly (readonly [string, string])[]): Texts {
+  return Object.fromEntries(
+    variables
+      .filter(([name, value]) => VariableName.safeParse(name).success && !findMissing(value) && !OTHER_MODE.test(value) && !/\$[{(]/.test(value))
+      .slice(0, VARIABLES_MAX),
+  );
+}

@@ -1,0 +1,83 @@
+/** Merges the checks of jobs and projects, and says what each one covers. */
+import { type Texts } from '../facts/ci/read/expressions.ts';
+import { describeLine } from '../facts/ci/translate/lines.ts';
+import { type Facts, hasTests } from '../facts/facts.ts';
+import { type FoundProject } from '../facts/manifests/find-projects.ts';
+import { type CheckedProject, type StepLine } from '../plan/plan.ts';
+import { isWithin } from '../repository/repository-folder.ts';
+import { claimName, distinct, type Draft, type DraftCheck } from './draft.ts';
+import { testedPlaces } from './match-projects.ts';
+import { lineOfJob, lineOfProject } from './steps.ts';
+
+export const NAME_CHARACTERS_MAX = 80;
+
+interface Detected {
+  /** The projects with the checks that no job replaces. */
+  readonly projects: readonly FoundProject[];
+  /** These include the projects over the limit. */
+  readonly all: readonly FoundProject[];
+  readonly preparationOf: (project: FoundProject) => readonly StepLine[];
+}
+
+export function mergeChecks(facts: Facts, { projects, all, preparationOf }: Detected, common: Texts): Pick<Draft, 'checks' | 'projects'> {
+  const ofJobs = checksOfJobs(facts, common);
+  const detected = projects
+    .flatMap((it) => checksOfProject(it, preparationOf(it)))
+    .filter(({ name }) => !ofJobs.some(({ check }) => check.name === name));
+  const hasJobs = facts.jobs.some(hasTests);
+  // To repeat a check on the base, the verifier also runs all checks before it. And an extra check can leave files that disturb others.
+  const rank = ({ isLinter, isExtra, nestedIn }: DraftCheck): number => (nestedIn === undefined ? 0 : 4) + (isLinter ? 2 : 0) + (isExtra ? 1 : 0);
+  return {
+    checks: [...ofJobs.map(({ check }) => check), ...detected].toSorted((one, other) => rank(one) - rank(other)),
+    projects: [
+      ...ofJobs.flatMap(({ covered }) => covered),
+      // A linter must not stand in for tests that are left to CI.
+      ...projects.map((it) => checkedProject(it, all)).filter(({ checks }) => !hasJobs || detected.some(({ name, isLinter }) => !isLinter && checks.includes(name))),
+    ],
+  };
+}
+
+function checksOfJobs({ jobs, projects }: Facts, common: Texts): { check: DraftCheck; covered: CheckedProject[] }[] {
+  const withServers = jobs.filter(({ servers }) => servers.length > 0);
+  const taken = new Set<string>();
+  return jobs.flatMap((job) =>
+    job.checks.map(({ line, before, isExtra }) => {
+      const command = describeLine({ ...line, text: line.detected?.name ?? line.text }, NAME_CHARACTERS_MAX);
+      const entry = isExtra && taken.has(command) ? job.job.entry : undefined;
+      const name = claimName(entry ? describeLine({ text: command, folder: entry }, NAME_CHARACTERS_MAX) : command, taken);
+      const isFirstTest = line === job.checks.find((it) => it.line.role === 'tests')?.line;
+      const check: DraftCheck = {
+        name,
+        lines: [...before, line].map((it) => lineOfJob(job, it, common)),
+        reports: line.detected?.reports ?? [],
+        ...(line.role === 'lint' && { isLinter: true }),
+        ...(isExtra && { isExtra }),
+        ...(isFirstTest && withServers.indexOf(job) > 0 && { resetsServers: true }),
+        ...(job.job.paths.length > 0 && { paths: job.job.paths }),
+      };
+      const places = check.isLinter ? [] : distinct(testedPlaces(line, job, projects));
+      return { check, covered: places.map((place) => ({ ...place, checks: [name] })) };
+    }),
+  );
+}
+
+function checksOfProject(project: FoundProject, preparation: readonly StepLine[]): DraftCheck[] {
+  const { folder, isNested } = project;
+  return project.checks.map(({ name, run, reports = [], isLinter, file, paths = project.paths }) => ({
+    name: folder.name === '' ? name : `${name} (${folder.name})`,
+    lines: [lineOfProject(project, isLinter ? 'lint' : 'tests', run, file)],
+    preparation,
+    reports: reports.map((pattern) => folder.pathOf(pattern)),
+    ...(isLinter && { isLinter }),
+    ...(isNested && { nestedIn: folder.name }),
+    ...(paths && { paths }),
+  }));
+}
+
+/** A project below that needs checks of its own is not covered as a member. */
+function checkedProject(project: FoundProject, all: readonly FoundProject[]): CheckedProject {
+  const { folder, extension } = project;
+  const apart = all.filter((it) => it.extension === extension && it.folder !== folder && isWithin(it.folder.name, folder.name));
+  const members = [...(project.members ?? []), ...apart.map((it) => `!${it.folder.name.slice(folder.pathOf('').length)}`)];
+  return { folder: folder.name, extension, members, checks: checksOfProject(project, []).map(({ name }) => name) };
+}

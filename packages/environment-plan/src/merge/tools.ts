@@ -1,0 +1,46 @@
+import { fetchesTools, packageName, type ToolNeed } from '@whoosh/ecosystems';
+import { type RulesFile } from '@whoosh/repository-rules';
+import { type Facts, hasTests } from '../facts/facts.ts';
+import { type FoundProject } from '../facts/manifests/find-projects.ts';
+import { readVersionFiles } from '../facts/manifests/version-files.ts';
+import { versionsOfJob } from '../facts/versions.ts';
+import { distinct, type DraftTool } from './draft.ts';
+
+const NOTICES_MAX = 10;
+
+/** Orders the versions by their origins: test jobs that run, version files, other jobs, and manifests. */
+export function mergeTools(
+  file: RulesFile,
+  { jobs, versions, view }: Facts,
+  projects: readonly FoundProject[],
+  installed: readonly FoundProject[],
+): { readonly tools: readonly DraftTool[]; readonly notices: readonly string[] } {
+  const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
+  const pinsOf = (some: readonly FoundProject[]) =>
+    distinct(['', ...some.map(({ folder }) => folder.name)]).map((name) => readVersionFiles(view.folderAt(name), view.today));
+  const needsOf = (some: readonly FoundProject[]): DraftTool[] => {
+    const needs = [
+      ...some.flatMap((it) => withFile(it, it.tools)),
+      ...some.flatMap((it) => (installed.includes(it) || hasOwnTools ? [] : withFile(it, it.toolsOfOwnInstall ?? []))),
+    ];
+    const ofOtherJobs = versions.filter(({ spec }) => needs.some((it) => packageName(it.spec) === packageName(spec)));
+    return [...pinsOf(some).flatMap((it) => it.tools), ...ofOtherJobs.map(ofCi), ...needs];
+  };
+  return {
+    tools: [
+      ...jobs.filter(hasTests).flatMap(versionsOfJob).map(ofCi),
+      ...needsOf(projects.filter(({ isOnDemand }) => !isOnDemand)),
+      ...jobs.filter(hasTests).flatMap(({ tools }) => tools),
+      ...[...jobs.flatMap(({ tools }) => tools), ...needsOf(projects)].map((need) => ({ ...need, isOptional: true })),
+    ],
+    notices: file.tools === undefined ? pinsOf(projects).flatMap((it) => it.notices).slice(0, NOTICES_MAX) : [],
+  };
+}
+
+function ofCi(need: DraftTool): DraftTool {
+  return { ...need, isOfCi: true };
+}
+
+function withFile({ folder, evidence }: FoundProject, needs: readonly ToolNeed[]): ToolNeed[] {
+  return needs.map((need) => ({ file: folder.pathOf(evidence), ...need }));
+}

@@ -1,0 +1,60 @@
+/** Offers the commands inside of a script or target, for a wrapper that fails before it reaches its runner. */
+import { installsAndTests, runnerCommand } from '@whoosh/ecosystems';
+import { describeLine } from '../facts/ci/translate/lines.ts';
+import { isBuild, roleOf } from '../facts/ci/translate/roles.ts';
+import { NAME_CHARACTERS_MAX } from '../merge/checks.ts';
+import { type Draft, type DraftCheck, replaceCheck } from '../merge/draft.ts';
+import { type LeftOut } from '../plan/plan.ts';
+import { asScriptLine } from '../shell/render.ts';
+import { type ReachedCommand, reachLine } from '../shell/statements.ts';
+import { unwrapLine } from '../shell/unwrap.ts';
+import { type ChoiceContext } from './choices.ts';
+
+const CHECKS_NOTHING = /^(?:echo|printf|mkdir|rm|cp|touch|sleep|\S+ install)(?: |$)/;
+
+export function chooseRunners(start: Draft, context: ChoiceContext): Draft {
+  return start.checks.reduce((draft, check) => (check.isLinter ? draft : chooseRunner(draft, check, context)), start);
+}
+
+/**
+ * The commands before the runner no longer stop it. Linters and builds among them become checks of their own. Any other one is still tried, and
+ * because its result is lost, it waits for CI.
+ */
+function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: ChoiceContext): Draft {
+  const { folderAt } = facts.view;
+  const wrapper = check.lines.at(-1);
+  if (wrapper === undefined) return draft;
+  const inner = unwrapLine(asScriptLine(wrapper), folderAt, (it) => startsRunner(it) && !installsAndTests(it[0]?.bare ?? ''));
+  const read = (inner?.lines ?? []).map((line) => ({ line, reached: reachLine(line, folderAt) }));
+  const at = read.findIndex(({ reached }) => roleOf(reached) === 'tests');
+  const [runner, { text, folder, file }] = [read[at]?.line, wrapper];
+  if (runner === undefined || at === 0) return draft;
+  const repair = { kind: 'bare_runner', from: text, to: runner.text, file } as const;
+  if (!choices.applies(`${folder} ${text}`, repair, { stages: ['checks'], line: { text, folder } })) return draft;
+
+  const before = read.slice(0, at);
+  const own = before.filter(({ reached }) => roleOf(reached) === 'lint' || isBuild(reached));
+  const tried = before.filter(({ reached }) => roleOf(reached) !== 'lint' || isBuild(reached));
+  const lost = before.filter((it) => !own.includes(it) && !it.reached.every(({ bare, isFollowed }) => isFollowed || CHECKS_NOTHING.test(bare)));
+  const lines = [
+    ...check.lines.slice(0, -1),
+    ...tried.map(({ line }) => ({ ...line, text: `{ ( ${line.text} ) || true; }`, role: 'setup' as const })),
+    ...read.slice(at).map(({ line }) => line),
+  ];
+  const linters = own.map(({ line }): DraftCheck => ({
+    ...check,
+    name: describeLine(line, NAME_CHARACTERS_MAX),
+    lines: [{ ...line, role: 'lint' }],
+    reports: [],
+    isLinter: true,
+    resetsServers: false,
+  }));
+  return {
+    ...replaceCheck(draft, check, [{ ...check, name: describeLine(runner, NAME_CHARACTERS_MAX), lines }, ...linters]),
+    leftOut: [...draft.leftOut, ...lost.map(({ line }): LeftOut => ({ text: line.text, file, reason: 'repaired', role: 'tests' }))],
+  };
+}
+
+function startsRunner(reached: readonly ReachedCommand[]): boolean {
+  return reached.some(({ bare }) => runnerCommand(bare) !== undefined);
+}

@@ -1,0 +1,63 @@
+/**
+ * A wrapper such as tox installs the project again in each checkout, and hides its runner. Where its settings are plain, its commands run with
+ * the detected install, and the wrapper is their candidate. Otherwise the wrapper's own install is the cached one.
+ */
+import { buildsProject, findLanguage, installsAndTests, LINT_RULES } from '@whoosh/ecosystems';
+import { type RulesFile } from '@whoosh/repository-rules';
+import { type JobLine } from '../facts/ci/translate/job.ts';
+import { type Facts } from '../facts/facts.ts';
+import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
+import { testedProject } from '../merge/match-projects.ts';
+import { hasOwnInstall } from '../merge/overridden.ts';
+import { type LeftOut } from '../plan/plan.ts';
+import { reachLine } from '../shell/statements.ts';
+import { unwrapLine } from '../shell/unwrap.ts';
+import { type Choices } from './choices.ts';
+import { besideDetectedInstall, isInstall, withoutInstall } from './detected-steps.ts';
+
+export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: RulesFile): Facts {
+  if (hasOwnInstall(file)) return facts;
+  const leftOut = [...facts.leftOut];
+  const unwrapped = new Set<string | undefined>();
+  const jobs = facts.jobs.map((job): ChosenJob => {
+    const install = [...job.install];
+    const checks = job.checks.map((check) => {
+      const { line } = check;
+      const bare = line.reached[0]?.bare ?? '';
+      if (line.role !== 'tests' || !installsAndTests(bare)) return check;
+      const { extension, installOnly } = findLanguage(bare) ?? {};
+      const inner = testedProject(line, job, facts.projects)?.install && readInner(line, facts);
+      const repair = { kind: 'install', from: inner?.line.text ?? '', to: line.text, file: line.file } as const;
+      if (inner && !choices.applies(`${line.folder} ${line.text}`, repair, { stages: ['install', 'setup', 'checks'], extension })) {
+        unwrapped.add(extension);
+        leftOut.push(...inner.leftOut);
+        return { ...check, line: inner.line };
+      }
+      const command = installOnly?.(line.text);
+      if (command !== undefined) install.push({ ...line, text: `{ ${command} || true; }`, role: 'install', installs: extension });
+      return { ...check, line: { ...line, installs: extension } };
+    });
+    return { ...job, install, checks };
+  });
+  return { ...facts, leftOut, jobs: jobs.map((job) => [...unwrapped].reduce(withDetectedInstall, job)) };
+}
+
+/** The job's own install stays only for its other commands in that language. */
+function withDetectedInstall(job: ChosenJob, extension: string | undefined): ChosenJob {
+  const others = [...job.setup.filter((it) => !isInstall(it, extension)), ...job.checks.map(({ line }) => line)];
+  const isNeeded = others.some(({ startedBy, role, text }) => startedBy === undefined && (role !== 'setup' || findLanguage(text)?.extension === extension));
+  return (isNeeded ? besideDetectedInstall : withoutInstall)(job, extension);
+}
+
+function readInner(wrapper: JobLine, { view, linters }: Facts): { line: JobLine; leftOut: LeftOut[] } | undefined {
+  const { lines = [], others = [] } = unwrapLine(wrapper, view.folderAt, ([first]) => installsAndTests(first?.bare ?? '')) ?? {};
+  const roleOf = (text: string): LeftOut['role'] => {
+    if (LINT_RULES.isLintCommand(text) || linters.some(({ command }) => command === text)) return 'lint';
+    return buildsProject(text) || /\bdocs?$/.test(text) ? 'build' : undefined;
+  };
+  const leftOut = others.map((text): LeftOut => ({ text, file: wrapper.file, reason: 'own_environment', role: roleOf(text) ?? 'tests' }));
+  // Only the wrapper can run its further tests.
+  if (lines[0] === undefined || leftOut.some(({ role }) => role === 'tests')) return undefined;
+  const line = { ...lines[0], text: lines.map(({ text }) => text).join(' && ') };
+  return { line: { ...line, reached: reachLine(line, view.folderAt) }, leftOut };
+}
