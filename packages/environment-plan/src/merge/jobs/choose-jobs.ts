@@ -24,19 +24,24 @@ const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:docs?|documentation)(?![a-z])/i;
 interface Candidate extends TranslatedJob {
   /** The entries of its matrix that run other tests. */
   readonly further: readonly TranslatedJob[];
+  readonly versions: readonly TranslatedJob[];
 }
+
+type Cost = (entry: TranslatedJob) => number;
 
 interface Choice {
   readonly jobs: ChosenJob[];
+  readonly unused: TranslatedJob[];
   readonly leftOut: LeftOut[];
 }
 
 /** The first group of files with usable tests counts. The others are often outdated copies. */
-export function chooseJobs(view: RepositoryView): Choice {
+export function chooseJobs(view: RepositoryView, cost: Cost): Choice {
   const root = view.folderAt('');
   const { active, hidden } = listWorkflows(root.paths);
   const all: Choice = {
     jobs: [],
+unused: [],
     leftOut: wholeFiles(
       root.paths.filter((path) => UNREAD_CI.test(path)),
       'other_ci',
@@ -44,11 +49,11 @@ export function chooseJobs(view: RepositoryView): Choice {
   };
   const read = (file: string) => (WORKFLOWS.test(file) ? readWorkflow : readPipelines)(root, file);
   for (const files of [active, hidden, ...listPipelines(root.paths)]) {
-    const { jobs, leftOut } =
+    const { jobs, unused, leftOut } =
       all.jobs.length === 0
-        ? chooseAmong(readJobs(files, read), view)
-        : { jobs: [], leftOut: wholeFiles(files, 'other_folder') };
-    all.jobs.push(...jobs);
+        ? chooseAmong(readJobs(files, read), view, cost)
+        : { jobs: [], unused: [], leftOut: wholeFiles(files, 'other_folder') };
+all.jobs.push(...jobs); all.unused.push(...unused);
     all.leftOut.push(...leftOut);
   }
   return all;
@@ -59,11 +64,12 @@ function wholeFiles(files: readonly string[], reason: LeftOutReason): LeftOut[] 
 }
 
 /** Of two jobs with the same tests, one with servers is better, because tests often skip without them. A job that lacks something comes last. */
-function chooseAmong(read: Iterable<JobVariants | LeftOut>, view: RepositoryView): Choice {
+function chooseAmong(read: Iterable<JobVariants | LeftOut>, view: RepositoryView, cost: Cost): Choice {
+const unused: TranslatedJob[] = [];
   const leftOut: LeftOut[] = [];
   const candidates: Candidate[] = [];
   for (const found of read) {
-    const result = 'reason' in found ? [found] : findTestJob(found, view);
+    const result = 'reason' in found ? [found] : findTestJob(found, view, cost, unused);
     if (Array.isArray(result)) leftOut.push(...result);
     else candidates.push(result);
   }
@@ -97,21 +103,21 @@ function chooseAmong(read: Iterable<JobVariants | LeftOut>, view: RepositoryView
       }
     }
   }
-  return { jobs, leftOut };
+  return { jobs, unused, leftOut };
 }
 
-function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): Candidate | LeftOut[] {
+function findTestJob({ variants, entries }: JobVariants, view: RepositoryView, cost: Cost, unused: TranslatedJob[]): Candidate | LeftOut[] {
   const [first] = variants;
   const hidden: LeftOut[] = [];
-  for (const variant of variants) {
-    const translated = translateJob(variant, view);
-    if (translated === 'publishes') return [wholeJob(first, translated)];
+  const all = variants.map((it) => translateJob(it, view)).filter((it) => it !== 'publishes');
+  if (all[0]?.job.entry !== first.entry || all.length === 0) return [wholeJob(first, 'publishes')];
+  for (const translated of all.toSorted((one, other) => cost(one) - cost(other))) {
     const tests = translated.lines.filter(({ role }) => role === 'tests');
     // In a job for the documentation, a script such as `test-links` is no test of the code.
     if (DOCUMENTATION_JOB.test(first.name) ? tests.some(startsRunner) : tests.length > 0) {
       const further = findFurtherEntries(
         translated,
-        variants.filter((it) => it !== variant),
+        variants.filter((it) => it.entry !== translated.job.entry),
         view,
       );
       const count = entries - 1 - further.length;
@@ -120,9 +126,9 @@ function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): 
         file: first.file,
         reason: 'matrix',
       };
-      return { ...translated, further, leftOut: [...translated.leftOut, ...(count > 0 ? [others] : [])] };
+      return { ...translated, further, versions: all.filter((it) => it !== translated && it.job.entry === translated.job.entry), leftOut: [...translated.leftOut, ...(count > 0 ? [others] : [])] };
     }
-    if (variant === first)
+    if (translated === all[0])
       hidden.push(
         ...translated.leftOut.filter(
           ({ reason, text }) =>
@@ -132,6 +138,7 @@ function findTestJob({ variants, entries }: JobVariants, view: RepositoryView): 
         ),
       );
   }
+  unused.push(...all.slice(0, 1));
   const reason = HIDES_TESTS.find((it) => hidden.some((each) => each.reason === it));
   return reason === undefined ? [...hidden, wholeJob(first, 'no_tests')] : [wholeJob(first, reason)];
 }

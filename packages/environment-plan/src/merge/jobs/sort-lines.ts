@@ -22,6 +22,7 @@ export interface ChosenJob extends Pick<TranslatedJob, 'job' | 'tools' | 'server
   readonly install: readonly JobLine[];
   readonly setup: readonly JobLine[];
   readonly checks: readonly JobCheck[];
+  readonly versions?: readonly TranslatedJob[];
 }
 
 /**
