@@ -1,5 +1,10 @@
 import { type RepositoryFiles } from './plan/plan.ts';
-import { filesToRead, findProjects, type FoundProject, PROJECTS_MAX } from './facts/manifests/find-projects.ts';
+import {
+  filesToRead,
+  findProjects,
+  type FoundProject,
+  PROJECTS_MAX,
+} from './facts/manifests/find-projects.ts';
 import { collectFacts } from './facts/facts.ts';
 import { withoutContainerWrapper } from './facts/ci/translate/container-wrapper.ts';
 import { lineOfProject } from './merge/steps.ts';
@@ -31,7 +36,8 @@ export function* neededFiles({ paths, texts }: RepositoryFiles): Generator<strin
     projects ??= findProjects({ paths, texts }).slice(0, PROJECTS_MAX);
     const { view } = collectFacts({ paths, texts: watched }, '', [], projects);
     for (const project of projects)
-      for (const { run } of project.checks) withoutContainerWrapper(lineOfProject(project, 'tests', run), view.folderAt);
+      for (const { run } of project.checks)
+        withoutContainerWrapper(lineOfProject(project, 'tests', run), view.folderAt);
     wanted = paths.filter((path) => watched.asked.has(path) && !texts.has(path)).slice(0, limit - texts.size);
   }
 }

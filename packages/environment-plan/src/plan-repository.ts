@@ -15,10 +15,16 @@ import { chooseServers, chooseVariables } from './repair/stacks.ts';
 import { chooseVersions, wantedVersions } from './repair/versions.ts';
 
 /** Returns the one plan of a commit. `files` must have the texts of `neededFiles`. */
-export function planRepository(file: RulesFile, files: RepositoryFiles, { today, isIsolated, repairs = [] }: PlanOptions): EnvironmentPlan {
+export function planRepository(
+  file: RulesFile,
+  files: RepositoryFiles,
+  { today, isIsolated, repairs = [] }: PlanOptions,
+): EnvironmentPlan {
   const found = collectFacts(files, today, wantedVersions(repairs));
-  if (file.checks !== undefined) return planUnchanged(file, { ...found, jobs: [], versions: [], leftOut: [] });
-  if (repairs.includes(MANIFESTS_ONLY.id)) return { ...planUnchanged(file, withoutCi(found, 'kept_steps')), repairs: [MANIFESTS_ONLY] };
+  if (file.checks !== undefined)
+    return planUnchanged(file, { ...found, jobs: [], versions: [], leftOut: [] });
+  if (repairs.includes(MANIFESTS_ONLY.id))
+    return { ...planUnchanged(file, withoutCi(found, 'kept_steps')), repairs: [MANIFESTS_ONLY] };
 
   const choices = new Choices(repairs);
   const allowed = isIsolated ? withoutOverridden(file, found) : withoutCi(found, 'not_isolated');

@@ -14,5 +14,8 @@ test('a fragment of a script is not lost', () => {
 });
 
 test('a statement keeps its pipe and its quoted text', () => {
-  expect(commandsOf('eslint "a && b" \\\n  . && jest | tee log')).toEqual(['eslint "a && b" .', 'jest | tee log']);
+  expect(commandsOf('eslint "a && b" \\\n  . && jest | tee log')).toEqual([
+    'eslint "a && b" .',
+    'jest | tee log',
+  ]);
 });

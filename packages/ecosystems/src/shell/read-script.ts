@@ -88,12 +88,14 @@ export function commandsOf(script: string): string[] {
  */
 export function simpleCommands(script: string): string[] {
   const { commands, errors = [] } = parse(script);
-  const found = commands.flatMap((it) => [...descend(it)]).flatMap((node) => {
-    if (node.type !== 'Command') return [];
-    const [flags, inner] = node.args;
-    return inner?.type === 'Word' && /^(?:ba)?sh -\w*c$/.test(`${node.name?.text} ${flags?.text}`)
-      ? simpleCommands(inner.value)
-      : script.slice(node.pos, node.end);
-  });
+  const found = commands
+    .flatMap((it) => [...descend(it)])
+    .flatMap((node) => {
+      if (node.type !== 'Command') return [];
+      const [flags, inner] = node.args;
+      return inner?.type === 'Word' && /^(?:ba)?sh -\w*c$/.test(`${node.name?.text} ${flags?.text}`)
+        ? simpleCommands(inner.value)
+        : script.slice(node.pos, node.end);
+    });
   return errors.length > 0 ? [...new Set([...found, script.trim()])] : found;
 }

@@ -36,14 +36,23 @@ export function collectFacts(
   const { jobs, unused, leftOut } = chooseJobs(view, (entry) => costOfEntry(entry, wantedVersions));
   const testJobs = unused.filter(mayTest);
   const folders = [...new Set(['', ...projects.map(({ folder }) => folder.name)])];
-  const lintJobs = [...jobs.map(({ job, checks }) => ({ job, lines: checks.flatMap(({ line, isExtra }) => (isExtra ? [] : line)) })), ...unused];
+  const lintJobs = [
+    ...jobs.map(({ job, checks }) => ({
+      job,
+      lines: checks.flatMap(({ line, isExtra }) => (isExtra ? [] : line)),
+    })),
+    ...unused,
+  ];
   return {
     files,
     view,
     projects,
     jobs,
     versions: testJobs.flatMap(({ tools }) => pinned(tools)),
-    stacks: [...testJobs.filter(({ servers }) => servers.length > 0).map(stackOfJob), ...findStacks(view.folderAt(''), folders)],
+    stacks: [
+      ...testJobs.filter(({ servers }) => servers.length > 0).map(stackOfJob),
+      ...findStacks(view.folderAt(''), folders),
+    ],
     linters: findLinters(folders.map(view.folderAt), lintJobs.flatMap(lintersOfJob), leftOut),
     leftOut,
   };

@@ -5,23 +5,47 @@ import { type TranslatedJob } from './ci/translate/job.ts';
 import { asWritten } from './ci/translate/lines.ts';
 
 export function lintersOfJob({ job, lines }: Pick<TranslatedJob, 'job' | 'lines'>): Linter[] {
-  const isNightly = job.steps.some(({ uses, inputs }) => `${uses} ${inputs['toolchain']}`.includes('nightly'));
-  return lines.filter(({ role }) => role === 'lint').map(({ text, file, folder, env, prelude }) => ({
-    command: asWritten(text),
-    file,
-    folder: folder ?? '',
-    standsAlone: !isNightly && folder !== undefined && prelude.every((it) => it.startsWith('cd ')) && Object.keys(env).every((name) => name in job.env),
-  }));
+  const isNightly = job.steps.some(({ uses, inputs }) =>
+    `${uses} ${inputs['toolchain']}`.includes('nightly'),
+  );
+  return lines
+    .filter(({ role }) => role === 'lint')
+    .map(({ text, file, folder, env, prelude }) => ({
+      command: asWritten(text),
+      file,
+      folder: folder ?? '',
+      standsAlone:
+        !isNightly &&
+        folder !== undefined &&
+        prelude.every((it) => it.startsWith('cd ')) &&
+        Object.keys(env).every((name) => name in job.env),
+    }));
 }
 
 /** @param folders the root, and then the folders of projects */
-export function findLinters(folders: readonly Folder[], ofJobs: readonly Linter[], leftOut: readonly LeftOut[]): Linter[] {
+export function findLinters(
+  folders: readonly Folder[],
+  ofJobs: readonly Linter[],
+  leftOut: readonly LeftOut[],
+): Linter[] {
   const declared = folders.flatMap(findDeclaredLinters);
-  const isDeclared = ({ command, folder }: Linter): boolean => declared.some((it) => it.folder === folder && it.startedBy?.test(command));
-  const named = (command: string, file: string): Linter => ({ command, file, folder: '', standsAlone: false });
-  const unrun = leftOut.filter(({ role, text }) => role === 'lint' && !ofJobs.some(({ command }) => command === asWritten(text)));
+  const isDeclared = ({ command, folder }: Linter): boolean =>
+    declared.some((it) => it.folder === folder && it.startedBy?.test(command));
+  const named = (command: string, file: string): Linter => ({
+    command,
+    file,
+    folder: '',
+    standsAlone: false,
+  });
+  const unrun = leftOut.filter(
+    ({ role, text }) => role === 'lint' && !ofJobs.some(({ command }) => command === asWritten(text)),
+  );
   const ofCi = [...ofJobs, ...unrun.map(({ text, file }) => named(text, file))];
   const hooks = folders[0]?.find('.pre-commit-config.yaml');
   const hasHooks = hooks !== undefined && !ofCi.some(({ command }) => /pre-commit|prek/.test(command));
-  return [...ofCi.filter((linter) => !isDeclared(linter)), ...declared, ...(hasHooks ? [named('pre-commit run', hooks)] : [])];
+  return [
+    ...ofCi.filter((linter) => !isDeclared(linter)),
+    ...declared,
+    ...(hasHooks ? [named('pre-commit run', hooks)] : []),
+  ];
 }

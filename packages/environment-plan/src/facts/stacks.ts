@@ -13,7 +13,8 @@ const FILES_MAX = 6;
 const VARIABLES_MAX = 100;
 const COMPOSE_FILE = /(?:^|\/)(?:docker-)?compose(?![.-](?:override|prod))(?:[.-][\w.-]+)?\.ya?ml$/;
 const COMPOSE_FOLDER = /^(?:\.?(?:docker|dev|devcontainer|ci)|tests?|infra)$/;
-const EXAMPLE_FILE = /(?:^|\/)(?:\.?env(?:[._-]test(?:ing)?)?[._-](?:example|sample|dist|template|ci)|(?:example|sample)\.env)$/;
+const EXAMPLE_FILE =
+  /(?:^|\/)(?:\.?env(?:[._-]test(?:ing)?)?[._-](?:example|sample|dist|template|ci)|(?:example|sample)\.env)$/;
 const FOR_TESTS = /(?<![a-z])(?:test(?:s|ing)?|ci)(?![a-z])/;
 /** A runner sets the mode itself, and an install in production mode lacks the runner. */
 const OTHER_MODE = /^(?:prod(?:uction)?|dev(?:elopment)?|)$/;
@@ -30,11 +31,22 @@ export interface Stack {
 }
 
 export function stackOfJob({ job, servers, leftOut }: TranslatedJob): Stack {
-  const ofSteps = job.steps.filter(({ skip }) => skip !== 'publishes' && skip !== 'condition').flatMap(({ name, run, env }) =>
-    /test|spec/i.test(name + run) || SERVER_KINDS.some(({ words }) => words.test(JSON.stringify(env))) ? Object.entries(env) : [],
-  );
+  const ofSteps = job.steps
+    .filter(({ skip }) => skip !== 'publishes' && skip !== 'condition')
+    .flatMap(({ name, run, env }) =>
+      /test|spec/i.test(name + run) || SERVER_KINDS.some(({ words }) => words.test(JSON.stringify(env)))
+        ? Object.entries(env)
+        : [],
+    );
   const isLikely = !leftOut.some(({ reason }) => reason === 'browser');
-  return { origin: 'ci', file: job.file, servers, env: usable([...Object.entries(job.env), ...ofSteps]), isLikely, leftOut: [] };
+  return {
+    origin: 'ci',
+    file: job.file,
+    servers,
+    env: usable([...Object.entries(job.env), ...ofSteps]),
+    isLikely,
+    leftOut: [],
+  };
 }
 
 /** @param folders the root, and the folders of the projects */
@@ -42,11 +54,17 @@ export function findStacks(root: Folder, folders: readonly string[]): Stack[] {
   const rank = (path: string): number => (FOR_TESTS.test(path) ? 0 : /[.-](?:dev|local)/.test(path) ? 1 : 2);
   const list = (name: RegExp): string[] =>
     root.paths
-      .filter((path) => name.test(path) && (folders.includes(parentFolder(path)) || COMPOSE_FOLDER.test(parentFolder(path))))
+      .filter(
+        (path) =>
+          name.test(path) &&
+          (folders.includes(parentFolder(path)) || COMPOSE_FOLDER.test(parentFolder(path))),
+      )
       .toSorted((one, other) => rank(one) - rank(other) || one.length - other.length)
       .slice(0, FILES_MAX);
   return [
-    ...list(COMPOSE_FILE).map((file) => readCompose(root, file)).filter(({ servers, leftOut }) => servers.length + leftOut.length > 0),
+    ...list(COMPOSE_FILE)
+      .map((file) => readCompose(root, file))
+      .filter(({ servers, leftOut }) => servers.length + leftOut.length > 0),
     ...list(EXAMPLE_FILE).map((file): Stack => {
       const env = usable(Object.entries(readVariables(root.text(file).split('\n'), {})));
       return { origin: 'example', file, servers: [], env, isLikely: false, leftOut: [] };
@@ -58,8 +76,16 @@ export function findStacks(root: Folder, folders: readonly string[]): Stack[] {
 function readCompose(root: Folder, file: string): Stack {
   const leftOut: LeftOut[] = [];
   const words = ['docker', 'compose', '-f', file, '-f', file.replace(/\.ya?ml$/, '.override$&'), 'up'];
-  const containers = findContainers(words, { root, file, folder: '', env: {}, leave: (part) => leftOut.push(part) });
-  const { known = [], others = [] } = Object.groupBy(containers, (it) => (serverOf(it, '', false) ? 'known' : 'others'));
+  const containers = findContainers(words, {
+    root,
+    file,
+    folder: '',
+    env: {},
+    leave: (part) => leftOut.push(part),
+  });
+  const { known = [], others = [] } = Object.groupBy(containers, (it) =>
+    serverOf(it, '', false) ? 'known' : 'others',
+  );
   const application = others.find(({ image }) => image === '');
   return {
     ...stackOfContainers(known, file, leftOut),
@@ -68,11 +94,16 @@ function readCompose(root: Folder, file: string): Stack {
   };
 }
 
-export function stackOfContainers(containers: readonly Container[], file: string, unread: readonly LeftOut[]): Stack {
+export function stackOfContainers(
+  containers: readonly Container[],
+  file: string,
+  unread: readonly LeftOut[],
+): Stack {
   const lost = containers.flatMap((it) =>
-    (serverOf(it, '', false) ? (it.initFiles ?? []).map((path) => `the start script ${path}`) : [`service ${it.name}`]).map(
-      (text): LeftOut => ({ text, file: it.file, reason: 'container' }),
-    ),
+    (serverOf(it, '', false)
+      ? (it.initFiles ?? []).map((path) => `the start script ${path}`)
+      : [`service ${it.name}`]
+    ).map((text): LeftOut => ({ text, file: it.file, reason: 'container' })),
   );
   const servers = containers.flatMap((it) => serverOf(it, '', false) ?? []);
   return { origin: 'compose', file, servers, env: {}, isLikely: true, leftOut: [...unread, ...lost] };
@@ -81,7 +112,13 @@ export function stackOfContainers(containers: readonly Container[], file: string
 function usable(variables: readonly (readonly [string, string])[]): Texts {
   return Object.fromEntries(
     variables
-      .filter(([name, value]) => VariableName.safeParse(name).success && !findMissing(value) && !OTHER_MODE.test(value) && !/\$[{(]/.test(value))
+      .filter(
+        ([name, value]) =>
+          VariableName.safeParse(name).success &&
+          !findMissing(value) &&
+          !OTHER_MODE.test(value) &&
+          !/\$[{(]/.test(value),
+      )
       .slice(0, VARIABLES_MAX),
   );
 }

@@ -6,26 +6,39 @@ import { type TranslatedJob } from './ci/translate/job.ts';
 
 /** Most packages have prebuilt files for so many of the preferred release lines. */
 const WELL_SUPPORTED_LINES = 3;
-const COST = { unusualVersion: 10, gap: 1_000, wanted: -100 };
+const COST = { unusualVersion: 10, gap: 1_000, unstable: 10_000, wanted: -100 };
 
 export interface Version extends ToolNeed {
   /** The other entries of its matrix that run the same steps. When the machine has one of them, nothing is installed. */
   readonly equals?: readonly ToolNeed[];
 }
 
-/** @param wanted the versions that repairs ask for, such as `python=3.11` */
-export function costOfEntry({ tools, gap }: TranslatedJob, wanted: readonly string[]): number {
-  return pinned(tools).reduce((sum, need) => sum + (wanted.includes(need.spec) ? COST.wanted : costOf(need)), gap ? COST.gap : 0);
+/**
+ * An entry without a fixed version is the cheapest, because the machine's program fits it.
+ *
+ * @param wanted the versions that repairs ask for, such as `python=3.11`
+ */
+export function costOfEntry({ job, tools, gap }: TranslatedJob, wanted: readonly string[]): number {
+  return pinned(tools).reduce(
+    (sum, need) => sum + (wanted.includes(need.spec) ? COST.wanted : 1 + costOf(need)),
+    (gap ? COST.gap : 0) + (job.entry === undefined ? COST.unstable : 0),
+  );
 }
 
 export function versionsOfJob({ tools, job, versions = [] }: ChosenJob): Version[] {
-  const stepsOf = ({ env, steps }: ChosenJob['job']): string => canonicalJson([env, steps.filter(({ run }) => run !== '').map((it) => [it.run, it.env, it.skip ?? ''])]);
+  const stepsOf = ({ env, steps }: ChosenJob['job']): string =>
+    canonicalJson([env, steps.filter(({ run }) => run !== '').map((it) => [it.run, it.env, it.skip ?? ''])]);
   const same = versions.filter((it) => stepsOf(it.job) === stepsOf(job)).flatMap((it) => pinned(it.tools));
   const own = pinned(tools).map((need) => ({
     ...need,
-    equals: same.filter((it) => packageName(it.spec) === packageName(need.spec) && costOf(it) < WELL_SUPPORTED_LINES),
+    equals: same.filter(
+      (it) => packageName(it.spec) === packageName(need.spec) && costOf(it) < WELL_SUPPORTED_LINES,
+    ),
   }));
-  return [...own, ...versions.flatMap((it) => pinned(it.tools)).toSorted((one, other) => costOf(one) - costOf(other))];
+  return [
+    ...own,
+    ...versions.flatMap((it) => pinned(it.tools)).toSorted((one, other) => costOf(one) - costOf(other)),
+  ];
 }
 
 export function pinned(tools: readonly ToolNeed[]): ToolNeed[] {

@@ -19,32 +19,50 @@ interface Detected {
   readonly preparationOf: (project: FoundProject) => readonly StepLine[];
 }
 
-export function mergeChecks(facts: Facts, { projects, all, preparationOf }: Detected, common: Texts): Pick<Draft, 'checks' | 'projects'> {
+export function mergeChecks(
+  facts: Facts,
+  { projects, all, preparationOf }: Detected,
+  common: Texts,
+): Pick<Draft, 'checks' | 'projects'> {
   const ofJobs = checksOfJobs(facts, common);
   const detected = projects
     .flatMap((it) => checksOfProject(it, preparationOf(it)))
     .filter(({ name }) => !ofJobs.some(({ check }) => check.name === name));
   const hasJobs = facts.jobs.some(hasTests);
   // To repeat a check on the base, the verifier also runs all checks before it. And an extra check can leave files that disturb others.
-  const rank = ({ isLinter, isExtra, nestedIn }: DraftCheck): number => (nestedIn === undefined ? 0 : 4) + (isLinter ? 2 : 0) + (isExtra ? 1 : 0);
+  const rank = ({ isLinter, isExtra, nestedIn }: DraftCheck): number =>
+    (nestedIn === undefined ? 0 : 4) + (isLinter ? 2 : 0) + (isExtra ? 1 : 0);
   return {
-    checks: [...ofJobs.map(({ check }) => check), ...detected].toSorted((one, other) => rank(one) - rank(other)),
+    checks: [...ofJobs.map(({ check }) => check), ...detected].toSorted(
+      (one, other) => rank(one) - rank(other),
+    ),
     projects: [
       ...ofJobs.flatMap(({ covered }) => covered),
       // A linter must not stand in for tests that are left to CI.
-      ...projects.map((it) => checkedProject(it, all)).filter(({ checks }) => !hasJobs || detected.some(({ name, isLinter }) => !isLinter && checks.includes(name))),
+      ...projects
+        .map((it) => checkedProject(it, all))
+        .filter(
+          ({ checks }) =>
+            !hasJobs || detected.some(({ name, isLinter }) => !isLinter && checks.includes(name)),
+        ),
     ],
   };
 }
 
-function checksOfJobs({ jobs, projects }: Facts, common: Texts): { check: DraftCheck; covered: CheckedProject[] }[] {
+function checksOfJobs(
+  { jobs, projects }: Facts,
+  common: Texts,
+): { check: DraftCheck; covered: CheckedProject[] }[] {
   const withServers = jobs.filter(({ servers }) => servers.length > 0);
   const taken = new Set<string>();
   return jobs.flatMap((job) =>
     job.checks.map(({ line, before, isExtra }) => {
       const command = describeLine({ ...line, text: line.detected?.name ?? line.text }, NAME_CHARACTERS_MAX);
       const entry = isExtra && taken.has(command) ? job.job.entry : undefined;
-      const name = claimName(entry ? describeLine({ text: command, folder: entry }, NAME_CHARACTERS_MAX) : command, taken);
+      const name = claimName(
+        entry ? describeLine({ text: command, folder: entry }, NAME_CHARACTERS_MAX) : command,
+        taken,
+      );
       const isFirstTest = line === job.checks.find((it) => it.line.role === 'tests')?.line;
       const check: DraftCheck = {
         name,
@@ -77,7 +95,17 @@ function checksOfProject(project: FoundProject, preparation: readonly StepLine[]
 /** A project below that needs checks of its own is not covered as a member. */
 function checkedProject(project: FoundProject, all: readonly FoundProject[]): CheckedProject {
   const { folder, extension } = project;
-  const apart = all.filter((it) => it.extension === extension && it.folder !== folder && isWithin(it.folder.name, folder.name));
-  const members = [...(project.members ?? []), ...apart.map((it) => `!${it.folder.name.slice(folder.pathOf('').length)}`)];
-  return { folder: folder.name, extension, members, checks: checksOfProject(project, []).map(({ name }) => name) };
+  const apart = all.filter(
+    (it) => it.extension === extension && it.folder !== folder && isWithin(it.folder.name, folder.name),
+  );
+  const members = [
+    ...(project.members ?? []),
+    ...apart.map((it) => `!${it.folder.name.slice(folder.pathOf('').length)}`),
+  ];
+  return {
+    folder: folder.name,
+    extension,
+    members,
+    checks: checksOfProject(project, []).map(({ name }) => name),
+  };
 }

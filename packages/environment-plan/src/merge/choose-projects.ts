@@ -9,8 +9,11 @@ export function chooseProjects(file: RulesFile, { projects, jobs, view }: Facts)
   const alone = withoutJobs(file, projects);
   if (!jobs.some(hasTests)) return alone;
   // An install on demand would not get the secrets.
-  const keepsInstall = ({ folder }: FoundProject): boolean => file.secrets.length > 0 && alone.some((it) => it.folder === folder && !it.isOnDemand);
-  return remainingProjects(projects, jobs, view).map((it) => (keepsInstall(it) ? { ...it, isOnDemand: false } : it));
+  const keepsInstall = ({ folder }: FoundProject): boolean =>
+    file.secrets.length > 0 && alone.some((it) => it.folder === folder && !it.isOnDemand);
+  return remainingProjects(projects, jobs, view).map((it) =>
+    keepsInstall(it) ? { ...it, isOnDemand: false } : it,
+  );
 }
 
 /** Beside main projects with checks, nested ones are installed on demand. With declared checks, only a check with `paths` can ask for one. */

@@ -14,11 +14,22 @@ interface Planned {
   readonly linted: PlannedLinters;
 }
 
-export function describeProjects(file: RulesFile, { files, jobs }: Facts, { all, installed, linted }: Planned): string[] {
+export function describeProjects(
+  file: RulesFile,
+  { files, jobs }: Facts,
+  { all, installed, linted }: Planned,
+): string[] {
   const unrun = all.flatMap((it) => it.unrun ?? []);
   return [
     ...(unrun.length > 0 ? [`These commands leave out tests in ${pathList(unrun)}.`] : []),
-    ...linted.projects.flatMap((project, index) => describe(project, file, installed.some((it) => it === all[index]), jobs.some(runsTests))),
+    ...linted.projects.flatMap((project, index) =>
+      describe(
+        project,
+        file,
+        installed.some((it) => it === all[index]),
+        jobs.some(runsTests),
+      ),
+    ),
     ...linted.recognised,
     ...(file.checks === undefined ? describeLimits(all, files) : []),
   ];

@@ -47,7 +47,10 @@ export function replaceCheck(draft: Draft, old: DraftCheck, checks: readonly Dra
   return {
     ...draft,
     checks: draft.checks.flatMap((it) => (it === old ? named : it)),
-    projects: draft.projects.map((it) => ({ ...it, checks: it.checks.flatMap((name) => (name === old.name ? names : name)) })),
+    projects: draft.projects.map((it) => ({
+      ...it,
+      checks: it.checks.flatMap((name) => (name === old.name ? names : name)),
+    })),
   };
 }
 

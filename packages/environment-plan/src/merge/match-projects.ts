@@ -30,10 +30,19 @@ export function testedPlaces(
 }
 
 /** Returns the project with detected checks that a line tests. */
-export function testedProject(line: JobLine, job: ChosenJob, projects: readonly FoundProject[]): FoundProject | undefined {
+export function testedProject(
+  line: JobLine,
+  job: ChosenJob,
+  projects: readonly FoundProject[],
+): FoundProject | undefined {
   const places = testedPlaces(line, job, projects);
   return projects.findLast(
-    (it) => hasCheck(it) && places.some(({ folder, extension = it.extension }) => isWithin(folder, it.folder.name) && (it.extension ?? extension) === extension),
+    (it) =>
+      hasCheck(it) &&
+      places.some(
+        ({ folder, extension = it.extension }) =>
+          isWithin(folder, it.folder.name) && (it.extension ?? extension) === extension,
+      ),
   );
 }
 
@@ -93,7 +102,9 @@ export function remainingProjects(
     const isTested =
       tested.includes(project) ||
       (extension === undefined && places.some((it) => isWithin(it.folder, folder.name)));
-    const guessed = project.checks.map(({ run }) => reachLine({ text: run, folder: folder.name }, view.folderAt));
+    const guessed = project.checks.map(({ run }) =>
+      reachLine({ text: run, folder: folder.name }, view.folderAt),
+    );
     const canRun = guessed.every((reached) => findObstacle('', [], reached) === undefined);
     const ofJobs = tests
       .filter((it) => it.places.flatMap(nearest).includes(project))

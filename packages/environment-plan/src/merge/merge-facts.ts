@@ -20,7 +20,9 @@ export function mergeFacts(file: RulesFile, facts: Facts): Draft {
   const all = chooseProjects(file, facts);
   const projects = all.slice(0, PROJECTS_MAX);
   // The detected setup completes the detected install, so it is no use after an install of the repository.
-  const installed = projects.filter(({ ownSetup }) => file.install === undefined && !ownSetup?.test(file.setup || ''));
+  const installed = projects.filter(
+    ({ ownSetup }) => file.install === undefined && !ownSetup?.test(file.setup || ''),
+  );
   const shared = projects.filter(({ isOnDemand }) => !isOnDemand);
   const sharedInstalls = installed.filter(({ isOnDemand }) => !isOnDemand);
   const linted = planLinters(file, facts.linters, projects, installed, runningCommands(facts));
@@ -28,18 +30,34 @@ export function mergeFacts(file: RulesFile, facts: Facts): Draft {
   const { variables, common } = mergeVariables(file, projects, jobs);
   const preparationOf = (project: FoundProject): StepLine[] =>
     installed
-      .filter((it) => it.isOnDemand && (isMemberOf(project, it) || (it.folder === project.folder && (project.isNested || it.name === project.name))))
-      .flatMap((it) => [...linesOfProject(it, 'install'), ...(file.setup === false ? [] : linesOfProject(it, 'setup'))]);
+      .filter(
+        (it) =>
+          it.isOnDemand &&
+          (isMemberOf(project, it) ||
+            (it.folder === project.folder && (project.isNested || it.name === project.name))),
+      )
+      .flatMap((it) => [
+        ...linesOfProject(it, 'install'),
+        ...(file.setup === false ? [] : linesOfProject(it, 'setup')),
+      ]);
   return {
     tools,
     install: mergeLines('install', sharedInstalls, jobs, common),
-    installKey: jobs.some(({ install }) => install.length > 0) ? keyOfJobs(facts) : keyOfProjects(file.install === undefined ? sharedInstalls : shared),
+    installKey: jobs.some(({ install }) => install.length > 0)
+      ? keyOfJobs(facts)
+      : keyOfProjects(file.install === undefined ? sharedInstalls : shared),
     servers: mergeServers(jobs.flatMap(({ servers }) => servers)),
     variables,
     path: shared.flatMap(({ folder, path = [] }) => path.map((it) => folder.pathOf(it))),
     setup: file.setup === false ? [] : mergeLines('setup', sharedInstalls, jobs, common),
-    ...mergeChecks(facts, { projects: file.checks === undefined ? linted.projects : [], all, preparationOf }, common),
-    leftOut: facts.leftOut.filter(({ role, text }) => role !== 'lint' || !linted.covered.has(asWritten(text))),
+    ...mergeChecks(
+      facts,
+      { projects: file.checks === undefined ? linted.projects : [], all, preparationOf },
+      common,
+    ),
+    leftOut: facts.leftOut.filter(
+      ({ role, text }) => role !== 'lint' || !linted.covered.has(asWritten(text)),
+    ),
     notes: { projects: describeProjects(file, facts, { all, installed, linted }), versions: notices },
   };
 }
@@ -48,6 +66,11 @@ function runningCommands({ jobs }: Facts): RunningCommand[] {
   return jobs
     .flatMap(({ checks, setup }) => [...checks.map(({ line }) => line), ...setup])
     .flatMap(({ text, folder, reached }) =>
-      [text, asWritten(text), ...commandsOf(asWritten(text)), ...reached.map(({ words }) => words.join(' '))].map((command) => ({ command, folder })),
+      [
+        text,
+        asWritten(text),
+        ...commandsOf(asWritten(text)),
+        ...reached.map(({ words }) => words.join(' ')),
+      ].map((command) => ({ command, folder })),
     );
 }

@@ -6,6 +6,9 @@ const checkNames = (...given: Parameters<typeof planOf>) => planOf(...given).che
 test('nothing is guessed for a repository without a project', () => {
   expect(planOf({ 'README.md': '', 'package.json': {}, 'requirements.txt': 'a' })).toEqual({
     tools: [],
+    leftOut: [],
+    repairs: [],
+    candidates: [],
     services: [],
     checks: [],
     env: {},

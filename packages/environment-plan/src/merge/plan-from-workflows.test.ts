@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { NPM_PROJECT } from '../testing/plan-of.ts';
-import { CI_FILE, job, translate, workflow } from '../testing/translate.ts';
-import { type Translation } from './plan-from-workflows.ts';
+import { CI_FILE, job, translate, type Translation, workflow } from '../testing/translate.ts';
 
 const DJANGO = { 'requirements.txt': 'django', 'manage.py': '', 'shop/tests.py': '' };
 const POSTGRES = {
@@ -40,6 +39,7 @@ test('an application gets its tools, server, variables, steps and checks, each w
     password: 'pw',
     database: 'shop',
     port: 15432,
+    alias: 'db:5432',
   });
   expect([plan?.setup?.run, plan?.env['MEDIA']]).toEqual(['mkdir data', '{checkout}/media']);
   expect(runs(translation)).toEqual(['coverage run manage.py test', 'ruff check']);
@@ -205,11 +205,7 @@ describe('jobs', () => {
     const text =
       '\uFEFFon: push\nenv: &all {A: 1}\njobs:\n  test:\n    env: {<<: *all, B: 2}\n    steps:\n      - run: |\n          pytest \\\n            api\n';
     const { plan } = translate({ [CI_FILE]: text.replaceAll('\n', '\r\n') });
-    expect([runs({ plan }), plan?.env, plan?.workflows?.leftOut]).toEqual([
-      ['pytest api'],
-      { A: '1', B: '2' },
-      [],
-    ]);
+    expect([runs({ plan }), plan?.env, plan?.leftOut]).toEqual([['pytest api'], { A: '1', B: '2' }, []]);
   });
 });
 

@@ -51,10 +51,16 @@ export function planLinters(
     );
     if (notRun.has(key)) missing.add(command);
     if (run === null || isListed || added.has(key) || notRun.has(key)) continue;
-    if (project === undefined || run === undefined || !standsAlone || declared || added.size === LINTERS_MAX) {
+    if (
+      project === undefined ||
+      run === undefined ||
+      !standsAlone ||
+      declared ||
+      added.size === LINTERS_MAX
+    ) {
       notRun.set(key, linter);
-missing.add(command);
-}    else added.set(key, { project, check: { name: command, run, isLinter: true, file: linter.file } });
+      missing.add(command);
+    } else added.set(key, { project, check: { name: command, run, isLinter: true, file: linter.file } });
   }
   return {
     covered: new Set(linters.map(({ command }) => command)).difference(missing),

@@ -1,7 +1,8 @@
 import { systemPackage } from '@whoosh/ecosystems/servers';
 import { expect, test } from 'vitest';
-import { planEnvironment, proposedRulesFile } from '@whoosh/environment-plan';
-import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { proposedRulesFile } from '../proposal/proposed-rules-file.ts';
+import { planOf } from '../testing/plan-of.ts';
+import { readRulesFile } from '@whoosh/repository-rules';
 import { planTools } from './plan-tools.ts';
 
 const FILE = `services:
@@ -10,7 +11,7 @@ const FILE = `services:
 `;
 
 test('a server gets packages of its own, is described, and is proposed as one line', () => {
-  const plan = planEnvironment(readRulesFile(FILE) as RulesFile, { paths: [], texts: new Map() });
+  const plan = planOf({}, FILE);
   expect([plan.tools, plan.services[1]?.tools]).toEqual([[], ['postgresql=10']]);
   expect(plan.recognised.join()).toContain('`db` is PostgreSQL 10, the nearest to 9.6');
   expect(proposedRulesFile(undefined, plan)).toContain(FILE);

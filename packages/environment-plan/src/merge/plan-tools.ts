@@ -40,11 +40,20 @@ export function planTools(
   const chosen = needs.filter(
     (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
   );
-  const guessed = chosen.map(({ reason: _reason, accepts: _accepts, file: _file, equals: _equals, isOfCi: _isOfCi, ...tool }): Tool => ({
-    ...tool,
-    ...(sharedLibraries([tool.spec]).length > 0 && { probe: joinProbes(needs, tool.spec) }),
-    isGuessed: true,
-  }));
+  const guessed = chosen.map(
+    ({
+      reason: _reason,
+      accepts: _accepts,
+      file: _file,
+      equals: _equals,
+      isOfCi: _isOfCi,
+      ...tool
+    }): Tool => ({
+      ...tool,
+      ...(sharedLibraries([tool.spec]).length > 0 && { probe: joinProbes(needs, tool.spec) }),
+      isGuessed: true,
+    }),
+  );
   // People would take the version in `spec` for the one that ran, although the machine's can be another.
   const listed = chosen.map(
     ({ spec, accepts = spec, reason }) => `\`${accepts}\`${reason === undefined ? '' : ` (${reason})`}`,

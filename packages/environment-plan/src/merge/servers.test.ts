@@ -7,19 +7,40 @@ const COMPOSE = { 'docker-compose.yml': { services: { db } } };
 const SERVICES = [{ server: { server: 'postgres:16', port: 5433, alias: 'db:5432' } }];
 
 test('a job that cannot run gives its server, version and variables, but only in isolation', () => {
-  const steps = [{ uses: 'actions/setup-node@v4', with: { 'node-version': 20 } }, { uses: 'acme/run-tests@v1' }];
-  const files = { ...NPM_PROJECT, ...workflow({ test: job(steps, { services: { db }, env: { DB_PORT: 5433, KEY: '${{ secrets.KEY }}' } }) }) };
-  expect(planWith(files)).toMatchObject({ tools: [{ spec: 'nodejs=20' }], services: SERVICES, checks: [{ run: 'npm test' }] });
-  expect([planWith(files).env, planOf(files).env, planOf(files).services]).toEqual([{ DB_PORT: '5433' }, {}, []]);
+  const steps = [
+    { uses: 'actions/setup-node@v4', with: { 'node-version': 20 } },
+    { uses: 'acme/run-tests@v1' },
+  ];
+  const files = {
+    ...NPM_PROJECT,
+    ...workflow({
+      test: job(steps, { services: { db }, env: { DB_PORT: 5433, KEY: '${{ secrets.KEY }}' } }),
+    }),
+  };
+  expect(planWith(files)).toMatchObject({
+    tools: [{ spec: 'nodejs=20' }],
+    services: SERVICES,
+    checks: [{ run: 'npm test' }],
+  });
+  expect([planWith(files).env, planOf(files).env, planOf(files).services]).toEqual([
+    { DB_PORT: '5433' },
+    {},
+    [],
+  ]);
 });
 
 test('tests behind xargs keep their job', () => {
-  const plan = planWith(workflow({ test: job(['go list ./... | xargs -n 1 go test'], { services: { db } }) }));
+  const plan = planWith(
+    workflow({ test: job(['go list ./... | xargs -n 1 go test'], { services: { db } }) }),
+  );
   expect([plan.services.length, plan.checks[0]?.name]).toEqual([1, 'go list ./... | xargs -n 1 go test']);
 });
 
 test('of a matrix of images, one that WHOOSH has a server for counts', () => {
-  const more = { services: { db: { image: '${{ matrix.db }}' } }, strategy: { matrix: { db: ['percona:8', 'mysql:8'] } } };
+  const more = {
+    services: { db: { image: '${{ matrix.db }}' } },
+    strategy: { matrix: { db: ['percona:8', 'mysql:8'] } },
+  };
   expect(planWith(workflow({ test: job(['pytest'], more) })).services[0]?.server?.server).toBe('mysql:8');
 });
 
@@ -31,23 +52,41 @@ test('without CI, the tests get the servers that a Compose file publishes, unles
 
 test.each([
   { test: 'docker compose up -d && vitest run' },
-  { pretest: 'npm run db', db: 'docker-compose up -d db', test: 'vitest run', posttest: 'docker-compose down' },
+  {
+    pretest: 'npm run db',
+    db: 'docker-compose up -d db',
+    test: 'vitest run',
+    posttest: 'docker-compose down',
+  },
   { test: './test.sh' },
 ])('the scripts %j become a server and their inner command, with and without CI', (scripts) => {
-  const files = { ...COMPOSE, 'package.json': { scripts }, 'test.sh': 'set -e\ndocker compose up -d\nvitest run\nrc=$?\ndocker compose down\nexit $rc\n' };
+  const files = {
+    ...COMPOSE,
+    'package.json': { scripts },
+    'test.sh': 'set -e\ndocker compose up -d\nvitest run\nrc=$?\ndocker compose down\nexit $rc\n',
+  };
   for (const plan of [planWith(files), planWith({ ...files, ...workflow({ test: job(['npm test']) }) })]) {
-    expect(plan).toMatchObject({ services: SERVICES, checks: [{ name: 'vitest run', run: 'export PATH="$PWD/node_modules/.bin:$PATH" && vitest run' }] });
+    expect(plan).toMatchObject({
+      services: SERVICES,
+      checks: [{ name: 'vitest run', run: 'export PATH="$PWD/node_modules/.bin:$PATH" && vitest run' }],
+    });
     expect(plan.leftOut.filter(({ role }) => role)).toEqual([]);
   }
 });
 
-test.each(['docker compose run app pytest && vitest run', 'vitest run || rc=1; exit $rc'])('a script that goes on with `%s` stays as it is', (rest) => {
-  const scripts = { test: `docker compose up -d; ${rest}` };
-  expect(planWith({ ...COMPOSE, 'package.json': { scripts } }).checks[0]?.run).toBe('npm test');
-});
+test.each(['docker compose run app pytest && vitest run', 'vitest run || rc=1; exit $rc'])(
+  'a script that goes on with `%s` stays as it is',
+  (rest) => {
+    const scripts = { test: `docker compose up -d; ${rest}` };
+    expect(planWith({ ...COMPOSE, 'package.json': { scripts } }).checks[0]?.run).toBe('npm test');
+  },
+);
 
 test('the detected install keeps the secrets of .whoosh.yaml, and gets no line and no variable of a CI', () => {
-  const files = { ...NPM_PROJECT, ...workflow({ test: job(['npm i -g other', 'npm test'], { env: { REGISTRY: 'other' } }) }) };
+  const files = {
+    ...NPM_PROJECT,
+    ...workflow({ test: job(['npm i -g other', 'npm test'], { env: { REGISTRY: 'other' } }) }),
+  };
   const { secrets, install, env, checks } = planWith(files, {}, 'secrets: [TOKEN]');
   expect([secrets, install, env]).toEqual([['TOKEN'], planOf(NPM_PROJECT).install, {}]);
   expect(checks[0]?.run).toBe('export REGISTRY=other && npm test');

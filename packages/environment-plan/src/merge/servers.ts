@@ -16,9 +16,13 @@ const SERVERS_MAX = 10;
 
 /** The first server for a port counts. */
 export function mergeServers(servers: readonly Server[]): Server[] {
-  const byPort = [...Map.groupBy(servers, portOf).values()].flatMap((same) => same.slice(0, 1)).slice(0, SERVERS_MAX);
+  const byPort = [...Map.groupBy(servers, portOf).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .slice(0, SERVERS_MAX);
   return byPort.map((server, index) =>
-    byPort.findIndex(({ name }) => name === server.name) === index ? server : { ...server, name: `${server.name}-${index}` },
+    byPort.findIndex(({ name }) => name === server.name) === index
+      ? server
+      : { ...server, name: `${server.name}-${index}` },
   );
 }
 
@@ -26,19 +30,29 @@ export function mergeServers(servers: readonly Server[]): Server[] {
 export function withServersOfScripts(start: Draft, { view: { folderAt } }: Facts): Draft {
   return start.checks.reduce((draft, check) => {
     const [wrapper] = check.lines;
-    const inner = wrapper?.origin === 'manifest' ? withoutContainerWrapper(asScriptLine(wrapper), folderAt) : undefined;
+    const inner =
+      wrapper?.origin === 'manifest' ? withoutContainerWrapper(asScriptLine(wrapper), folderAt) : undefined;
     if (wrapper === undefined || inner === undefined) return draft;
     const unread: LeftOut[] = [];
     const scope = { ...wrapper, root: folderAt(''), leave: (part: LeftOut) => unread.push(part) };
     const read = inner.map((line) => {
       const reached = reachLine(line, folderAt);
-      return { line: { ...line, role: roleOf(reached) }, commands: reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare)) };
+      return {
+        line: { ...line, role: roleOf(reached) },
+        commands: reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare)),
+      };
     });
-    const containers = read.flatMap(({ commands }) => commands).flatMap(({ words, folder }) => findContainers(words, { ...scope, folder }));
+    const containers = read
+      .flatMap(({ commands }) => commands)
+      .flatMap(({ words, folder }) => findContainers(words, { ...scope, folder }));
     const { servers, leftOut } = stackOfContainers(containers, wrapper.file, unread);
-    const lines = read.flatMap(({ line, commands }) => (commands.length > 0 || /^sleep \S+$/.test(line.text) ? [] : line));
+    const lines = read.flatMap(({ line, commands }) =>
+      commands.length > 0 || /^sleep \S+$/.test(line.text) ? [] : line,
+    );
     const name = describeLine(lines.find(({ role }) => role === 'tests') ?? wrapper, NAME_CHARACTERS_MAX);
-    const dropped = read.filter(({ commands }) => commands.some(({ words }) => words.includes('exec'))).map(({ line: { text, file } }): LeftOut => ({ text, file, reason: 'container' }));
+    const dropped = read
+      .filter(({ commands }) => commands.some(({ words }) => words.includes('exec')))
+      .map(({ line: { text, file } }): LeftOut => ({ text, file, reason: 'container' }));
     return {
       ...replaceCheck(draft, check, [{ ...check, name, lines }]),
       servers: mergeServers([...draft.servers, ...servers]),

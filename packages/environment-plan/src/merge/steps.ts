@@ -13,7 +13,12 @@ const KEY_PATTERNS_MAX = 200;
 
 type Stage = 'install' | 'setup';
 
-export function lineOfProject({ name, folder, evidence, stepFiles }: FoundProject, role: StepLine['role'], text: string, file?: string): StepLine {
+export function lineOfProject(
+  { name, folder, evidence, stepFiles }: FoundProject,
+  role: StepLine['role'],
+  text: string,
+  file?: string,
+): StepLine {
   return {
     text,
     folder: folder.name,
@@ -27,14 +32,27 @@ export function lineOfProject({ name, folder, evidence, stepFiles }: FoundProjec
 }
 
 export function linesOfProject(project: FoundProject, stage: Stage): StepLine[] {
-  return ((stage === 'install' ? project.install?.steps : project.setup) ?? []).map((text) => lineOfProject(project, stage, text));
+  return ((stage === 'install' ? project.install?.steps : project.setup) ?? []).map((text) =>
+    lineOfProject(project, stage, text),
+  );
 }
 
 /** @param common the variables that all commands get from the plan */
 export function lineOfJob({ job }: ChosenJob, line: JobLine, common: Texts): StepLine {
   const { text, folder, role, file, prelude, needsErrexit, startedBy } = line;
   const env = Object.fromEntries(Object.entries(line.env).filter(([name, value]) => common[name] !== value));
-  return { text, folder, role, origin: 'ci', file, group: groupOfJob(job), env, prelude, ...(needsErrexit && { needsErrexit }), ...(startedBy && { startedBy }) };
+  return {
+    text,
+    folder,
+    role,
+    origin: 'ci',
+    file,
+    group: groupOfJob(job),
+    env,
+    prelude,
+    ...(needsErrexit && { needsErrexit }),
+    ...(startedBy && { startedBy }),
+  };
 }
 
 export function groupOfJob({ file, name, entry }: ChosenJob['job']): string {
@@ -42,25 +60,44 @@ export function groupOfJob({ file, name, entry }: ChosenJob['job']): string {
 }
 
 /** The projects come first. A job does not repeat a line of an earlier job. */
-export function mergeLines(stage: Stage, projects: readonly FoundProject[], jobs: readonly ChosenJob[], common: Texts): StepLine[] {
+export function mergeLines(
+  stage: Stage,
+  projects: readonly FoundProject[],
+  jobs: readonly ChosenJob[],
+  common: Texts,
+): StepLine[] {
   const ofJobs: StepLine[] = [];
   for (const job of jobs) {
-    const added = job[stage].filter((line) => !ofJobs.some(({ text, folder }) => text === line.text && folder === line.folder));
+    const added = job[stage].filter(
+      (line) => !ofJobs.some(({ text, folder }) => text === line.text && folder === line.folder),
+    );
     ofJobs.push(...added.map((line) => lineOfJob(job, line, common)));
   }
   return [...projects.flatMap((it) => linesOfProject(it, stage)), ...ofJobs];
 }
 
 export function keyOfProjects(projects: readonly FoundProject[]): string[] {
-  return distinct(projects.flatMap(({ folder, install }) => (install?.key ?? []).map((it) => folder.pathOf(it))));
+  return distinct(
+    projects.flatMap(({ folder, install }) => (install?.key ?? []).map((it) => folder.pathOf(it))),
+  );
 }
 
 /** One list of dependencies can include another, so all of them count, and each file that a command names. */
 export function keyOfJobs({ jobs, projects, files }: Facts): string[] {
-  const named = jobs.flatMap(({ install }) => install).flatMap(({ text, prelude, folder }) =>
-    [...prelude, text].join(' ').split(/[\s='"]+/).map((word) => pathInRepository(folder, word)),
+  const named = jobs
+    .flatMap(({ install }) => install)
+    .flatMap(({ text, prelude, folder }) =>
+      [...prelude, text]
+        .join(' ')
+        .split(/[\s='"]+/)
+        .map((word) => pathInRepository(folder, word)),
+    );
+  const key = distinct([
+    ...keyOfProjects(projects),
+    ...files.paths.filter((path) => listsDependencies(path) || named.includes(path)),
+  ]);
+  const short = key.filter(
+    (path) => path.startsWith('**/') || !key.includes(path.replace(/^(?:.*\/)?/, '**/')),
   );
-  const key = distinct([...keyOfProjects(projects), ...files.paths.filter((path) => listsDependencies(path) || named.includes(path))]);
-  const short = key.filter((path) => path.startsWith('**/') || !key.includes(path.replace(/^(?:.*\/)?/, '**/')));
   return short.length > KEY_PATTERNS_MAX || short.length === 0 || short.includes('**') ? ['**'] : short;
 }

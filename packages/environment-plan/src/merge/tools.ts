@@ -17,13 +17,19 @@ export function mergeTools(
 ): { readonly tools: readonly DraftTool[]; readonly notices: readonly string[] } {
   const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
   const pinsOf = (some: readonly FoundProject[]) =>
-    distinct(['', ...some.map(({ folder }) => folder.name)]).map((name) => readVersionFiles(view.folderAt(name), view.today));
+    distinct(['', ...some.map(({ folder }) => folder.name)]).map((name) =>
+      readVersionFiles(view.folderAt(name), view.today),
+    );
   const needsOf = (some: readonly FoundProject[]): DraftTool[] => {
     const needs = [
       ...some.flatMap((it) => withFile(it, it.tools)),
-      ...some.flatMap((it) => (installed.includes(it) || hasOwnTools ? [] : withFile(it, it.toolsOfOwnInstall ?? []))),
+      ...some.flatMap((it) =>
+        installed.includes(it) || hasOwnTools ? [] : withFile(it, it.toolsOfOwnInstall ?? []),
+      ),
     ];
-    const ofOtherJobs = versions.filter(({ spec }) => needs.some((it) => packageName(it.spec) === packageName(spec)));
+    const ofOtherJobs = versions.filter(({ spec }) =>
+      needs.some((it) => packageName(it.spec) === packageName(spec)),
+    );
     return [...pinsOf(some).flatMap((it) => it.tools), ...ofOtherJobs.map(ofCi), ...needs];
   };
   return {
@@ -31,9 +37,17 @@ export function mergeTools(
       ...jobs.filter(hasTests).flatMap(versionsOfJob).map(ofCi),
       ...needsOf(projects.filter(({ isOnDemand }) => !isOnDemand)),
       ...jobs.filter(hasTests).flatMap(({ tools }) => tools),
-      ...[...jobs.flatMap(({ tools }) => tools), ...needsOf(projects)].map((need) => ({ ...need, isOptional: true })),
+      ...[...jobs.flatMap(({ tools }) => tools), ...needsOf(projects)].map((need) => ({
+        ...need,
+        isOptional: true,
+      })),
     ],
-    notices: file.tools === undefined ? pinsOf(projects).flatMap((it) => it.notices).slice(0, NOTICES_MAX) : [],
+    notices:
+      file.tools === undefined
+        ? pinsOf(projects)
+            .flatMap((it) => it.notices)
+            .slice(0, NOTICES_MAX)
+        : [],
   };
 }
 

@@ -14,18 +14,30 @@ const FILES: Texts = Object.fromEntries(
 );
 
 /** `common` has those that the lines of the jobs need not set. */
-export function mergeVariables({ secrets, install }: RulesFile, projects: readonly FoundProject[], jobs: readonly ChosenJob[]): { readonly variables: readonly Variable[]; readonly common: Texts } {
+export function mergeVariables(
+  { secrets, install }: RulesFile,
+  projects: readonly FoundProject[],
+  jobs: readonly ChosenJob[],
+): { readonly variables: readonly Variable[]; readonly common: Texts } {
   const ofProjects = projects
-    .filter(({ isOnDemand, name }) => !isOnDemand || !projects.some((it) => !it.isOnDemand && it.name === name))
+    .filter(
+      ({ isOnDemand, name }) => !isOnDemand || !projects.some((it) => !it.isOnDemand && it.name === name),
+    )
     .flatMap(({ env = {}, folder, evidence }) => listVariables(env, folder.pathOf(evidence)));
   // No variable of a CI reaches a detected install that gets secrets.
-  const common = [...jobs.flatMap(({ env }) => listVariables(env)), ...(secrets.length > 0 && install === undefined ? [] : commonVariables(jobs))];
+  const common = [
+    ...jobs.flatMap(({ env }) => listVariables(env)),
+    ...(secrets.length > 0 && install === undefined ? [] : commonVariables(jobs)),
+  ];
   const commands = JSON.stringify(jobs.map((job) => [job.install, job.setup, job.checks]));
   return {
     variables: [
       ...ofProjects,
       ...listVariables({ ...FOLDERS, ...FILES }).filter(({ name }) => commands.includes(name)),
-      ...common.map((it) => ({ ...it, value: it.value.replaceAll(CI_FOLDER, (_, folder: string) => FOLDERS[folder] ?? '') })),
+      ...common.map((it) => ({
+        ...it,
+        value: it.value.replaceAll(CI_FOLDER, (_, folder: string) => FOLDERS[folder] ?? ''),
+      })),
     ],
     common: Object.fromEntries(common.map(({ name, value }) => [name, value])),
   };

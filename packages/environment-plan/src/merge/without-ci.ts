@@ -11,12 +11,15 @@ import { testedProject } from './match-projects.ts';
  */
 export function withoutCi(facts: Facts, reason: 'not_isolated' | 'kept_steps'): Facts {
   const { jobs, projects, view } = facts;
-  const signaturesOf = ({ checks, folder }: FoundProject): string[] => checks.map(({ run }) => testSignature(reachLine({ text: run, folder: folder.name }, view.folderAt)));
+  const signaturesOf = ({ checks, folder }: FoundProject): string[] =>
+    checks.map(({ run }) => testSignature(reachLine({ text: run, folder: folder.name }, view.folderAt)));
   const detected = new Set(jobs.length === 0 ? [] : projects.flatMap(signaturesOf));
   const ofJobs = new Set(jobs.flatMap(({ checks }) => checks.map(({ line }) => testSignature(line.reached))));
   const leftOut = jobs.flatMap((job): LeftOut[] => [
     ...job.servers.map(({ name, file }) => ({ text: `service ${name}`, file, reason })),
-    ...job.setup.filter(({ installs }) => installs === undefined).map(({ text, file }) => ({ text, file, reason })),
+    ...job.setup
+      .filter(({ installs }) => installs === undefined)
+      .map(({ text, file }) => ({ text, file, reason })),
     ...job.checks.flatMap(({ line, isExtra }): LeftOut[] => {
       const { text, file } = line;
       if (detected.has(testSignature(line.reached)) && !(isExtra && line.role === 'tests'))

@@ -118,7 +118,15 @@ export interface LeftOut {
 export interface Repair {
   /** It stays the same from commit to commit, as long as the step does. */
   readonly id: string;
-  readonly kind: 'version' | 'server' | 'install' | 'without_line' | 'bare_runner' | 'detected_check' | 'variables' | 'manifests_only';
+  readonly kind:
+    | 'version'
+    | 'server'
+    | 'install'
+    | 'without_line'
+    | 'bare_runner'
+    | 'detected_check'
+    | 'variables'
+    | 'manifests_only';
   /** Plain text, such as a command or `python=3.14`. Empty when the repair only adds something. */
   readonly from: string;
   /** Empty when the repair only removes something. */

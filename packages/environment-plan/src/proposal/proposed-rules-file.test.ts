@@ -15,7 +15,9 @@ const FILES: Files = {
 const withoutOrigin = (plan: EnvironmentPlan): unknown =>
   JSON.parse(
     JSON.stringify(plan, (key, value) =>
-      ['isGuessed', 'recognised', 'projects', 'sources'].includes(key) ? undefined : value,
+      ['isGuessed', 'recognised', 'projects', 'sources', 'lines', 'candidates'].includes(key)
+        ? undefined
+        : value,
     ),
   );
 

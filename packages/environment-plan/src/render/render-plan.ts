@@ -16,11 +16,18 @@ import { listSources, TEXT_CHARACTERS_MAX } from './sources.ts';
 export function renderPlan(file: RulesFile, { jobs }: Facts, draft: Draft): Omit<EnvironmentPlan, 'repairs'> {
   const tools = planTools(file.tools, draft.tools);
   const servers = Object.keys(file.services).length > 0 ? [] : draft.servers;
-  const services = planServices({ ...Object.fromEntries(servers.map(({ name, entry }) => [name, entry])), ...file.services });
+  const services = planServices({
+    ...Object.fromEntries(servers.map(({ name, entry }) => [name, entry])),
+    ...file.services,
+  });
   const variables = draft.variables.filter(({ name }) => !file.secrets.includes(name));
   const ofJobs = jobs.flatMap(({ job }) => {
-    const names = draft.checks.flatMap(({ name, lines }) => (lines[0]?.group === groupOfJob(job) ? `\`${name}\`` : []));
-    return names.length === 0 ? [] : `The job ${pathList([job.name])}, from ${pathList([job.file])}: WHOOSH checks with ${names.join(', ')}.`;
+    const names = draft.checks.flatMap(({ name, lines }) =>
+      lines[0]?.group === groupOfJob(job) ? `\`${name}\`` : [],
+    );
+    return names.length === 0
+      ? []
+      : `The job ${pathList([job.name])}, from ${pathList([job.file])}: WHOOSH checks with ${names.join(', ')}.`;
   });
   return {
     tools: tools.tools,
@@ -34,8 +41,19 @@ export function renderPlan(file: RulesFile, { jobs }: Facts, draft: Draft): Omit
     secrets: file.secrets,
     image: file.image,
     sources: [...tools.sources, ...listSources(file, { ...draft, servers, variables })],
-    recognised: [...ofJobs, ...draft.notes.projects, ...tools.recognised, ...services.recognised, ...draft.notes.versions],
-    leftOut: distinct(draft.leftOut.map((it) => ({ ...it, text: describeLine({ text: withoutMarks(it.text), folder: '' }, TEXT_CHARACTERS_MAX) }))),
+    recognised: [
+      ...ofJobs,
+      ...draft.notes.projects,
+      ...tools.recognised,
+      ...services.recognised,
+      ...draft.notes.versions,
+    ],
+    leftOut: distinct(
+      draft.leftOut.map((it) => ({
+        ...it,
+        text: describeLine({ text: withoutMarks(it.text), folder: '' }, TEXT_CHARACTERS_MAX),
+      })),
+    ),
     ...(jobs.length > 0 && { workflows: { files: distinct(jobs.map(({ job }) => job.file)) } }),
   };
 }
@@ -44,9 +62,13 @@ function derivedStep(lines: readonly StepLine[]): Command {
   return { run: renderLines(lines), lines, isGuessed: true };
 }
 
-function renderInstall({ install, secrets }: RulesFile, { install: lines, installKey }: Draft): Install | undefined {
+function renderInstall(
+  { install, secrets }: RulesFile,
+  { install: lines, installKey }: Draft,
+): Install | undefined {
   if (install === false) return undefined;
-  if (install === undefined) return lines.length === 0 ? undefined : { ...derivedStep(lines), key: installKey };
+  if (install === undefined)
+    return lines.length === 0 ? undefined : { ...derivedStep(lines), key: installKey };
   const { run, key } = typeof install === 'string' ? { run: install, key: undefined } : install;
   // Any file can decide the result of an unknown command. But then each change repeats it, and without the secrets it would fail.
   const detected = secrets.length === 0 || installKey.length === 0 ? '**' : installKey;
@@ -56,12 +78,17 @@ function renderInstall({ install, secrets }: RulesFile, { install: lines, instal
 function renderSetup({ setup }: RulesFile, { setup: lines }: Draft): Command | undefined {
   if (!setup) return lines.length === 0 ? undefined : derivedStep(lines);
   // A detected command that fails must not stop the repository's own.
-  const detected = lines.length === 0 ? '' : `(${renderLines(lines)}) || echo 'The recognised part of the setup failed.'\n`;
+  const detected =
+    lines.length === 0 ? '' : `(${renderLines(lines)}) || echo 'The recognised part of the setup failed.'\n`;
   return { run: detected + setup, isGuessed: false };
 }
 
 function derivedCheck({ preparation = [], ...check }: DraftCheck): Check {
-  return { ...check, ...derivedStep(check.lines), ...(preparation.length > 0 && { prepare: renderLines(preparation) }) };
+  return {
+    ...check,
+    ...derivedStep(check.lines),
+    ...(preparation.length > 0 && { prepare: renderLines(preparation) }),
+  };
 }
 
 function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {

@@ -10,12 +10,19 @@ export const TEXT_CHARACTERS_MAX = 200;
 type Stage = StepSource['stage'];
 
 /** Lists the steps after the tools. A variable has only its name, because its value can be a password. */
-export function listSources(file: RulesFile, { install, servers, variables, setup, checks }: Draft): StepSource[] {
+export function listSources(
+  file: RulesFile,
+  { install, servers, variables, setup, checks }: Draft,
+): StepSource[] {
   const onDemand = distinct(checks.flatMap(({ preparation = [] }) => preparation));
   return [
     ...derived('install', [...install, ...onDemand.filter(({ role }) => role === 'install')]),
     ...declared('install', file.install ? [file.install] : []),
-    ...servers.map((it): StepSource => ({ stage: 'services', text: `${it.name}: ${it.entry.server}`, file: it.file })),
+    ...servers.map((it): StepSource => ({
+      stage: 'services',
+      text: `${it.name}: ${it.entry.server}`,
+      file: it.file,
+    })),
     ...declared('services', Object.keys(file.services)),
     ...[...new Map(variables.map((it) => [it.name, it.file]))].flatMap(([text, path]): StepSource[] =>
       path === undefined || Object.hasOwn(file.env, text) ? [] : [{ stage: 'env', text, file: path }],
@@ -37,12 +44,14 @@ function derived(stage: Stage, lines: readonly StepLine[]): StepSource[] {
   const entries: [StepLine, ...StepLine[]][] = [];
   for (const line of lines) {
     const last = entries.at(-1);
-    if (line.origin === 'manifest' && last?.[0].file === line.file && last[0].group === line.group) last.push(line);
+    if (line.origin === 'manifest' && last?.[0].file === line.file && last[0].group === line.group)
+      last.push(line);
     else entries.push([line]);
   }
   return entries.map(([first, ...rest]) => ({
     stage,
-    text: first.origin === 'manifest' ? renderLines([first, ...rest]) : describeLine(first, TEXT_CHARACTERS_MAX),
+    text:
+      first.origin === 'manifest' ? renderLines([first, ...rest]) : describeLine(first, TEXT_CHARACTERS_MAX),
     file: first.file,
   }));
 }

@@ -13,7 +13,10 @@ import { type ChoiceContext } from './choices.ts';
 const CHECKS_NOTHING = /^(?:echo|printf|mkdir|rm|cp|touch|sleep|\S+ install)(?: |$)/;
 
 export function chooseRunners(start: Draft, context: ChoiceContext): Draft {
-  return start.checks.reduce((draft, check) => (check.isLinter ? draft : chooseRunner(draft, check, context)), start);
+  return start.checks.reduce(
+    (draft, check) => (check.isLinter ? draft : chooseRunner(draft, check, context)),
+    start,
+  );
 }
 
 /**
@@ -24,18 +27,27 @@ function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: Choic
   const { folderAt } = facts.view;
   const wrapper = check.lines.at(-1);
   if (wrapper === undefined) return draft;
-  const inner = unwrapLine(asScriptLine(wrapper), folderAt, (it) => startsRunner(it) && !installsAndTests(it[0]?.bare ?? ''));
+  const inner = unwrapLine(
+    asScriptLine(wrapper),
+    folderAt,
+    (it) => startsRunner(it) && !installsAndTests(it[0]?.bare ?? ''),
+  );
   const read = (inner?.lines ?? []).map((line) => ({ line, reached: reachLine(line, folderAt) }));
   const at = read.findIndex(({ reached }) => roleOf(reached) === 'tests');
   const [runner, { text, folder, file }] = [read[at]?.line, wrapper];
   if (runner === undefined || at === 0) return draft;
   const repair = { kind: 'bare_runner', from: text, to: runner.text, file } as const;
-  if (!choices.applies(`${folder} ${text}`, repair, { stages: ['checks'], line: { text, folder } })) return draft;
+  if (!choices.applies(`${folder} ${text}`, repair, { stages: ['checks'], line: { text, folder } }))
+    return draft;
 
   const before = read.slice(0, at);
   const own = before.filter(({ reached }) => roleOf(reached) === 'lint' || isBuild(reached));
   const tried = before.filter(({ reached }) => roleOf(reached) !== 'lint' || isBuild(reached));
-  const lost = before.filter((it) => !own.includes(it) && !it.reached.every(({ bare, isFollowed }) => isFollowed || CHECKS_NOTHING.test(bare)));
+  const lost = before.filter(
+    (it) =>
+      !own.includes(it) &&
+      !it.reached.every(({ bare, isFollowed }) => isFollowed || CHECKS_NOTHING.test(bare)),
+  );
   const lines = [
     ...check.lines.slice(0, -1),
     ...tried.map(({ line }) => ({ ...line, text: `{ ( ${line.text} ) || true; }`, role: 'setup' as const })),
@@ -50,8 +62,14 @@ function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: Choic
     resetsServers: false,
   }));
   return {
-    ...replaceCheck(draft, check, [{ ...check, name: describeLine(runner, NAME_CHARACTERS_MAX), lines }, ...linters]),
-    leftOut: [...draft.leftOut, ...lost.map(({ line }): LeftOut => ({ text: line.text, file, reason: 'repaired', role: 'tests' }))],
+    ...replaceCheck(draft, check, [
+      { ...check, name: describeLine(runner, NAME_CHARACTERS_MAX), lines },
+      ...linters,
+    ]),
+    leftOut: [
+      ...draft.leftOut,
+      ...lost.map(({ line }): LeftOut => ({ text: line.text, file, reason: 'repaired', role: 'tests' })),
+    ],
   };
 }
 

@@ -8,7 +8,13 @@ const TEXT_CHARACTERS_MAX = 120;
 const SUBJECT_CHARACTERS_MAX = 100;
 
 /** Keeps the steps of a repository for which an earlier release has chosen the detected ones. It is never a candidate. */
-export const MANIFESTS_ONLY: Repair = { id: 'manifests_only', kind: 'manifests_only', from: 'the steps of CI', to: 'the detected steps', file: '' };
+export const MANIFESTS_ONLY: Repair = {
+  id: 'manifests_only',
+  kind: 'manifests_only',
+  from: 'the steps of CI',
+  to: 'the detected steps',
+  file: '',
+};
 
 export interface ChoiceContext {
   readonly file: RulesFile;
@@ -34,7 +40,11 @@ export class Choices {
   }
 
   /** @param subject tells the repair from others of its kind */
-  applies(subject: string, { kind, from, to, file }: Omit<Repair, 'id'>, when: Omit<Candidate, 'repair'>): boolean {
+  applies(
+    subject: string,
+    { kind, from, to, file }: Omit<Repair, 'id'>,
+    when: Omit<Candidate, 'repair'>,
+  ): boolean {
     const id = `${kind}:${subject.length <= SUBJECT_CHARACTERS_MAX && /^[ -~]*$/.test(subject) ? subject : sha256Hex(subject)}`;
     const short = (text: string): string => describeLine({ text, folder: '' }, TEXT_CHARACTERS_MAX);
     this.#asked.getOrInsert(id, { repair: { id, kind, from: short(from), to: short(to), file }, ...when });

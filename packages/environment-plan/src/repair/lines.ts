@@ -8,23 +8,37 @@ import { type StepLine } from '../plan/plan.ts';
 import { type ReachedCommand, reachLine } from '../shell/statements.ts';
 import { type ChoiceContext, type Choices } from './choices.ts';
 
-const CHECKING_WORD = /(?<![a-z])(?:check|verify|validate|smoke|assert|diff|cmp)(?![a-z])|^(?:test|grep|\[\[?) /;
+const CHECKING_WORD =
+  /(?<![a-z])(?:check|verify|validate|smoke|assert|diff|cmp)(?![a-z])|^(?:test|grep|\[\[?) /;
 
 export function chooseLines(draft: Draft, { facts, choices }: ChoiceContext): Draft {
   // Without such a line, the tests could run against an old copy of the sources.
-  const essential = new Set(facts.jobs.flatMap(({ install, setup }) => [...install, ...setup]).flatMap(({ text, installs }) => (installs === undefined ? [] : text)));
+  const essential = new Set(
+    facts.jobs
+      .flatMap(({ install, setup }) => [...install, ...setup])
+      .flatMap(({ text, installs }) => (installs === undefined ? [] : text)),
+  );
   const [checks, leftOut] = [[...draft.checks], [...draft.leftOut]];
   const keeps = (line: StepLine, stage: 'install' | 'setup'): boolean => {
     const { text, folder, file, origin } = line;
     if (origin === 'manifest' || essential.has(text)) return true;
-    if (!choices.applies(`${folder} ${text}`, { kind: 'without_line', from: text, to: '', file }, { stages: [stage], line: { text, folder } })) return true;
+    if (
+      !choices.applies(
+        `${folder} ${text}`,
+        { kind: 'without_line', from: text, to: '', file },
+        { stages: [stage], line: { text, folder } },
+      )
+    )
+      return true;
     if (line.role === 'setup' && mayCheck(reachLine(line, facts.view.folderAt))) {
       const name = claimName(describeLine(line, NAME_CHARACTERS_MAX), new Set(checks.map((it) => it.name)));
       checks.push({ name, lines: [{ ...line, role: 'lint' }], reports: [], isLinter: true, isExtra: true });
     } else leftOut.push({ text, file, reason: 'repaired' });
     return false;
   };
-  const install = draft.install.filter((line) => keeps(line, 'install')).map((line) => choosePins(line, choices));
+  const install = draft.install
+    .filter((line) => keeps(line, 'install'))
+    .map((line) => choosePins(line, choices));
   return { ...draft, install, setup: draft.setup.filter((line) => keeps(line, 'setup')), checks, leftOut };
 }
 
@@ -38,5 +52,12 @@ function choosePins(line: StepLine, choices: Choices): StepLine {
   const { text: from, folder, file, origin } = line;
   const { withoutPins, extension } = findLanguage(from) ?? {};
   const to = origin === 'manifest' ? (withoutPins?.(from) ?? from) : from;
-  return to !== from && choices.applies(`${folder} ${from}`, { kind: 'install', from, to, file }, { stages: ['install', 'checks'], extension }) ? { ...line, text: to } : line;
+  return to !== from &&
+    choices.applies(
+      `${folder} ${from}`,
+      { kind: 'install', from, to, file },
+      { stages: ['install', 'checks'], extension },
+    )
+    ? { ...line, text: to }
+    : line;
 }

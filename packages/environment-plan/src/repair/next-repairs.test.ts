@@ -7,7 +7,8 @@ import { nextRepairs } from './next-repairs.ts';
 
 const PYTHON = { 'requirements.txt': 'flask', 'test_a.py': '' };
 const ci = (steps: readonly (string | object)[], more = {}) => workflow({ test: job(steps, more) });
-const waiting = ({ leftOut }: EnvironmentPlan) => leftOut.flatMap(({ role, text }) => (role === 'tests' ? text : []));
+const waiting = ({ leftOut }: EnvironmentPlan) =>
+  leftOut.flatMap(({ role, text }) => (role === 'tests' ? text : []));
 
 /** Applies the best candidate for each failure in turn. The default is a failure of the first check. */
 function repaired(files: Files, ...failures: Partial<StepFailure>[]): EnvironmentPlan {
@@ -20,8 +21,14 @@ function repaired(files: Files, ...failures: Partial<StepFailure>[]): Environmen
 }
 
 describe('versions', () => {
-  const steps = [{ uses: 'actions/setup-python@v5', with: { 'python-version': '${{ matrix.v }}' } }, 'pip install -r requirements.txt'];
-  const of = (run: string) => ({ ...PYTHON, ...ci([...steps, run], { strategy: { matrix: { v: ['3.11', '3.13', '3.15'] } } }) });
+  const steps = [
+    { uses: 'actions/setup-python@v5', with: { 'python-version': '${{ matrix.v }}' } },
+    'pip install -r requirements.txt',
+  ];
+  const of = (run: string) => ({
+    ...PYTHON,
+    ...ci([...steps, run], { strategy: { matrix: { v: ['3.11', '3.13', '3.15'] } } }),
+  });
 
   test("a version with wheels is installed, unless the machine has another one of the matrix's", () => {
     const { tools, sources } = planWith(of('pytest'));
@@ -29,7 +36,10 @@ describe('versions', () => {
   });
 
   test('a failed build of a package leads to the next entry, with its commands', () => {
-    const { tools, checks, repairs } = repaired(of('python${{ matrix.v }} -m pytest'), { stage: 'install', output: 'Failed to build lxml' });
+    const { tools, checks, repairs } = repaired(of('python${{ matrix.v }} -m pytest'), {
+      stage: 'install',
+      output: 'Failed to build lxml',
+    });
     expect([tools[0]?.spec, checks[0]?.run]).toEqual(['python=3.11', 'python3.11 -m pytest']);
     expect(repairs).toMatchObject([{ from: 'python=3.13', to: 'python=3.11' }]);
   });
@@ -51,12 +61,18 @@ describe('lines', () => {
   });
 
   test('a build that leaves the setup is still checked', () => {
-    expect(repaired(files, { stage: 'setup', line: 1 }).checks).toMatchObject([{ run: 'npm test' }, { run: 'npm run build', isLinter: true }]);
+    expect(repaired(files, { stage: 'setup', line: 1 }).checks).toMatchObject([
+      { run: 'npm test' },
+      { run: 'npm run build', isLinter: true },
+    ]);
   });
 
-  test.each([2, undefined])('neither the install of the project nor an unknown line is dropped: %s', (line) => {
-    expect(nextRepairs(planWith(files), { stage: 'setup', line, output: '' })).toEqual([]);
-  });
+  test.each([2, undefined])(
+    'neither the install of the project nor an unknown line is dropped: %s',
+    (line) => {
+      expect(nextRepairs(planWith(files), { stage: 'setup', line, output: '' })).toEqual([]);
+    },
+  );
 
   test('the detected install replaces that of a job, and the checks stay', () => {
     const plan = repaired({ ...PYTHON, ...ci(['pip install -r ci.txt', 'pytest -x']) }, { stage: 'install' });
@@ -72,17 +88,38 @@ describe('lines', () => {
 
 describe('wrappers', () => {
   test('the bare runner runs, a linter stays a check, and an unknown command waits for CI', () => {
-    const plan = repaired({ 'go.mod': '', Makefile: 'ALL = ./...\ntest: lint\n\tlicences\n\tgo test $(ALL)\nlint:\n\tgolangci-lint run\n', ...ci(['make test']) }, {});
-    expect(plan.checks.map(({ run }) => run)).toEqual(['{ ( licences ) || true; } && go test ./...', 'make lint']);
+    const plan = repaired(
+      {
+        'go.mod': '',
+        Makefile: 'ALL = ./...\ntest: lint\n\tlicences\n\tgo test $(ALL)\nlint:\n\tgolangci-lint run\n',
+        ...ci(['make test']),
+      },
+      {},
+    );
+    expect(plan.checks.map(({ run }) => run)).toEqual([
+      '{ ( licences ) || true; } && go test ./...',
+      'make lint',
+    ]);
     expect([waiting(plan), plan.projects?.[0]?.checks]).toEqual([['licences'], ['go test ./...']]);
   });
 
   test('a recipe that only make can compute gives way to the detected check, and waits for CI', () => {
-    const plan = repaired({ 'go.mod': '', Makefile: 'ALL = $(shell list)\ntest:\n\tprepare\n\tgo test $(ALL)\n', ...ci(['make test']) }, {});
-    expect([plan.checks[0]?.run, waiting(plan)]).toEqual([planOf({ 'go.mod': '' }).checks[0]?.run, ['make test']]);
+    const plan = repaired(
+      {
+        'go.mod': '',
+        Makefile: 'ALL = $(shell list)\ntest:\n\tprepare\n\tgo test $(ALL)\n',
+        ...ci(['make test']),
+      },
+      {},
+    );
+    expect([plan.checks[0]?.run, waiting(plan)]).toEqual([
+      planOf({ 'go.mod': '' }).checks[0]?.run,
+      ['make test'],
+    ]);
   });
 
-  const TOX = '[tox]\nenvlist = py{311,312}, lint\n[testenv]\ndeps = pytest\nsetenv = MODE = test\ncommands = pytest {posargs:tests}\n[testenv:lint]\n';
+  const TOX =
+    '[tox]\nenvlist = py{311,312}, lint\n[testenv]\ndeps = pytest\nsetenv = MODE = test\ncommands = pytest {posargs:tests}\n[testenv:lint]\n';
   test("tox's commands use the detected install, and tox with its own install is their candidate", () => {
     const files = { ...PYTHON, 'tox.ini': TOX, ...ci(['uvx tox']) };
     expect(planWith(files)).toMatchObject({
@@ -90,7 +127,10 @@ describe('wrappers', () => {
       checks: [{ run: 'export MODE="test" && pytest tests' }],
       leftOut: [{ text: 'tox -e lint', role: 'lint' }],
     });
-    expect(repaired(files, {})).toMatchObject({ install: { run: '{ uvx tox --notest || true; }' }, checks: [{ run: 'uvx tox' }] });
+    expect(repaired(files, {})).toMatchObject({
+      install: { run: '{ uvx tox --notest || true; }' },
+      checks: [{ run: 'uvx tox' }],
+    });
   });
 
   test.each([
@@ -98,12 +138,17 @@ describe('wrappers', () => {
     ['deps = pytest', 'deps = old: flask<2'],
     ['tests}', 'tests} {envtmpdir}'],
   ])('tox itself runs when its settings have %s as %s', (from, to) => {
-    expect(planWith({ ...PYTHON, 'tox.ini': TOX.replaceAll(from, to), ...ci(['uvx tox']) }).checks[0]?.run).toBe('uvx tox');
+    expect(
+      planWith({ ...PYTHON, 'tox.ini': TOX.replaceAll(from, to), ...ci(['uvx tox']) }).checks[0]?.run,
+    ).toBe('uvx tox');
   });
 });
 
 test('a refused connection brings the server of a Compose file, and then the settings of its application', () => {
-  const services = { db: { image: 'postgres:14' }, web: { build: '.', environment: ['DB_HOST=db', 'NODE_ENV=production'] } };
+  const services = {
+    db: { image: 'postgres:14' },
+    web: { build: '.', environment: ['DB_HOST=db', 'NODE_ENV=production'] },
+  };
   const files = { ...NPM_PROJECT, 'compose.yaml': { services } };
   const refused = { output: 'connect ECONNREFUSED' };
   expect(repaired(files, { output: 'TypeError' }).services).toEqual([]);
@@ -113,13 +158,21 @@ test('a refused connection brings the server of a Compose file, and then the set
 });
 
 test('a step of .whoosh.yaml has no candidates, and an unknown repair changes nothing', () => {
-  const files = { ...PYTHON, ...ci([{ uses: 'actions/setup-python@v5', with: { 'python-version': '3.9' } }, 'pytest']) };
-  expect(nextRepairs(planWith(files, {}, 'install: make deps'), { stage: 'install', output: '' })).toEqual([]);
+  const files = {
+    ...PYTHON,
+    ...ci([{ uses: 'actions/setup-python@v5', with: { 'python-version': '3.9' } }, 'pytest']),
+  };
+  expect(nextRepairs(planWith(files, {}, 'install: make deps'), { stage: 'install', output: '' })).toEqual(
+    [],
+  );
   expect(planWith(files, { repairs: ['version:python=2.7', 'gone'] })).toEqual(planWith(files));
 });
 
 test('a repository can keep the detected steps of an earlier release, and nothing waits because of it', () => {
-  const files = { ...NPM_PROJECT, ...ci(['npm test', 'npx vitest run api'], { services: { db: { image: 'redis' } } }) };
+  const files = {
+    ...NPM_PROJECT,
+    ...ci(['npm test', 'npx vitest run api'], { services: { db: { image: 'redis' } } }),
+  };
   const plan = planWith(files, { repairs: [MANIFESTS_ONLY.id] });
   expect([plan.checks, plan.services, waiting(plan)]).toEqual([planOf(NPM_PROJECT).checks, [], []]);
   expect(waiting(planOf(files))).toEqual(['npx vitest run api']);

@@ -1,8 +1,22 @@
 import { bareCommand, findLanguage } from '@whoosh/ecosystems';
-import { type Candidate, type EnvironmentPlan, type Repair, type StepFailure, type StepLine } from '../plan/plan.ts';
+import {
+  type Candidate,
+  type EnvironmentPlan,
+  type Repair,
+  type StepFailure,
+  type StepLine,
+} from '../plan/plan.ts';
 
 /** Without a sign in the output, the repair that changes least comes first. */
-const ORDER: readonly Repair['kind'][] = ['without_line', 'bare_runner', 'install', 'version', 'detected_check', 'variables', 'server'];
+const ORDER: readonly Repair['kind'][] = [
+  'without_line',
+  'bare_runner',
+  'install',
+  'version',
+  'detected_check',
+  'variables',
+  'server',
+];
 
 /** Returns the next candidates for a derived step that has failed, best first. */
 export function nextRepairs(plan: EnvironmentPlan, failure: StepFailure): readonly Repair[] {
@@ -27,7 +41,8 @@ export function nextRepairs(plan: EnvironmentPlan, failure: StepFailure): readon
   const rank = (candidate: Candidate): number => {
     const { kind } = candidate.repair;
     const same = fitting.filter((it) => it.repair.kind === kind && hasSign(it) === hasSign(candidate));
-    const turn = same.indexOf(candidate) + plan.repairs.filter((it) => it.kind === 'version' && it.kind === kind).length;
+    const turn =
+      same.indexOf(candidate) + plan.repairs.filter((it) => it.kind === 'version' && it.kind === kind).length;
     return turn * ORDER.length + (hasSign(candidate) ? -1 - ORDER.indexOf(kind) : ORDER.indexOf(kind));
   };
   return fitting.toSorted((one, other) => rank(one) - rank(other)).map(({ repair }) => repair);

@@ -27,14 +27,26 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
       if (line.role !== 'tests' || !installsAndTests(bare)) return check;
       const { extension, installOnly } = findLanguage(bare) ?? {};
       const inner = testedProject(line, job, facts.projects)?.install && readInner(line, facts);
-      const repair = { kind: 'install', from: inner?.line.text ?? '', to: line.text, file: line.file } as const;
-      if (inner && !choices.applies(`${line.folder} ${line.text}`, repair, { stages: ['install', 'setup', 'checks'], extension })) {
+      const repair = {
+        kind: 'install',
+        from: inner?.line.text ?? '',
+        to: line.text,
+        file: line.file,
+      } as const;
+      if (
+        inner &&
+        !choices.applies(`${line.folder} ${line.text}`, repair, {
+          stages: ['install', 'setup', 'checks'],
+          extension,
+        })
+      ) {
         unwrapped.add(extension);
         leftOut.push(...inner.leftOut);
         return { ...check, line: inner.line };
       }
       const command = installOnly?.(line.text);
-      if (command !== undefined) install.push({ ...line, text: `{ ${command} || true; }`, role: 'install', installs: extension });
+      if (command !== undefined)
+        install.push({ ...line, text: `{ ${command} || true; }`, role: 'install', installs: extension });
       return { ...check, line: { ...line, installs: extension } };
     });
     return { ...job, install, checks };
@@ -44,18 +56,33 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
 
 /** The job's own install stays only for its other commands in that language. */
 function withDetectedInstall(job: ChosenJob, extension: string | undefined): ChosenJob {
-  const others = [...job.setup.filter((it) => !isInstall(it, extension)), ...job.checks.map(({ line }) => line)];
-  const isNeeded = others.some(({ startedBy, role, text }) => startedBy === undefined && (role !== 'setup' || findLanguage(text)?.extension === extension));
+  const others = [
+    ...job.setup.filter((it) => !isInstall(it, extension)),
+    ...job.checks.map(({ line }) => line),
+  ];
+  const isNeeded = others.some(
+    ({ startedBy, role, text }) =>
+      startedBy === undefined && (role !== 'setup' || findLanguage(text)?.extension === extension),
+  );
   return (isNeeded ? besideDetectedInstall : withoutInstall)(job, extension);
 }
 
-function readInner(wrapper: JobLine, { view, linters }: Facts): { line: JobLine; leftOut: LeftOut[] } | undefined {
-  const { lines = [], others = [] } = unwrapLine(wrapper, view.folderAt, ([first]) => installsAndTests(first?.bare ?? '')) ?? {};
+function readInner(
+  wrapper: JobLine,
+  { view, linters }: Facts,
+): { line: JobLine; leftOut: LeftOut[] } | undefined {
+  const { lines = [], others = [] } =
+    unwrapLine(wrapper, view.folderAt, ([first]) => installsAndTests(first?.bare ?? '')) ?? {};
   const roleOf = (text: string): LeftOut['role'] => {
     if (LINT_RULES.isLintCommand(text) || linters.some(({ command }) => command === text)) return 'lint';
     return buildsProject(text) || /\bdocs?$/.test(text) ? 'build' : undefined;
   };
-  const leftOut = others.map((text): LeftOut => ({ text, file: wrapper.file, reason: 'own_environment', role: roleOf(text) ?? 'tests' }));
+  const leftOut = others.map((text): LeftOut => ({
+    text,
+    file: wrapper.file,
+    reason: 'own_environment',
+    role: roleOf(text) ?? 'tests',
+  }));
   // Only the wrapper can run its further tests.
   if (lines[0] === undefined || leftOut.some(({ role }) => role === 'tests')) return undefined;
   const line = { ...lines[0], text: lines.map(({ text }) => text).join(' && ') };

@@ -13,8 +13,16 @@ const STAGES = ['setup', 'checks'] as const;
 /** Tests that no job runs get the likeliest stack at once. Any other one waits for a failed connection. */
 export function chooseServers(start: Draft, { facts, choices }: ChoiceContext): Draft {
   const isDetected = start.checks.some(({ isLinter, lines }) => !isLinter && lines[0]?.origin === 'manifest');
-  const likeliest = facts.stacks.find(({ isLikely, servers, origin }) => isLikely && servers.length > 0 && isDetected && (origin === 'ci' || (start.servers.length === 0 && !facts.jobs.some(hasTests))));
-  const broken = facts.stacks.flatMap(({ leftOut, servers }) => (servers.length === 0 && !facts.jobs.some(hasTests) ? leftOut : []));
+  const likeliest = facts.stacks.find(
+    ({ isLikely, servers, origin }) =>
+      isLikely &&
+      servers.length > 0 &&
+      isDetected &&
+      (origin === 'ci' || (start.servers.length === 0 && !facts.jobs.some(hasTests))),
+  );
+  const broken = facts.stacks.flatMap(({ leftOut, servers }) =>
+    servers.length === 0 && !facts.jobs.some(hasTests) ? leftOut : [],
+  );
   let draft: Draft = { ...start, leftOut: [...start.leftOut, ...broken] };
   for (const stack of new Set([...(likeliest ? [likeliest] : []), ...facts.stacks])) {
     const taken = new Set(draft.servers.map(portOf));
@@ -23,8 +31,16 @@ export function chooseServers(start: Draft, { facts, choices }: ChoiceContext): 
     if (added.length === 0) continue;
     const isUsed =
       stack === likeliest
-        ? !choices.applies(`without ${file}`, { kind: 'server', from: names, to: '', file }, { stages: ['tools', 'services', ...(stack.origin === 'ci' ? STAGES : [])] })
-        : choices.applies(`${names} of ${file}`, { kind: 'server', from: '', to: names, file }, { stages: STAGES, sign: NO_CONNECTION, needsSign: true });
+        ? !choices.applies(
+            `without ${file}`,
+            { kind: 'server', from: names, to: '', file },
+            { stages: ['tools', 'services', ...(stack.origin === 'ci' ? STAGES : [])] },
+          )
+        : choices.applies(
+            `${names} of ${file}`,
+            { kind: 'server', from: '', to: names, file },
+            { stages: STAGES, sign: NO_CONNECTION, needsSign: true },
+          );
     if (!isUsed) continue;
     // The variables of one job could switch the tests of another one to this server.
     const takesVariables = stack.origin === 'ci' && (stack !== likeliest || !facts.jobs.some(hasTests));
@@ -43,16 +59,23 @@ export function chooseVariables(start: Draft, { facts, choices }: ChoiceContext)
     const names = Object.keys(stack.env).filter((name) => !draft.variables.some((it) => it.name === name));
     const signs = [
       ...names.filter((name) => name.includes('_')).map((name) => String.raw`\b${name}\b`),
-      ...(draft.servers.length > 0 ? [`${NO_CONNECTION}|authentication failed|access denied|(?:role|database) \\S+ does not exist`] : []),
+      ...(draft.servers.length > 0
+        ? [`${NO_CONNECTION}|authentication failed|access denied|(?:role|database) \\S+ does not exist`]
+        : []),
     ];
     const repair = { kind: 'variables', from: '', to: names.join(', '), file: stack.file } as const;
     const when = { stages: STAGES, sign: signs.join('|'), needsSign: true };
-    return names.length > 0 && signs.length > 0 && choices.applies(stack.file, repair, when) ? withVariables(draft, stack) : draft;
+    return names.length > 0 && signs.length > 0 && choices.applies(stack.file, repair, when)
+      ? withVariables(draft, stack)
+      : draft;
   }, start);
 }
 
 function withVariables(draft: Draft, { env, file }: Stack): Draft {
-  return { ...draft, variables: [...Object.entries(env).map(([name, value]) => ({ name, value, file })), ...draft.variables] };
+  return {
+    ...draft,
+    variables: [...Object.entries(env).map(([name, value]) => ({ name, value, file })), ...draft.variables],
+  };
 }
 
 function chooseServerVersion(server: Server, choices: Choices): Server {
@@ -61,5 +84,7 @@ function chooseServerVersion(server: Server, choices: Choices): Server {
   if (chosen === undefined || chosen.version === chosen.kind.defaultVersion) return server;
   const to = `${chosen.kind.names[0]}:${chosen.kind.defaultVersion}`;
   const when = { stages: ['tools', 'services'], service: name, sign: '' } as const;
-  return choices.applies(`${name} ${entry.server}`, { kind: 'server', from: entry.server, to, file }, when) ? { ...server, entry: { ...entry, server: to } } : server;
+  return choices.applies(`${name} ${entry.server}`, { kind: 'server', from: entry.server, to, file }, when)
+    ? { ...server, entry: { ...entry, server: to } }
+    : server;
 }

@@ -1,13 +1,8 @@
 import { expect, test } from 'vitest';
-import { findUncovered, planEnvironment } from '@whoosh/environment-plan';
-import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { planOf } from '../testing/plan-of.ts';
+import { findUncovered } from './find-uncovered.ts';
 
 const npm = (more = {}) => JSON.stringify({ scripts: { test: 'jest' }, ...more });
-const plan = (files: Record<string, string>, rules = '') =>
-  planEnvironment(readRulesFile(rules) as RulesFile, {
-    paths: Object.keys(files),
-    texts: new Map(Object.entries(files)),
-  });
 
 const WEB = { 'web/package.json': npm(), 'services/tax/requirements.txt': '', 'services/tax/test_a.py': '' };
 const CLIENT = { 'package.json': npm(), 'client/package.json': npm(), 'client/a.test.js': '' };
@@ -53,7 +48,7 @@ test.each<[string, string[], Record<string, string>, string?]>([
   ['lib/a.rb', [], { Makefile: 'test:\n\trake\n', Gemfile: '' }],
 ])('a change of %s leaves %j without a check (%#)', (path, expected, files, reported = '') => {
   // The checks of nested projects count as unable to run.
-  const { projects: all, checks } = plan(files);
+  const { projects: all, checks } = planOf(files);
   const projects = all!.filter((it) =>
     checks.some(({ name, nestedIn }) => !nestedIn && it.checks.includes(name)),
   );
@@ -62,5 +57,5 @@ test.each<[string, string[], Record<string, string>, string?]>([
 });
 
 test('declared checks cover the whole repository', () => {
-  expect(plan(WEB, 'checks: [make test]').projects).toBeUndefined();
+  expect(planOf(WEB, 'checks: [make test]').projects).toBeUndefined();
 });

@@ -16,7 +16,10 @@ export interface ReachedCommand {
   readonly isFollowed: boolean;
 }
 
-export function reachLine({ text, folder }: { readonly text: string; readonly folder: string | undefined }, folderAt: (name: string) => Folder): ReachedCommand[] {
+export function reachLine(
+  { text, folder }: { readonly text: string; readonly folder: string | undefined },
+  folderAt: (name: string) => Folder,
+): ReachedCommand[] {
   return (splitStatements(text) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
 }
 

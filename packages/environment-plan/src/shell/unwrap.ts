@@ -1,5 +1,11 @@
 /** Replaces a command that starts a script, a target or a shell file by the commands inside. */
-import { findInnerScripts, type Folder, type InnerScripts, installsAndTests, splitStatements } from '@whoosh/ecosystems';
+import {
+  findInnerScripts,
+  type Folder,
+  type InnerScripts,
+  installsAndTests,
+  splitStatements,
+} from '@whoosh/ecosystems';
 import { type StepLine } from '../plan/plan.ts';
 import { pathInRepository } from '../repository/paths.ts';
 import { type ReachedCommand, reachLine, shellScript } from './statements.ts';
@@ -41,21 +47,37 @@ export function unwrapLine<Line extends Shell>(
     others.push(...(inner.others ?? []));
     const prelude = [...line.prelude, ...(inner.prelude ?? []).filter((it) => it !== line.prelude.at(-1))];
     for (const script of inner.scripts)
-      for (const each of readLines(script, { ...line, prelude, startedBy: wrapper.startedBy ?? wrapper.text })) visit(each, depth + 1);
+      for (const each of readLines(script, {
+        ...line,
+        prelude,
+        startedBy: wrapper.startedBy ?? wrapper.text,
+      }))
+        visit(each, depth + 1);
   };
   visit(wrapper, 0);
   return lines[0] === wrapper || lines.length > LINES_MAX ? undefined : { lines, others };
 }
 
-function readWrapper({ text, folder, env }: Shell, { words, bare }: ReachedCommand, folderAt: (name: string) => Folder): InnerScripts | undefined {
+function readWrapper(
+  { text, folder, env }: Shell,
+  { words, bare }: ReachedCommand,
+  folderAt: (name: string) => Folder,
+): InnerScripts | undefined {
   if (folder === undefined || /[$`<>|&;\n(]/.test(text)) return undefined;
   const assignments = text.slice(0, ` ${text}`.indexOf(` ${words[0]}`)).trim();
-  const assigned = Object.fromEntries([...assignments.matchAll(/(\w+)=(\S*)/g)].map(([, name = '', value = '']) => [name, value]));
+  const assigned = Object.fromEntries(
+    [...assignments.matchAll(/(\w+)=(\S*)/g)].map(([, name = '', value = '']) => [name, value]),
+  );
   // The launcher of a wrapper with its own environment gives the tests nothing.
   const start = installsAndTests(bare) ? words.lastIndexOf(bare.replace(/ .*/, '')) : 0;
   const files = /^(?:(?:ba)?sh )?\S+$/.test(words.join(' ')) ? shellScript(bare, folder, folderAt('')) : [];
-  const inner: InnerScripts | undefined = files.length > 0 ? { scripts: files } : findInnerScripts(words.slice(start), folderAt(folder), { ...env, ...assigned });
-  return inner && assignments !== '' ? { ...inner, prelude: [`export ${assignments}`, ...(inner.prelude ?? [])] } : inner;
+  const inner: InnerScripts | undefined =
+    files.length > 0
+      ? { scripts: files }
+      : findInnerScripts(words.slice(start), folderAt(folder), { ...env, ...assigned });
+  return inner && assignments !== ''
+    ? { ...inner, prelude: [`export ${assignments}`, ...(inner.prelude ?? [])] }
+    : inner;
 }
 
 function* readLines<Line extends Shell>(script: string, start: Line): Generator<Line> {

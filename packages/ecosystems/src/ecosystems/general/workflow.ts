@@ -16,5 +16,6 @@ export const workflow: WorkflowFacts = {
     },
   ],
   skipsTests: / --(?:version|help)$/,
-  wrapper: /xargs(?: (?:-[nPLIda] \S+|-\S+))*|(?:env|exec|time|timeout|nice|xvfb-run)(?: [-\d]\S*)*|(?:ba)?sh(?: -[euxv]+)*(?! -)|\w+=\S*/,
+  wrapper:
+    /xargs(?: (?:-[nPLIda] \S+|-\S+))*|(?:env|exec|time|timeout|nice|xvfb-run)(?: [-\d]\S*)*|(?:ba)?sh(?: -[euxv]+)*(?! -)|\w+=\S*/,
 };

@@ -129,7 +129,9 @@ function checksOf(
 
 function runsTests(script: string | undefined): boolean {
   if (script === undefined) return false;
-  const isPlaceholder = simpleCommands(script).every((command) => /^(echo\b.*|exit \d+|true|:)$/s.test(command));
+  const isPlaceholder = simpleCommands(script).every((command) =>
+    /^(echo\b.*|exit \d+|true|:)$/s.test(command),
+  );
   return !isPlaceholder && !/--watch(All)?(?![\w=-])/.test(script);
 }
 

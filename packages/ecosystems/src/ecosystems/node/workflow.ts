@@ -79,9 +79,13 @@ function unwrap([program = '', ...words]: readonly string[], folder: Folder): In
   const [before, script, after] = ['pre', '', 'post'].map((it) => textAt(manifest, 'scripts', it + name));
   const isManager = /^(?:npm|pnpm|yarn)$/.test(program) || (program === 'bun' && words[0] !== 'test');
   // npm takes the options before `--` for itself.
-  if (!isManager || script === undefined || (program === 'npm' && /^-(?!-$)/.test(rest[0] ?? ''))) return undefined;
+  if (!isManager || script === undefined || (program === 'npm' && /^-(?!-$)/.test(rest[0] ?? '')))
+    return undefined;
   const passed = rest.slice(rest[0] === '--' ? 1 : 0).map(quote);
-  const levels = folder.pathOf('').split('/').map((_, depth) => `$PWD/${'../'.repeat(depth)}node_modules/.bin`);
+  const levels = folder
+    .pathOf('')
+    .split('/')
+    .map((_, depth) => `$PWD/${'../'.repeat(depth)}node_modules/.bin`);
   return {
     scripts: [before, [script, ...passed].join(' '), after].filter((it) => it !== undefined),
     prelude: [`export PATH="${levels.join(':')}:$PATH"`],

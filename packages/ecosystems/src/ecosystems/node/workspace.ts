@@ -64,8 +64,7 @@ function expandScripts(manifest: unknown, line: string): string[] {
     const started = /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|run-[sp]|npm-run-all) (.*)/.exec(command)?.[1] ?? '';
     if (RECURSIVE.test(command) || command.search(FILTER) >= 0) continue;
     for (const name of started.split(' '))
-      for (const inner of simpleCommands(textAt(manifest, 'scripts', name) ?? ''))
-        commands.add(inner);
+      for (const inner of simpleCommands(textAt(manifest, 'scripts', name) ?? '')) commands.add(inner);
   }
   return [...commands];
 }

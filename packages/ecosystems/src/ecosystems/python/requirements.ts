@@ -94,7 +94,9 @@ function findTestPackages(folder: Folder): { name: string; file: string }[] {
     ['setup.py', [...(inCode ?? '').matchAll(/#.*|(["'])(.*?)\1/g)].flatMap((match) => match[2] ?? [])],
   ];
   return lists.flatMap(([file, names]) =>
-    names.filter((it) => PACKAGE.test(it)).map((name) => ({ name: name.replace(OLD_PYTEST, 'pytest'), file })),
+    names
+      .filter((it) => PACKAGE.test(it))
+      .map((name) => ({ name: name.replace(OLD_PYTEST, 'pytest'), file })),
   );
 }
 

@@ -6,7 +6,8 @@ import { iniList, toxList } from './requirements.ts';
 
 /** Such an environment differs from the others only in its version of Python. */
 const VERSION_ENVIRONMENT = /^(?:py|pypy|python)?[\d.]*(?:\{[\d.,\spyt-]*\})?t?$/;
-const OPTIONS = /(?:^| )(?:run-parallel|run|[rp]|-[vqp]+|--parallel|--skip-pkg-install|--(?:skip-missing-interpreters|colored)(?:[= ](?:true|false|yes|no))?)(?= |$)/g;
+const OPTIONS =
+  /(?:^| )(?:run-parallel|run|[rp]|-[vqp]+|--parallel|--skip-pkg-install|--(?:skip-missing-interpreters|colored)(?:[= ](?:true|false|yes|no))?)(?= |$)/g;
 const SUBSTITUTIONS: readonly (readonly [RegExp, string])[] = [
   [/\{(?:toxinidir|tox_root)\}/g, '$PWD'],
   [/\{env_?python\}/g, 'python'],
@@ -16,7 +17,11 @@ const SUBSTITUTIONS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Returns the commands of tox's default environment, when the detected install has all its dependencies. */
-export function unwrapTox([program, ...words]: readonly string[], folder: Folder, env: Readonly<Record<string, string>>): InnerScripts | undefined {
+export function unwrapTox(
+  [program, ...words]: readonly string[],
+  folder: Folder,
+  env: Readonly<Record<string, string>>,
+): InnerScripts | undefined {
   if (program !== 'tox') return undefined;
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const options = /^(?:-e ?(\S+))?$/.exec(words.slice(0, end).join(' ').replaceAll(OPTIONS, '').trim());
@@ -24,17 +29,31 @@ export function unwrapTox([program, ...words]: readonly string[], folder: Folder
   const names = (options?.[1] ?? env['TOXENV'] ?? settings.listed).match(/(?:\{[^}]*\}|[^,\s])+/g) ?? ['py'];
   const others = names.filter((name) => !VERSION_ENVIRONMENT.test(name) || settings.own.includes(name));
   const fill = (line: string): string =>
-    SUBSTITUTIONS.reduce((text, [from, to]) => text.replaceAll(from, () => to), line).replaceAll(
-      /\{posargs(?::([^{}]*))?\}|\[\]/g,
-      (_, usual?: string) => words.slice(end + 1).map(quote).join(' ') || (usual ?? ''),
-    ).trim();
+    SUBSTITUTIONS.reduce((text, [from, to]) => text.replaceAll(from, () => to), line)
+      .replaceAll(
+        /\{posargs(?::([^{}]*))?\}|\[\]/g,
+        (_, usual?: string) =>
+          words
+            .slice(end + 1)
+            .map(quote)
+            .join(' ') ||
+          (usual ?? ''),
+      )
+      .trim();
   const [scripts, variables] = [settings.commands.map(fill), settings.variables.map(fill)];
   const dependencies = ['deps', 'extras'].flatMap((key) => toxList(folder, key));
   const isPlain =
     scripts.every((it) => !/^\S+: |^[-!]|[{<>|;]/.test(it)) &&
     variables.every((it) => /^\w+ *=[^{"`]*$/.test(it)) &&
     dependencies.every((it) => /^(?:-r|\w[^:{]*$)/.test(it));
-  if (options === null || !isPlain || settings.changesFolder || scripts.length === 0 || others.length === names.length) return undefined;
+  if (
+    options === null ||
+    !isPlain ||
+    settings.changesFolder ||
+    scripts.length === 0 ||
+    others.length === names.length
+  )
+    return undefined;
   return {
     scripts,
     prelude: [
@@ -67,16 +86,22 @@ function readIni(text: string): ToxSettings {
 }
 
 function readToml(folder: Folder): ToxSettings {
-  const all = folder.has('tox.toml') ? folder.toml('tox.toml') : valueAt(folder.toml('pyproject.toml'), 'tool', 'tox');
+  const all = folder.has('tox.toml')
+    ? folder.toml('tox.toml')
+    : valueAt(folder.toml('pyproject.toml'), 'tool', 'tox');
   const base = valueAt(all, 'env_run_base');
   const word = (value: unknown): string => {
     if (typeof value === 'string') return value.includes('{') ? value : quote(value);
-    return valueAt(value, 'replace') === 'posargs' ? `{posargs:${textsAt(value, 'default').map(quote).join(' ')}}` : '{}';
+    return valueAt(value, 'replace') === 'posargs'
+      ? `{posargs:${textsAt(value, 'default').map(quote).join(' ')}}`
+      : '{}';
   };
   return {
     listed: textsAt(all, 'env_list').join(),
     own: keysAt(all, 'env'),
-    commands: COMMAND_KEYS.flatMap((key) => valueAt(base, key) ?? []).map((it) => [it].flat().map(word).join(' ')),
+    commands: COMMAND_KEYS.flatMap((key) => valueAt(base, key) ?? []).map((it) =>
+      [it].flat().map(word).join(' '),
+    ),
     variables: keysAt(base, 'set_env').map((name) => `${name}=${textsAt(base, 'set_env', name)[0] ?? '{}'}`),
     changesFolder: valueAt(base, 'change_dir') !== undefined,
   };

@@ -64,8 +64,16 @@ export const workflow: WorkflowFacts = {
   folderOption: /(?<=^(?:uv|poetry)(?: run| sync| install)?) (?:--directory|-C)[ =]([\w./-]+)/,
   unwrap: unwrapTox,
   installsAndTests: /[tn]ox|hatch test/,
-  installOnly: (command) => /^[^|;&>]*\btox\b[^|;&>]*$/.test(command) ? `${command.replace(/(?<=\btox\b.*) -- .*/, '')} --notest` : undefined,
-  withoutPins: (command) => PIP_INSTALL.test(command) ? command.replaceAll(/(?<= ['"]?[\w.[\]-]+) ?[<>=~!]=? ?\d[\w.*<>=~!,]*/g, (pin) => /<|[=~]=/.test(pin) ? '' : pin) : command,
+  installOnly: (command) =>
+    /^[^|;&>]*\btox\b[^|;&>]*$/.test(command)
+      ? `${command.replace(/(?<=\btox\b.*) -- .*/, '')} --notest`
+      : undefined,
+  withoutPins: (command) =>
+    PIP_INSTALL.test(command)
+      ? command.replaceAll(/(?<= ['"]?[\w.[\]-]+) ?[<>=~!]=? ?\d[\w.*<>=~!,]*/g, (pin) =>
+          /<|[=~]=/.test(pin) ? '' : pin,
+        )
+      : command,
   translate(command, context) {
     const translation = translate(command, context);
     if (!translation?.installsProject) return translation;

@@ -2,13 +2,26 @@
 import { RUNNERS } from '../../runners/index.ts';
 import { anyPattern } from '../common/patterns.ts';
 import { type Folder } from '../common/project.ts';
-import { type ActionTranslation, type InnerScripts, type ToolWish, type WorkflowFacts } from '../common/workflow.ts';
+import {
+  type ActionTranslation,
+  type InnerScripts,
+  type ToolWish,
+  type WorkflowFacts,
+} from '../common/workflow.ts';
 import { collectFacts } from '../list.ts';
 import { LINT_RULES } from './lint-commands.ts';
 
 const ALL = collectFacts((it) => it.workflow);
 const any = (
-  fact: 'installsAndTests' | 'tests' | 'builds' | 'testsAndLints' | 'skipsTests' | 'choosesMembers' | 'publishes' | 'wrapper',
+  fact:
+    | 'installsAndTests'
+    | 'tests'
+    | 'builds'
+    | 'testsAndLints'
+    | 'skipsTests'
+    | 'choosesMembers'
+    | 'publishes'
+    | 'wrapper',
 ): RegExp => anyPattern(ALL.map((it) => it[fact]));
 const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
 const WRAPPER = new RegExp(`^${any('wrapper').source} +`);
@@ -75,7 +88,11 @@ export function findScripts(bare: string, folder: Folder): string[] {
   return ALL.flatMap(({ scripts }) => scripts?.(bare.split(/ +/), folder) ?? []);
 }
 
-export function findInnerScripts(words: readonly string[], folder: Folder, env: Readonly<Record<string, string>>): InnerScripts | undefined {
+export function findInnerScripts(
+  words: readonly string[],
+  folder: Folder,
+  env: Readonly<Record<string, string>>,
+): InnerScripts | undefined {
   return ALL.map(({ unwrap }) => unwrap?.(words, folder, env)).find(Boolean);
 }
 

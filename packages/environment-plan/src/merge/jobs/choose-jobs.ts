@@ -41,7 +41,7 @@ export function chooseJobs(view: RepositoryView, cost: Cost): Choice {
   const { active, hidden } = listWorkflows(root.paths);
   const all: Choice = {
     jobs: [],
-unused: [],
+    unused: [],
     leftOut: wholeFiles(
       root.paths.filter((path) => UNREAD_CI.test(path)),
       'other_ci',
@@ -53,7 +53,8 @@ unused: [],
       all.jobs.length === 0
         ? chooseAmong(readJobs(files, read), view, cost)
         : { jobs: [], unused: [], leftOut: wholeFiles(files, 'other_folder') };
-all.jobs.push(...jobs); all.unused.push(...unused);
+    all.jobs.push(...jobs);
+    all.unused.push(...unused);
     all.leftOut.push(...leftOut);
   }
   return all;
@@ -65,7 +66,7 @@ function wholeFiles(files: readonly string[], reason: LeftOutReason): LeftOut[] 
 
 /** Of two jobs with the same tests, one with servers is better, because tests often skip without them. A job that lacks something comes last. */
 function chooseAmong(read: Iterable<JobVariants | LeftOut>, view: RepositoryView, cost: Cost): Choice {
-const unused: TranslatedJob[] = [];
+  const unused: TranslatedJob[] = [];
   const leftOut: LeftOut[] = [];
   const candidates: Candidate[] = [];
   for (const found of read) {
@@ -106,7 +107,12 @@ const unused: TranslatedJob[] = [];
   return { jobs, unused, leftOut };
 }
 
-function findTestJob({ variants, entries }: JobVariants, view: RepositoryView, cost: Cost, unused: TranslatedJob[]): Candidate | LeftOut[] {
+function findTestJob(
+  { variants, entries }: JobVariants,
+  view: RepositoryView,
+  cost: Cost,
+  unused: TranslatedJob[],
+): Candidate | LeftOut[] {
   const [first] = variants;
   const hidden: LeftOut[] = [];
   const all = variants.map((it) => translateJob(it, view)).filter((it) => it !== 'publishes');
@@ -126,7 +132,12 @@ function findTestJob({ variants, entries }: JobVariants, view: RepositoryView, c
         file: first.file,
         reason: 'matrix',
       };
-      return { ...translated, further, versions: all.filter((it) => it !== translated && it.job.entry === translated.job.entry), leftOut: [...translated.leftOut, ...(count > 0 ? [others] : [])] };
+      return {
+        ...translated,
+        further,
+        versions: all.filter((it) => it !== translated && it.job.entry === translated.job.entry),
+        leftOut: [...translated.leftOut, ...(count > 0 ? [others] : [])],
+      };
     }
     if (translated === all[0])
       hidden.push(

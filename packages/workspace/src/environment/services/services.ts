@@ -4,7 +4,14 @@ import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { chooseServer, type ChosenServer } from '@whoosh/ecosystems/servers';
 import { type EnvironmentPlan, type Service } from '@whoosh/environment-plan';
-import { forwardAlias, hostsAndAliases, placeServers, replaceHosts, type ServerAddress, serverHosts } from '../domain/server-addresses.ts';
+import {
+  forwardAlias,
+  hostsAndAliases,
+  placeServers,
+  replaceHosts,
+  type ServerAddress,
+  serverHosts,
+} from '../domain/server-addresses.ts';
 import { fillPlaceholders, type Variables } from '../domain/variables.ts';
 import { toolEnvironment } from '../machine.ts';
 import { shellWord } from '../programs.ts';

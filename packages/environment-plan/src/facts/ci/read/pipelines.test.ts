@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { job, translate, workflow } from '../../../testing/translate.ts';
-import { type Translation } from '../../../merge/plan-from-workflows.ts';
+import { job, translate, type Translation, workflow } from '../../../testing/translate.ts';
 
 const TESTS = { name: 'unit', image: 'python', commands: ['pytest'] };
 const of = (steps: unknown, more = {}) => translate({ '.woodpecker.yml': { steps, ...more } });

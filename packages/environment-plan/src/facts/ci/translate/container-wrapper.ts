@@ -7,12 +7,18 @@ import { CONTAINER_COMMAND, roleOf } from './roles.ts';
 import { serverOf } from './servers.ts';
 
 /** Such a command only starts, awaits or stops containers. */
-const MANAGES_CONTAINERS = / (?:up(?!.*--(?:exit-code-from|abort-on))|down|stop|kill|rm|pull|ps|logs|run (?:.* )?(?:-d|--detach)|exec .*(?:isready|ping))\b/;
+const MANAGES_CONTAINERS =
+  / (?:up(?!.*--(?:exit-code-from|abort-on))|down|stop|kill|rm|pull|ps|logs|run (?:.* )?(?:-d|--detach)|exec .*(?:isready|ping))\b/;
 
 /** Returns the commands of a script such as `docker compose up -d && vitest run`, which needs Docker only for servers that WHOOSH has. */
-export function withoutContainerWrapper<Wrapper extends Line>(wrapper: Wrapper, folderAt: (name: string) => Folder): readonly Wrapper[] | undefined {
-  const containerCommands = (reached: readonly ReachedCommand[]) => reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
-  const lines = unwrapLine(wrapper, folderAt, (reached) => containerCommands(reached).length > 0)?.lines ?? [];
+export function withoutContainerWrapper<Wrapper extends Line>(
+  wrapper: Wrapper,
+  folderAt: (name: string) => Folder,
+): readonly Wrapper[] | undefined {
+  const containerCommands = (reached: readonly ReachedCommand[]) =>
+    reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
+  const lines =
+    unwrapLine(wrapper, folderAt, (reached) => containerCommands(reached).length > 0)?.lines ?? [];
   const { own = [], ofDocker = [] } = Object.groupBy(
     lines.map((line) => reachLine(line, folderAt)),
     (reached) => (containerCommands(reached).length > 0 ? 'ofDocker' : 'own'),
@@ -23,6 +29,8 @@ export function withoutContainerWrapper<Wrapper extends Line>(wrapper: Wrapper, 
     own.length > 0 &&
     commands.every(({ bare }) => MANAGES_CONTAINERS.test(bare)) &&
     ofDocker.every((reached) => roleOf(reached) !== 'tests') &&
-    commands.some(({ words, folder }) => findContainers(words, { ...scope, folder }).some((it) => serverOf(it, '', false)));
+    commands.some(({ words, folder }) =>
+      findContainers(words, { ...scope, folder }).some((it) => serverOf(it, '', false)),
+    );
   return isReplaceable ? lines : undefined;
 }
