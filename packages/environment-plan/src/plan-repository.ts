@@ -2,7 +2,7 @@ import { type RulesFile } from '@whoosh/repository-rules';
 import { collectFacts, type Facts } from './facts/facts.ts';
 import { mergeFacts } from './merge/merge-facts.ts';
 import { withoutOverridden } from './merge/overridden.ts';
-import { withServersOfScripts } from './merge/servers.ts';
+import { withServersOfScripts, withStartScripts } from './merge/servers.ts';
 import { withoutCi } from './merge/without-ci.ts';
 import { type EnvironmentPlan, type PlanOptions, type RepositoryFiles } from './plan/plan.ts';
 import { renderPlan } from './render/render-plan.ts';
@@ -33,7 +33,8 @@ export function planRepository(
     (current, choose) => choose(current, { file, facts, choices }),
     withServersOfScripts(mergeFacts(file, facts), facts),
   );
-  return { ...renderPlan(file, facts, draft), repairs: choices.applied, candidates: choices.open };
+  const complete = withStartScripts(draft, isIsolated && file.setup === undefined);
+  return { ...renderPlan(file, facts, complete), repairs: choices.applied, candidates: choices.open };
 }
 
 function planUnchanged(file: RulesFile, facts: Facts): EnvironmentPlan {

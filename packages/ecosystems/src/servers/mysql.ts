@@ -1,5 +1,6 @@
 import {
   firstValue,
+  literal,
   printLines,
   sameNames,
   type ServerCommands,
@@ -65,6 +66,10 @@ export const MYSQL: ServerKind = {
     MYSQL_TCP_PORT: String(port),
     MYSQL_UNIX_PORT: `${data}/socket`,
   }),
+  sqlClient: ({ user = ADMIN, password = '', database }) =>
+    ['mysql', '--force', `--user=${user}`, `--password=${password}`, ...(database ? [database] : [])]
+      .map(literal)
+      .join(' '),
   readContainer(env, option) {
     const read = (name: string) => firstValue(env, ['MARIADB', 'MYSQL'], name);
     const user = read('USER') ?? ADMIN;

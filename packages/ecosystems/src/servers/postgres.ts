@@ -82,6 +82,7 @@ export const POSTGRES: ServerKind = {
     PGDATABASE: database,
     ...(password && { PGPASSWORD: password }),
   }),
+  sqlClient: () => 'psql --quiet',
   readContainer(env, option) {
     const read = (...names: string[]) => firstValue(env, ['POSTGRES', 'POSTGRESQL'], ...names);
     const user = read('USER', 'USERNAME') ?? ADMIN;

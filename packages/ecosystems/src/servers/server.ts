@@ -63,6 +63,8 @@ export interface ServerKind {
     option: (name: string) => string | undefined,
     image: string,
   ): ContainerSettings;
+  /** A client that runs the SQL on its input in the first database. */
+  sqlClient?(settings: ServerSettings): string;
   /** Without it, a tag begins with the version. */
   readonly versionInTag?: RegExp;
 }

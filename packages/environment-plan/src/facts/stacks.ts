@@ -99,12 +99,9 @@ export function stackOfContainers(
   file: string,
   unread: readonly LeftOut[],
 ): Stack {
-  const lost = containers.flatMap((it) =>
-    (serverOf(it, '', false)
-      ? (it.initFiles ?? []).map((path) => `the start script ${path}`)
-      : [`service ${it.name}`]
-    ).map((text): LeftOut => ({ text, file: it.file, reason: 'container' })),
-  );
+  const lost = containers
+    .filter((it) => !serverOf(it, '', false))
+    .map((it): LeftOut => ({ text: `service ${it.name}`, file: it.file, reason: 'container' }));
   const servers = containers.flatMap((it) => serverOf(it, '', false) ?? []);
   return { origin: 'compose', file, servers, env: {}, isLikely: true, leftOut: [...unread, ...lost] };
 }

@@ -91,3 +91,15 @@ test('the detected install keeps the secrets of .whoosh.yaml, and gets no line a
   expect([secrets, install, env]).toEqual([['TOKEN'], planOf(NPM_PROJECT).install, {}]);
   expect(checks[0]?.run).toBe('export REGISTRY=other && npm test');
 });
+
+test('the start scripts of an image begin the setup, or are named', () => {
+  const services = { db: { ...db, volumes: ['./init:/docker-entrypoint-initdb.d'] } };
+  const { setup, leftOut } = planWith({
+    ...NPM_PROJECT,
+    'compose.yml': { services },
+    'init/a b.sql': '',
+    'init/c.sql.gz': '',
+  });
+  expect(setup?.lines?.[0]?.text).toBe("{ psql --quiet < 'init/a b.sql' || true; }");
+  expect(leftOut).toMatchObject([{ text: 'the start script init/c.sql.gz' }]);
+});

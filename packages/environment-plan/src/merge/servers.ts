@@ -1,4 +1,6 @@
 /** Merges the servers of jobs, of test scripts and of Compose files. */
+import { quote } from '@whoosh/ecosystems';
+import { chooseServer } from '@whoosh/ecosystems/servers';
 import { findContainers } from '../facts/ci/read/containers.ts';
 import { describeLine } from '../facts/ci/translate/lines.ts';
 import { CONTAINER_COMMAND, roleOf } from '../facts/ci/translate/roles.ts';
@@ -6,13 +8,14 @@ import { portOf, type Server } from '../facts/ci/translate/servers.ts';
 import { withoutContainerWrapper } from '../facts/ci/translate/container-wrapper.ts';
 import { type Facts } from '../facts/facts.ts';
 import { stackOfContainers } from '../facts/stacks.ts';
-import { type LeftOut } from '../plan/plan.ts';
+import { type LeftOut, type StepLine } from '../plan/plan.ts';
 import { asScriptLine } from '../shell/render.ts';
 import { reachLine } from '../shell/statements.ts';
 import { NAME_CHARACTERS_MAX } from './checks.ts';
 import { type Draft, replaceCheck } from './draft.ts';
 
 const SERVERS_MAX = 10;
+const START_SCRIPTS_MAX = 30;
 
 /** The first server for a port counts. */
 export function mergeServers(servers: readonly Server[]): Server[] {
@@ -24,6 +27,36 @@ export function mergeServers(servers: readonly Server[]): Server[] {
       ? server
       : { ...server, name: `${server.name}-${index}` },
   );
+}
+
+/** The setup begins with the scripts that the images would run, which often create the database of the tests. */
+export function withStartScripts(draft: Draft, mayRun: boolean): Draft {
+  const [lines, leftOut]: [StepLine[], LeftOut[]] = [[], [...draft.leftOut]];
+  const kinds = draft.servers.map(({ entry }) => chooseServer(entry.server)?.kind);
+  for (const [index, { name, file, entry, init: { files = [], env = {} } = {} }] of draft.servers.entries()) {
+    // The clients reach only the first server of a kind.
+    const isFirst = kinds.findIndex((it) => it?.port === kinds[index]?.port) === index;
+    const client = isFirst && mayRun ? kinds[index]?.sqlClient?.(entry) : undefined;
+    for (const path of files) {
+      const isShell = path.endsWith('.sh');
+      // A setup can run again on the same data, and then these scripts fail.
+      const text = `{ ${isShell ? 'bash' : `${client} <`} ${quote(path)} || true; }`;
+      if (client === undefined || !/\.(?:sh|sql)$/.test(path) || lines.length === START_SCRIPTS_MAX)
+        leftOut.push({ text: `the start script ${path}`, file, reason: 'container' });
+      else
+        lines.push({
+          text,
+          folder: '',
+          role: 'setup',
+          origin: 'script',
+          file,
+          group: `service ${name}`,
+          env: isShell ? env : {},
+          prelude: [],
+        });
+    }
+  }
+  return { ...draft, setup: [...lines, ...draft.setup], leftOut };
 }
 
 /** A detected check whose script starts servers in containers gets these servers, and runs the other commands of the script. */

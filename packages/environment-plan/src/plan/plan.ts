@@ -7,7 +7,7 @@ export interface StepLine {
   /** Undefined when it is outside of the repository, or known only at run time. */
   readonly folder: string | undefined;
   readonly role: 'install' | 'setup' | 'tests' | 'lint';
-  /** A `script` is one that a detected command starts. */
+  /** A `script` is one that a detected command or the image of a server starts. */
   readonly origin: 'manifest' | 'script' | 'ci';
   readonly file: string;
   /** Names its project or job. A failure ends only the lines of the same group. */

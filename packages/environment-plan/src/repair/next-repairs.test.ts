@@ -129,6 +129,7 @@ describe('wrappers', () => {
     });
     expect(repaired(files, {})).toMatchObject({
       install: { run: '{ uvx tox --notest || true; }' },
+      env: { GITHUB_ACTIONS: 'true' },
       checks: [{ run: 'uvx tox' }],
     });
   });
@@ -136,7 +137,7 @@ describe('wrappers', () => {
   test.each([
     ['lint', 'api'],
     ['deps = pytest', 'deps = old: flask<2'],
-    ['tests}', 'tests} {envtmpdir}'],
+    ['tests}', 'tests} {envsitepackagesdir}'],
   ])('tox itself runs when its settings have %s as %s', (from, to) => {
     expect(
       planWith({ ...PYTHON, 'tox.ini': TOX.replaceAll(from, to), ...ci(['uvx tox']) }).checks[0]?.run,

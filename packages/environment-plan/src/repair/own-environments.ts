@@ -20,8 +20,8 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
   const leftOut = [...facts.leftOut];
   const unwrapped = new Set<string | undefined>();
   const jobs = facts.jobs.map((job): ChosenJob => {
-    const install = [...job.install];
-    const checks = job.checks.map((check) => {
+    const [install, seen] = [[...job.install], new Set<string>()];
+    const checks = job.checks.flatMap((check) => {
       const { line } = check;
       const bare = line.reached[0]?.bare ?? '';
       if (line.role !== 'tests' || !installsAndTests(bare)) return check;
@@ -42,12 +42,17 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
       ) {
         unwrapped.add(extension);
         leftOut.push(...inner.leftOut);
+        // Environments that differ only in their version have the same commands.
+        const key = JSON.stringify([inner.line.text, inner.line.prelude, line.env, check.before]);
+        if (seen.has(key)) return [];
+        seen.add(key);
         return { ...check, line: inner.line };
       }
+      // A plugin of the wrapper chooses the environments of the present version only in CI.
+      const kept = { ...line, env: { GITHUB_ACTIONS: 'true', ...line.env }, installs: extension };
       const command = installOnly?.(line.text);
-      if (command !== undefined)
-        install.push({ ...line, text: `{ ${command} || true; }`, role: 'install', installs: extension });
-      return { ...check, line: { ...line, installs: extension } };
+      if (command !== undefined) install.push({ ...kept, text: `{ ${command} || true; }`, role: 'install' });
+      return { ...check, line: kept };
     });
     return { ...job, install, checks };
   });
@@ -75,7 +80,7 @@ function readInner(
     unwrapLine(wrapper, view.folderAt, ([first]) => installsAndTests(first?.bare ?? '')) ?? {};
   const roleOf = (text: string): LeftOut['role'] => {
     if (LINT_RULES.isLintCommand(text) || linters.some(({ command }) => command === text)) return 'lint';
-    return buildsProject(text) || /\bdocs?$/.test(text) ? 'build' : undefined;
+    return buildsProject(text) || /\b(?:docs?|manifest|packag\w+)$/.test(text) ? 'build' : undefined;
   };
   const leftOut = others.map((text): LeftOut => ({
     text,

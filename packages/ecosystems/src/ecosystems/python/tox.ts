@@ -11,6 +11,7 @@ const OPTIONS =
 const SUBSTITUTIONS: readonly (readonly [RegExp, string])[] = [
   [/\{(?:toxinidir|tox_root)\}/g, '$PWD'],
   [/\{env_?python\}/g, 'python'],
+  [/\{env_?tmp_?dir\}/g, '$(mktemp -d)'],
   [/\{env_?name\}/g, 'py'],
   [/\{env_?bin_?dir\}\//g, ''],
   [/\{\/\}/g, '/'],

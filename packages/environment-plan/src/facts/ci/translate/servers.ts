@@ -9,6 +9,8 @@ export interface Server {
   readonly name: string;
   readonly file: string;
   readonly entry: ServerEntry;
+  /** The files that its image runs at the first start, and the variables that they get. */
+  readonly init?: { readonly files: readonly string[]; readonly env: Texts };
 }
 
 const KIND = /postgres|postgis|mysql|mariadb|redis|valkey|mongo/i;
@@ -20,7 +22,7 @@ const KIND = /postgres|postgis|mysql|mariadb|redis|valkey|mongo/i;
  * @param jobText all variables and scripts of the job
  */
 export function serverOf(
-  { name, file, image, env, command, ports }: Container,
+  { name, file, image, env, command, ports, initFiles = [] }: Container,
   jobText: string,
   isInContainer: boolean,
 ): Server | undefined {
@@ -40,12 +42,13 @@ export function serverOf(
   // A settings file can use the other address.
   const alias = usesName ? `localhost:${outer}` : `${name}:${found.port}`;
   const hasAlias = (outer !== found.port || !hasHost) && ServerEntry.shape.alias.safeParse(alias).success;
-  return checked(name, file, {
+  const server = checked(name, file, {
     ...found,
     port: usesName ? found.port : outer,
     ...(hasHost && { host: name }),
     ...(hasAlias && { alias }),
   });
+  return server && { ...server, init: { files: initFiles, env: Object.fromEntries(known) } };
 }
 
 /** Such actions name their inputs alike, as in `postgresql version`, `mongodb-version` and `version`. */
