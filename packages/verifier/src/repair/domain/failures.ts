@@ -35,7 +35,9 @@ export interface Failure {
 
 export function findFailures(plan: EnvironmentPlan, { failedSteps, outcomes }: Tried): Failure[] {
   return [
-    ...failedSteps.filter(({ isGuessed }) => isGuessed).map((step) => describeStep(plan, step)),
+    ...failedSteps
+      .filter(({ name, isGuessed }) => isGuessed || name.startsWith(SERVICE))
+      .map((step) => describeStep(plan, step)),
     ...[...outcomes].flatMap(([check, outcome]) => describeCheck(plan, check, outcome) ?? []),
   ];
 }
