@@ -1,5 +1,5 @@
 export * from './describe-plan.ts';
-export { isCiFile } from './repository/is-ci-file.ts';
+export { isCiFile, WORKFLOW_FOLDERS } from './repository/is-ci-file.ts';
 export { proposedRulesFile } from './proposal/proposed-rules-file.ts';
 export { concerns, outsideOfPaths, unmatchedPathNotices } from './scope/check-paths.ts';
 export { REFERENCE, type Reference, referencedPaths } from './facts/manifests/references.ts';

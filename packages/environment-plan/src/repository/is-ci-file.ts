@@ -5,3 +5,5 @@ const CI_FILE =
 export function isCiFile(path: string): boolean {
   return CI_FILE.test(path);
 }
+
+export const WORKFLOW_FOLDERS = ['.gitea/workflows', '.forgejo/workflows', '.github/workflows'];
