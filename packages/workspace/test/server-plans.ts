@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { type EnvironmentPlan, planEnvironment } from '@whoosh/environment-plan';
+import { type EnvironmentPlan, planRepository } from '@whoosh/environment-plan';
 import { readRulesFile } from '@whoosh/repository-rules';
 
 export const LOOPBACK_ADDRESSES: readonly string[] = ['127.0.0.1', '::1'].filter((wanted) =>
@@ -10,5 +10,5 @@ export const LOOPBACK_ADDRESSES: readonly string[] = ['127.0.0.1', '::1'].filter
 export function planOfFile(keys: object): EnvironmentPlan {
   const file = readRulesFile(JSON.stringify(keys));
   if (typeof file === 'string') throw new Error(file);
-  return planEnvironment(file, { paths: [], texts: new Map() });
+  return planRepository(file, { paths: [], texts: new Map() }, { today: '', isIsolated: false });
 }

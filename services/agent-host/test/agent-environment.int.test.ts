@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readProfiles } from '@whoosh/agent-profiles/read';
 import { processesWith } from '@whoosh/lifecycle';
-import { type EnvironmentPlan, planEnvironment } from '@whoosh/environment-plan';
+import { type EnvironmentPlan, planRepository } from '@whoosh/environment-plan';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
 import { quietLog } from '@whoosh/testkit';
@@ -29,7 +29,10 @@ function openEnvironment(folder: string, run: string, plan: Partial<EnvironmentP
   assert(typeof rules !== 'string', 'an empty file is valid');
   const refuse = () => Promise.reject(new Error('Without an install, nothing is checked out.'));
   return createEnvironment({
-    plan: { ...planEnvironment(rules, { paths: [], texts: new Map() }), ...plan },
+    plan: {
+      ...planRepository(rules, { paths: [], texts: new Map() }, { today: '', isIsolated: false }),
+      ...plan,
+    },
     repositoryKey: 'repository',
     defaultBranch: undefined,
     source: { checkOut: refuse, restore: refuse },

@@ -8,7 +8,7 @@ import {
 import { type OpenAnswer } from '@whoosh/contracts/verification';
 import { type Check } from '@whoosh/environment-plan';
 import { hasNoCode } from '@whoosh/workspace/domain';
-import { withLeftOut } from '../checks/domain/left-out.ts';
+import { repairNotices, withLeftOut } from '../checks/domain/left-out.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
@@ -154,7 +154,9 @@ export class Verification {
       results: [],
       ...found,
       needed,
-      notices: found ? [...found.notices, ...changeNotices(found.head)] : [],
+      notices: found
+        ? [...found.notices, ...repairNotices(found.results, plan), ...changeNotices(found.head)]
+        : [],
     };
     const judged = judgeCoverage(plan, run, {
       changed,

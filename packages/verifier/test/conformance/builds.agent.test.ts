@@ -1,7 +1,7 @@
 /** The build caches with real compilers in the sandbox. `make test` takes Cargo, and `make test-ecosystems` all. */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { planEnvironment } from '@whoosh/environment-plan';
+import { planRepository } from '@whoosh/environment-plan';
 import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { findTestBubblewrap } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
@@ -18,12 +18,13 @@ const CASES = BUILD_CASES.slice(0, process.env['TEST_SUITE'] === 'quick' ? 1 : u
 test.runIf(bubblewrap).each(CASES)(
   '$name builds a fix again that is taken back with its time',
   async ({ files, broken, check, coldOutput, replayedOutput, failure }) => {
-    const plan = planEnvironment(
+    const plan = planRepository(
       readRulesFile(JSON.stringify({ checks: [check], setup: SET_TIMES })) as RulesFile,
       {
         paths: Object.keys(files),
         texts: new Map(Object.entries(files)),
       },
+      { today: '', isIsolated: false },
     );
     await using shared = await mkdtempDisposable(`${tmpdir()}/whoosh-builds-`);
     await using isolation = await openIsolation(bubblewrap, shared.path);

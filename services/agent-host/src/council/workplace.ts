@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
-import { type Check, planEnvironment } from '@whoosh/environment-plan';
+import { type Check, planRepository } from '@whoosh/environment-plan';
 import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
 import { recallPlan } from '@whoosh/verifier';
@@ -209,7 +209,8 @@ export class Workplace implements AsyncDisposable {
   }
 
   async #planOf(file: RulesFile) {
-    if (this.#source === undefined) return planEnvironment(file, { paths: [], texts: new Map() });
+    if (this.#source === undefined)
+      return planRepository(file, { paths: [], texts: new Map() }, { today: '', isIsolated: false });
     const rules = await rulesWithFile(this.#source.git.repository, this.#source.commit, file);
     return await recallPlan(rules, openPlanChoices(this.#options));
   }

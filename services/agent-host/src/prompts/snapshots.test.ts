@@ -1,7 +1,7 @@
 /** The main prompts are files in `prompts/`, so that a person can read them, and sees each change in a diff. `vitest -u` writes them. */
 import { type work } from '@whoosh/contracts';
 import { councilView } from '@whoosh/contracts/testing';
-import { planEnvironment } from '@whoosh/environment-plan';
+import { planRepository } from '@whoosh/environment-plan';
 import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
 import { AUTHORS } from '../council/domain/documents.ts';
@@ -14,10 +14,14 @@ import { reviewPrompt } from './review.ts';
 
 const ID = '0199a000-0000-7000-8000-000000000001';
 const file = readRulesFile('') as RulesFile;
-const plan = planEnvironment(file, {
-  paths: ['Makefile'],
-  texts: new Map([['Makefile', 'test:\n\tsh test.sh\n']]),
-});
+const plan = planRepository(
+  file,
+  {
+    paths: ['Makefile'],
+    texts: new Map([['Makefile', 'test:\n\tsh test.sh\n']]),
+  },
+  { today: '', isIsolated: false },
+);
 
 function taskOf(title: string): work.TaskWork {
   const place = { repository: 'acme/shop', number: 7, url: null, base_branch: 'main', branch: 'whoosh/7' };

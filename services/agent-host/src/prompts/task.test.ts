@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { planEnvironment } from '@whoosh/environment-plan';
+import { planRepository } from '@whoosh/environment-plan';
 import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
 import { findingReviewItems } from '../results/finding-review-items.ts';
@@ -42,7 +42,7 @@ const task = (rounds: work.RoundRecord[]): work.TaskWork => ({
 });
 function surroundingsOf(source: string) {
   const file = readRulesFile(source) as RulesFile;
-  const plan = planEnvironment(file, { paths: [], texts: new Map() });
+  const plan = planRepository(file, { paths: [], texts: new Map() }, { today: '', isIsolated: false });
   return {
     rules: rulesOf(file, { turn_minutes: 30, task_minutes: 240 }),
     plan,

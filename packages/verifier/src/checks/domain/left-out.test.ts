@@ -1,7 +1,7 @@
 import { causeOf, isBlocking, lacksCheck } from '@whoosh/contracts/check-verdicts';
 import { type LeftOut } from '@whoosh/environment-plan';
 import { expect, test } from 'vitest';
-import { withLeftOut } from './left-out.ts';
+import { repairNotices, withLeftOut } from './left-out.ts';
 
 const PASSED = { name: 'unit', status: 'passed', exit_code: 0, output: '' } as const;
 const CHECK = { name: 'unit', run: 'make test', isGuessed: true, reports: [] };
@@ -26,6 +26,14 @@ test('left-out tests wait for CI, other checks of CI are named, and a deployment
     ['unit (in CI)', 'docker'],
   ]);
   expect(results.some(isBlocking)).toBe(false);
+});
+
+test('known failures beside a dropped line get a warning', () => {
+  const plan = { repairs: [{ id: 'a', kind: 'without_line', from: 'make po', to: '', file: '' }] } as const;
+  expect(repairNotices([PASSED], plan)).toEqual([]);
+  expect(repairNotices([{ ...PASSED, known_failures: ['translates'] }], plan)[0]).toContain(
+    'without `make po`',
+  );
 });
 
 test('of the checks without a result, further tests wait for CI, and a linter is named', () => {

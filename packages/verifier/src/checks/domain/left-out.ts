@@ -50,6 +50,19 @@ export function withLeftOut(
   return first ? [{ ...first, ...remarks }, ...rest] : [];
 }
 
+export function repairNotices(
+  results: readonly work.CheckResult[],
+  { repairs }: Pick<EnvironmentPlan, 'repairs'>,
+): string[] {
+  const hasKnownFailures = results.some(({ known_failures: known }) => known !== undefined);
+  const changed = repairs.filter(({ from }) => from !== '').map(describeRepair);
+  return hasKnownFailures && changed.length > 0
+    ? [
+        `The tests that also fail on the base may pass in CI, because WHOOSH has changed its steps: ${changed.join('; ')}.`,
+      ]
+    : [];
+}
+
 function waitForCi(name: string, note: string): work.CheckResult {
   return {
     name,
