@@ -71,12 +71,13 @@ export function jsonHistory(history: History, isConfined: boolean): object {
   };
 }
 
-/** Quotes the first of the worst rows. When all pass, the proof says most. */
+/** Quotes the first of the worst rows. When all pass, the proof says most. Otherwise another row often has its cause. */
 function findReason(found: JudgedChange['found'], style: Style): string {
   if (typeof found === 'string') return style.text(found);
   const rows = listRows(found, style);
   const { state } = worstOf(...rows);
-  const row = rows.find((each) => (state === 'success' ? each.answer === 'proof' : each.state === state));
+  const worst = rows.filter((each) => (state === 'success' ? each.answer === 'proof' : each.state === state));
+  const row = worst.find(({ answer }) => answer !== 'proof') ?? worst[0];
   const { answer, name, lines: [line = ''] = [] } = row ?? rows[0] ?? {};
   if (found.proof === null) return `No change to prove. ${line}`;
   const count = state === 'success' && countExpectations(found.proof)[0];

@@ -7,6 +7,8 @@ const MERGE_MESSAGES = [
   /^Merge branch .*\n\n(?<title>.+)\n[^]*^See merge request /m,
   // GitHub, where the repository takes the title as the subject
   /^(?!Merge (?:branch|pull|remote))(?<title>.+ \(#\d+\))(?:\n|$)/,
+  // A title that a person has written.
+  /^(?!Merge|Auto.?merge|Pull )(?<title>.+)/i,
 ];
 
 /** Returns the title of the pull request that the message of a merge commit names. */

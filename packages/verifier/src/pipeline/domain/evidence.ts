@@ -7,17 +7,17 @@ import { checkResult, needsBase } from '../../checks/domain/verdict.ts';
 import { type CommitRun } from '../../checks/types.ts';
 import { findProofCause, type ProofFacts } from '../../proof/domain/cause.ts';
 import { type Change } from '../../proof/domain/change/change.ts';
-import { type ConsentRule, listWeakened } from '../../proof/domain/consent.ts';
+import { type ConsentRule, explainConsent, listWeakened } from '../../proof/domain/consent.ts';
 import { type Kind } from '../../proof/domain/kind.ts';
 import { findDeletedCode } from '../../proof/domain/old-tests/deleted-code.ts';
 import { groupEdits } from '../../proof/domain/old-tests/quote-edits.ts';
-import { someOf } from '../../proof/domain/runs/verdict.ts';
+import { someOf, unknown, type Verdict } from '../../proof/domain/runs/verdict.ts';
 import { type Answers } from './next-runs.ts';
 
 const NOT_RUN = { status: 'could_not_run', exit_code: null, output: '' } as const;
 
 export function describeProof(
-  { proof: { verdict, finding, tests, failure, notes }, ...old }: Required<Omit<Answers, 'checks'>>,
+  { proof, ...old }: Required<Omit<Answers, 'checks'>>,
   { kind, is_kind_claimed: isClaimed }: Kind,
   facts: ProofFacts & {
     readonly change: Change;
@@ -25,14 +25,27 @@ export function describeProof(
     readonly isRepair: boolean;
   },
 ): proofs.Proof {
+  const { expectation = [], removal = [], setup = [] } = Object.groupBy(old.altered, ({ is }) => is);
+  // Old tests that only follow a new signature fail on the base too, and show no other behaviour.
+  const isAdapted =
+    kind === 'refactoring' &&
+    proof.verdict === 'proven' &&
+    expectation.length === 0 &&
+    facts.change.pairs.every(({ before }) => before) &&
+    facts.change.tests.length > 0;
+  const { verdict, finding, tests, failure, notes }: Verdict = isAdapted
+    ? { ...unknown(), finding: 'new_code' }
+    : proof;
   // A repair of the base is proven by the check that fails there, whatever files it changes.
   const cause = facts.isRepair ? undefined : findProofCause({ verdict, finding, kind }, facts);
-  const { expectation = [], removal = [], setup = [] } = Object.groupBy(old.altered, ({ is }) => is);
   const edits = [...new Set(expectation.flatMap((each) => each.edits ?? []))];
   const weakened = facts.consent ? listWeakened(old, facts.consent) : [...old.weakened];
-  const adapted = setup.flatMap(({ name, text }) => (weakened.includes(text) ? [] : name));
+  const [adapted = [], removed = []] = [setup, removal].map((all) =>
+    all.flatMap(({ name, text }) => (weakened.includes(text) ? [] : name)),
+  );
   const note = [
     ...notes,
+    ...(facts.consent && weakened.length > old.weakened.length ? explainConsent(facts.consent) : []),
     ...(adapted.length > 0
       ? [`These tests were adapted to the change, and keep their expected values: ${someOf(adapted)}.`]
       : []),
@@ -48,8 +61,8 @@ export function describeProof(
     ...(edits.length > 0 && {
       expectations: { count: edits.length, items: groupEdits(edits).slice(0, proofs.PROOF_ITEMS_MAX) },
     }),
+    ...(removed.length > 0 && { removed }),
     ...(removal.length > 0 && {
-      removed: removal.map(({ name }) => name),
       is_removal: findDeletedCode(facts.change).newLines < coverages.BLOCK_LINES_MIN,
     }),
     weakened,

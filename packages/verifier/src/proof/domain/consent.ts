@@ -29,3 +29,9 @@ export function listWeakened(
   );
   return [...new Set([...named.map(({ text }) => text), ...weakened])];
 }
+
+/** Says why alterations count as weakened, where the change itself or a setting is the reason. */
+export function explainConsent({ isStrict, isRefactoring }: ConsentRule): string[] {
+  if (isStrict) return ['By the strict rule, each old test that fails or is removed counts as weakened.'];
+  return isRefactoring ? ['In a refactoring, a changed expectation counts as a weakened test.'] : [];
+}

@@ -2,12 +2,15 @@
 import { findSyntax, type Syntax, TEST_WORDS, TITLE } from '@whoosh/ecosystems/languages';
 import { type Expectations, readExpectations } from '../syntax/expectations.ts';
 import { isLiteral, type Nodes, parse } from '../syntax/tree.ts';
-import { endOfBlock, type Line, readCode, tokensOf, withoutStrings } from './code-lines.ts';
+import { endOfBlock, indentOf, type Line, readCode, tokensOf, withoutStrings } from './code-lines.ts';
 
 /** Example: `test('adds'`. */
 const TITLE_IN_FIRST_CALL = new RegExp(String.raw`^[^(]*\(\s*${TITLE}`);
 /** Example: `test.each(rows)('adds'`. */
 const TITLE_IN_SECOND_CALL = new RegExp(String.raw`(?:[)\x60]|^\s*require\([^)]*\)[.\w]+)\(\s*${TITLE}`);
+
+/** A later definition with the same name replaces such a function or class, without an error. */
+const REPLACEABLE = /^\s*(?:async )?def \w+|^class \w+(?=.*:\s*$)/;
 
 /** A test in a form that formatting and comment lines do not change. */
 export interface TestCode extends Pick<Expectations, 'assertions' | 'rows' | 'values'> {
@@ -22,6 +25,8 @@ export interface TestCode extends Pick<Expectations, 'assertions' | 'rows' | 'va
   readonly helpers: ReadonlySet<string>;
   /** The number of marks that skip a test or expect it to fail. */
   readonly skips: number;
+  /** Whether a later test or class with the same name replaces it. */
+  readonly isShadowed?: boolean;
   /** The number of marks that skip all other tests. */
   readonly focuses: number;
 }
@@ -34,11 +39,32 @@ export interface FileTests {
 
 export function readTests(path: string, text: string | undefined): FileTests {
   const { cases, rest } = splitTests(path, text);
-  const { names } = readExpectations(parse(path, readCode(path, text)), findSyntax(path));
+  const code = readCode(path, text);
+  const { names } = readExpectations(parse(path, code), findSyntax(path));
+  const shadowed = findShadowed(code);
   return {
-    cases: cases.map(({ name, lines }) => describe(path, name, lines, names)),
+    cases: cases.map(({ name, lines }) => ({
+      ...describe(path, name, lines, names),
+      isShadowed: shadowed.has(lines.find((line) => REPLACEABLE.test(line.text))?.number ?? 0),
+    })),
     rest: describe(path, '', rest, names),
   };
+}
+
+/** Returns the numbers of the lines of all definitions that a later one in the same block replaces. */
+function findShadowed(lines: readonly Line[]): Set<number> {
+  const shadowed = new Set<number>();
+  let later: { readonly indent: number; readonly name: string }[] = [];
+  for (const [index, { text, isInLiteral }] of [...lines.entries()].toReversed()) {
+    if (isInLiteral) continue;
+    const [indent, name] = [indentOf(text), REPLACEABLE.exec(text)?.[0].replace('async ', '')];
+    if ((later.at(-1)?.indent ?? 0) > indent) later = later.filter((each) => each.indent <= indent);
+    if (name === undefined) continue;
+    if (later.some((each) => each.name === name))
+      for (const { number } of lines.slice(index, endOfBlock(lines, index))) shadowed.add(number);
+    later.push({ indent, name });
+  }
+  return shadowed;
 }
 
 interface SplitFile {

@@ -35,11 +35,12 @@ export function findChangedValues(
   { assertions, rows, values }: Edited,
   renamed: ReadonlySet<string>,
 ): ChangedValues {
-  const quote = (was: Nodes, is: Nodes): Edit[] =>
+  const quote = (was: Nodes, is: Nodes, isStatement = false): Edit[] =>
     quoteValue(
       { ...(after.name && { test: after.name }), path: after.path, line: is[0]?.line ?? after.line },
       print(was),
       print(is),
+      isStatement,
     );
   const quoteAll = (pairs: Pairs<Expectation>) => pairs.flatMap(([was, is]) => quote(was.nodes, is.nodes));
   const quoteAssertion = ([was, is]: Pairs<Assertion>[number]): Edit[] =>
@@ -49,7 +50,7 @@ export function findChangedValues(
     calculates(was) === calculates(is) &&
     is.expected.length > 0
       ? quote(was.expected, is.expected)
-      : quote(stated(was), stated(is));
+      : quote(stated(was), stated(is), true);
   const comparable = assertions.filter((pair) =>
     pair.every(({ kind }) => kind !== 'helper' && kind !== 'either'),
   );
@@ -57,7 +58,8 @@ export function findChangedValues(
     const isOpposite =
       was.kind === is.kind
         ? was.isNegated !== is.isNegated && was.subject[0]?.text === is.subject[0]?.text
-        : [was.kind, is.kind].includes('throws');
+        : [was.kind, is.kind].includes('throws') ||
+          ([was, is].some(expectsNothing) && [was, is].some(expectsValue));
     return (
       isOpposite ||
       (was.expected.length > 0 && is.expected.length > 0 && differ(was.expected, is.expected, renamed))
@@ -137,6 +139,16 @@ function differ(was: Nodes, is: Nodes, renamed: ReadonlySet<string>): boolean {
   return (
     subtract(names(was), names(is)).some((word) => !renamed.has(word)) &&
     subtract(names(is), names(was)).length > 0
+  );
+}
+
+function expectsNothing({ kind, isNegated }: Assertion): boolean {
+  return kind === (isNegated ? 'present' : 'absent');
+}
+
+function expectsValue({ kind, isNegated, expected }: Assertion): boolean {
+  return (
+    kind === 'equal' && !isNegated && literalsOf(expected).some((token) => /^(?:"[^"]|[1-9])/.test(token))
   );
 }
 

@@ -9,7 +9,7 @@ import { isProductCode } from '../change/product-files.ts';
 /** A line with this share of another's tokens is an edit of it. */
 const EDITED_SHARE_MIN = 0.6;
 const COMPARED_LINES_MAX = 500;
-/** A shorter word can be in a test by chance. */
+/** A shorter word can be in a test by chance, unless it is a whole string. */
 const TELLING_CHARACTERS_MIN = 3;
 
 export interface DeletedCode {
@@ -17,7 +17,7 @@ export interface DeletedCode {
   readonly newLines: number;
   /** Whether the text has a name or a word that went with deleted code. */
   readonly isNamedIn: (text: string) => boolean;
-  /** Whether it has such a word that other tests keep, or the name of a function that has lost a part. */
+  /** Whether it has such a word that other tests keep, or the name of a function that has lost a part and uses no edited code. */
   readonly isUsedIn: (text: string) => boolean;
   /** Whether nothing else changes, so that no old test can fail for another reason. */
   readonly isAll: boolean;
@@ -32,7 +32,8 @@ export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' |
   const addedLines = new Set(allAdded.map((line) => line.trim()));
   const addedWords = wordsOf(allAdded.join('\n'));
   const inTests = wordsOf(testFiles.map(({ after }) => after).join('\n'));
-  const [gone, shortened] = [new Set<string>(), new Set<string>()];
+  const [gone, edited] = [new Set<string>(), new Set<string>()];
+  const shortened: Definition[] = [];
   let [newLines, hasDeletion] = [0, false];
   for (const { path, now, differences } of files) {
     const kept = wordsOf(now.join('\n'));
@@ -46,7 +47,12 @@ export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' |
       const deleted = removed.filter(
         (line) => !addedLines.has(line.trim()) && ((isPure && now.length > 0) || !isEdited(tokensOf(line))),
       );
-      if (!isPure) newLines += added.length;
+      const around = definitionsAround(now, at, removed[0] ?? added[0] ?? '');
+      const countAsEdit = (): void => {
+        newLines += added.length;
+        for (const word of wordsOf(around.at(-1)?.name ?? added.join('\n'))) edited.add(word);
+      };
+      if (!isPure) countAsEdit();
       if (deleted.length === 0) continue;
       hasDeletion = true;
       const stem =
@@ -54,16 +60,17 @@ export function findDeletedCode({ product, testFiles }: Pick<Change, 'product' |
       for (const word of wordsOf([...deleted, stem].join('\n')))
         if (!kept.has(word) && !addedWords.has(word)) gone.add(word);
       // A line that only loses a token, such as `not`, is a changed line.
-      if (isPure && added.length < removed.length)
-        for (const name of enclosingNames(now.slice(0, at), removed[0] ?? '')) shortened.add(name);
-      else if (isPure && wordsOf(deleted.join('\n')).isDisjointFrom(gone)) newLines += added.length;
+      if (isPure && added.length < removed.length) shortened.push(...around);
+      else if (isPure && wordsOf(deleted.join('\n')).isDisjointFrom(gone)) countAsEdit();
     }
   }
   const named = gone.difference(inTests);
+  const isUnedited = (code: string): boolean => wordsOf(code).isDisjointFrom(edited);
+  const shorter = new Set(shortened.flatMap(({ name, code }) => (isUnedited(code) ? name : [])));
   return {
     newLines,
     isNamedIn: (text) => !wordsOf(text).isDisjointFrom(named),
-    isUsedIn: (text) => !wordsOf(text).isDisjointFrom(newLines === 0 ? shortened.union(gone) : gone),
+    isUsedIn: (text) => !wordsOf(text).isDisjointFrom(isUnedited(text) ? shorter.union(gone) : gone),
     isAll: hasDeletion && newLines === 0,
   };
 }
@@ -74,16 +81,27 @@ const KEYWORD =
 
 function wordsOf(text: string): Set<string> {
   return new Set(
-    text.match(/\w+/g)?.filter((word) => word.length >= TELLING_CHARACTERS_MIN && !KEYWORD.test(word)),
+    text
+      .replaceAll("'", '"')
+      .match(/"\w\w"|\w+/g)
+      ?.filter((word) => word.length >= TELLING_CHARACTERS_MIN && !KEYWORD.test(word)),
   );
 }
 
-/** The names of the functions around a line. */
-function enclosingNames(above: readonly string[], line: string): string[] {
+interface Definition {
+  readonly name: string;
+  readonly code: string;
+}
+
+/** The functions around a line at this index, the innermost first. */
+function definitionsAround(lines: readonly string[], at: number, line: string): Definition[] {
   let indent = indentOf(line);
-  return above.toReversed().flatMap((each) => {
-    if (indentOf(each) >= indent || /^\s*[)}]/.test(each)) return [];
+  const isOutside = (each: string): boolean => indentOf(each) < indent && !/^\s*[)}]/.test(each);
+  return [...lines.slice(0, at).entries()].toReversed().flatMap(([start, each]) => {
+    if (!isOutside(each)) return [];
     indent = indentOf(each);
-    return /(\w+)(?: = (?:async )?)?\(/.exec(each)?.[1] ?? [];
+    const name = /\b(?<!class )(\w+)(?: = (?:async )?)?\(/.exec(each)?.[1];
+    const end = lines.findIndex((other, index) => index >= at && indentOf(other) <= indent);
+    return name ? { name, code: lines.slice(start, end < 0 ? undefined : end).join('\n') } : [];
   });
 }

@@ -1,4 +1,5 @@
 /** An assertion or a case that has left its test can live on: in another test, a larger assertion, a table or a helper. */
+import { TEST_WORDS } from '@whoosh/ecosystems/languages';
 import { type Change } from '../change/change.ts';
 import { subtract } from '../change/changed-file.ts';
 import { type TestCode } from '../change/test-cases.ts';
@@ -16,7 +17,8 @@ export interface Rewrite {
 export class KeptExpectations {
   /** The tests that have gained an assertion or a case, by its key. */
   readonly #gainers = new Map<string, TestCode[]>();
-  readonly #grown: { readonly test: TestCode; readonly hasMoreRows: boolean }[] = [];
+  /** The values of each test that has gained cases. */
+  readonly #grown: Set<string>[] = [];
   readonly #sharedValues: ReadonlySet<string>;
   readonly #helpers: ReadonlySet<string>;
 
@@ -26,7 +28,10 @@ export class KeptExpectations {
       const gained = subtract(keysOf(after), keysOf(before));
       if (after === undefined || gained.length === 0) continue;
       for (const key of gained) this.#gainers.getOrInsert(key, []).push(after);
-      this.#grown.push({ test: after, hasMoreRows: after.rows.length > (before?.rows.length ?? 0) });
+      const around = shared.find((rest) => rest.after.path === after.path);
+      const looped = around && after.name !== '' ? valuesOfNewLoop(around) : [];
+      if (looped.length > 0 || after.rows.length > (before?.rows.length ?? 0))
+        this.#grown.push(new Set([...flatten(after.literals), ...looped]));
     }
     this.#sharedValues = new Set(shared.flatMap(({ after }) => flatten(after.literals)));
     this.#helpers = new Set(shared.flatMap(({ after }) => [...after.helpers]));
@@ -54,7 +59,7 @@ export class KeptExpectations {
     if (new Set(values).size < 2) return false;
     return (
       (gainers.every(({ length }) => length > 0) && hasValues(gainers.flat(), flatten(test.literals))) ||
-      this.#grown.some((each) => each.hasMoreRows && hasValues([each.test], values))
+      this.#grown.some((each) => each.isSupersetOf(new Set(values)))
     );
   }
 
@@ -96,6 +101,7 @@ export class KeptExpectations {
       ({ kind, isNegated, subject }) =>
         (kind === 'equal' || kind === 'snapshot') &&
         !isNegated &&
+        lost.kind !== 'throws' &&
         spaced(lost.subject) !== spaced(subject) &&
         spaced(lost.subject).includes(spaced(subject)),
     );
@@ -114,6 +120,13 @@ export class KeptExpectations {
       (values.length > 0 && lists.some((nodes) => subtract(values, literalsOf(nodes)).length === 0))
     );
   }
+}
+
+/** A loop that generates tests has their cases outside of them. */
+function valuesOfNewLoop({ before, after }: Pick<Rewrite, 'before' | 'after'>): string[] {
+  return subtract(after.tokens, before.tokens).some((token) => TEST_WORDS.repeats.test(token))
+    ? subtract(flatten(after.literals), flatten(before.literals))
+    : [];
 }
 
 function keysOf(code: TestCode | undefined): string[] {

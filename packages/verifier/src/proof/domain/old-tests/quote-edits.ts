@@ -15,8 +15,10 @@ const SNAPSHOT_HEADER = /^\/\/ \w+ Snapshot v/;
 export type Edit = Omit<proofs.ChangedExpectation, 'count'> & { readonly content?: string };
 type Place = Omit<Edit, 'was' | 'now'>;
 
-export function quoteValue(place: Place, was: string, now: string): Edit[] {
-  if (Math.max(was.length, now.length) > WHOLE_CHARACTERS_MAX)
+export function quoteValue(place: Place, was: string, now: string, isStatement = false): Edit[] {
+  if (
+    Math.max(was.length, now.length) > (isStatement ? proofs.EXPECTED_CHARACTERS_MAX : WHOLE_CHARACTERS_MAX)
+  )
     return orLink(place, quoteWords(place, was, now));
   const [old, text] = [was, now].map((each) => /^(["'`])((?!\s)(?:(?!\1).)+(?<!\s))\1$/.exec(each)?.[2]);
   return [old && text ? editOf(place, old, text) : editOf(place, was, now)];

@@ -8,7 +8,7 @@ import { isExpectedOutput } from '../change/file-roles.ts';
 import { type TestCode } from '../change/test-cases.ts';
 import { type Assertion, type Expectation } from '../syntax/expectations.ts';
 import { flatten, print } from '../syntax/tree.ts';
-import { findChangedValues, findRenamed, stated } from './changed-values.ts';
+import { findChangedValues, findRenamed, losesValue, stated } from './changed-values.ts';
 import { type CodeDifference, compareCode, realAssertions } from './compare-code.ts';
 import { findExclusions } from './exclusions.ts';
 import { KeptExpectations } from './kept-expectations.ts';
@@ -67,6 +67,13 @@ function compareTests(change: Change): Finding[] {
   const { testFiles, pairs } = change;
   const [kept, renamed] = [new KeptExpectations(change), findRenamed(change)];
   const compare = (before: TestCode | undefined, after: TestCode): Finding[] => {
+    if (after.isShadowed && before?.isShadowed === false)
+      return [
+        {
+          ...about(before, after, 'weakened', 'is shadowed by a later definition with the same name'),
+          isStopped: true,
+        },
+      ];
     if (before?.tokens.join() === after.tokens.join() && before.skips === after.skips) return [];
     return (
       compareMarks(before, after) ??
@@ -206,7 +213,13 @@ function describe(
     `demands less: ${quote(is)}, was ${quote(was)}`;
   const lost = (items: readonly (Expectation | Assertion)[], noun: string, text: string) =>
     items[0] && {
-      ...found('lost', `${text}: ${quote(items[0])}`),
+      // A table that is cut by an index still shows all its rows.
+      ...found(
+        'lost',
+        items === lostRows && !losesValue(before.literals, after.literals)
+          ? text
+          : `${text}: ${quote(items[0])}`,
+      ),
       isBroad: after.name === '',
       loss: {
         name: `${count(items.length, noun)} of ${before.name || before.path}`,

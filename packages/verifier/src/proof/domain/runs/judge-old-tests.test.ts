@@ -84,6 +84,18 @@ describe.each<OldForm>(['fails', 'does not load'])('when the old form %s', (old)
       'with pytest.raises(ValueError):\n  fee()',
       'KeyError → ValueError',
     ],
+    [
+      'py',
+      'self.assertEqual(label("al", loud=True), "AL")',
+      'self.assertIsNone(label("al", loud=True))',
+      'self.assertEqual(label("al", loud=True), "AL") → self.assertIsNone(label("al", loud=True))',
+    ],
+    [
+      'js',
+      'assert.throws(() => half(-1), /low/);',
+      'assert.equal(half(-1), 0);',
+      'assert.throws(() => half(-1), /low/) → assert.equal(half(-1), 0)',
+    ],
     ['go', `want := 119\n${goIf('got != want')}`, `want := 116\n${goIf('got != want')}`, '119 → 116'],
     ['go', goIf('err != nil'), goIf('err == nil'), 'err == nil → err != nil'],
     ['go', goTable('in: 1, want: 2'), goTable('in: 1, want: 3'), '2 → 3'],
@@ -272,12 +284,50 @@ describe('a removed test', () => {
   test.each<[string, string | undefined, OldForm, string]>([
     ['its module', undefined, 'does not load', 'removal'],
     ['its branch', CODE.replace(GUARD, ''), 'fails', 'removal'],
+    [
+      'its branch, beside a new function',
+      `${CODE.replace(GUARD, '')}export const tax = (n) => n;\n`,
+      'fails',
+      'removal',
+    ],
     ['another branch', CODE.replace(GUARD, ''), 'passes', 'weakened'],
     ['a changed value', CODE.replace('return 0', 'return 1'), 'fails', 'weakened'],
     ['a renamed function', CODE.replace('fee', 'charge'), 'does not load', 'weakened'],
   ])('with %s', (_, code, old, expected) => {
     const tests = file('a.test.js', FORMS.js('assert.equal(fee(-1), 0);'), 'setup();');
     expect(judge([tests, file('fee.js', CODE, code)], old).split(':')[0]).toBe(expected);
+  });
+
+  test.each([
+    ['the same function', 'n * RATE', 'n * RATE * 5'],
+    ['a constant that it uses', 'RATE = 2', 'RATE = 20'],
+  ])('is not explained by a lost branch beside an edit of %s', (_, was, now) => {
+    const code = `const RATE = 2;\nexport function fee(n) {\n${GUARD}  log(n);\n  return n * RATE;\n}\n`;
+    const tests = file('a.test.js', FORMS.js('assert.equal(fee(1), 2);'), 'setup();');
+    expect(judge([tests, file('fee.js', code, code.replace(GUARD, '').replace(was, now))], 'fails')).toMatch(
+      /^weakened/,
+    );
+  });
+
+  test('can be a case whose short key has gone', () => {
+    const loop = (rows: string) => `for land, rate in [${rows}]:\n  assert vat(land) == rate`;
+    const code = file('fee.py', 'VAT = {"de": 19, "uk": 21}', 'VAT = {"de": 19}');
+    expect(judge([edit('py', loop("('de', 19), ('uk', 21)"), loop("('de', 19)")), code], 'fails')).toBe(
+      'removal',
+    );
+  });
+
+  test.each([
+    ["['post', 5], ['air', 9]", ''],
+    ["['air', 9]", 'weakened'],
+  ])('lives on only in a loop that has its values: %s', (rows, expected) => {
+    const loop = `for (const [by, want] of [${rows}]) {\n${FORMS.js('assert.equal(ship(by), want);', 'each')}}\n`;
+    expect(
+      judge(
+        [file('a.test.js', FORMS.js("assert.equal(ship('post'), 5);") + OTHER, OTHER + loop)],
+        'passes',
+      ).split(':')[0],
+    ).toBe(expected);
   });
 
   test('is named when it requires its runner in the same line', () => {
@@ -303,4 +353,13 @@ test.each([
   ['tests/a.json', '[[1, 2], [3, 4]]', '[[1, 2]]', expect.stringContaining('has fewer entries') as string],
 ])('the edit %# of %s is quoted, linked or a loss', (path, before, after, expected) => {
   expect(judge([file(path, before, after)], 'fails')).toEqual(expected);
+});
+
+test.each([
+  ['a test in its class', '  def test_a(self):\n    assert b()\n', true],
+  ['a class', 'class TestA:\n  def test_b(self):\n    assert b()\n', true],
+  ['a test in another class', 'class TestB:\n  def test_a(self):\n    assert b()\n', false],
+])('a test before %s with the same name', (_, added, isShadowed) => {
+  const old = 'class TestA:\n  def test_a(self):\n    assert a()\n';
+  expect(judge([file('test_a.py', old, old + added)], 'passes').includes('is shadowed')).toBe(isShadowed);
 });

@@ -1,4 +1,4 @@
-import { failedTests, passedTests } from '../../../checks/domain/report-queries.ts';
+import { failedTests, passedTests, reportOf } from '../../../checks/domain/report-queries.ts';
 import { type TestCode } from '../change/test-cases.ts';
 import { type Finding } from '../old-tests/weakened.ts';
 import { type Compared, hasNames } from './compare-reports.ts';
@@ -39,7 +39,11 @@ export class OldForms {
     if (test && this.#names.passed.some(isAmong([test]))) return 'passes';
     if (test && hasNames(this.#checks)) return 'unknown';
     if (this.broken.some((name) => !test || this.isCheck(name))) return 'fails';
-    return this.hasStopped || !this.#checks.some(({ old }) => old) ? 'unknown' : 'passes';
+    // A check that fails anyway and names no test says nothing.
+    const isTold = this.#checks.some(
+      ({ old }) => old && (old.outcome.exitCode === 0 || reportOf(old.outcome)),
+    );
+    return this.hasStopped || !isTold ? 'unknown' : 'passes';
   }
 
   hasRun(test: TestCode | undefined): boolean {

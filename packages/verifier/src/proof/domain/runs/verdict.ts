@@ -5,7 +5,7 @@ import { assertsSomething } from '../change/test-facts.ts';
 import { type Judgement } from './judge-check.ts';
 
 const NAMED_TESTS_MAX = 5;
-const ONLY_NEW = 'The tests fail on the base only because a name or module is missing there.';
+const ONLY_NEW = 'The tests fail on the base only because a name, signature or module is missing there.';
 
 export interface Verdict {
   readonly verdict: proofs.Proof['verdict'];
