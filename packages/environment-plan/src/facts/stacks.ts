@@ -7,14 +7,14 @@ import { parentFolder } from '../repository/repository-folder.ts';
 import { type Container, findContainers, readVariables } from './ci/read/containers.ts';
 import { findMissing, type Texts } from './ci/read/expressions.ts';
 import { type TranslatedJob } from './ci/translate/job.ts';
-import { type Server, serverOf } from './ci/translate/servers.ts';
+import { type Server, serverOf, serverOfUrl } from './ci/translate/servers.ts';
 
 const FILES_MAX = 6;
 const VARIABLES_MAX = 100;
 const COMPOSE_FILE = /(?:^|\/)(?:docker-)?compose(?![.-](?:override|prod))(?:[.-][\w.-]+)?\.ya?ml$/;
 const COMPOSE_FOLDER = /^(?:\.?(?:docker|dev|devcontainer|ci)|tests?|infra)$/;
 const EXAMPLE_FILE =
-  /(?:^|\/)(?:\.?env(?:[._-]test(?:ing)?)?[._-](?:example|sample|dist|template|ci)|(?:example|sample)\.env)$/;
+  /(?:^|\/)(?:\.?env(?:[._-]test(?:ing)?)?[._-](?:example|sample|dist|template|ci|test|testing)|(?:example|sample)\.env)$/;
 const FOR_TESTS = /(?<![a-z])(?:test(?:s|ing)?|ci)(?![a-z])/;
 /** A runner sets the mode itself, and an install in production mode lacks the runner. */
 const OTHER_MODE = /^(?:prod(?:uction)?|dev(?:elopment)?|)$/;
@@ -67,7 +67,10 @@ export function findStacks(root: Folder, folders: readonly string[]): Stack[] {
       .filter(({ servers, leftOut }) => servers.length + leftOut.length > 0),
     ...list(EXAMPLE_FILE).map((file): Stack => {
       const env = usable(Object.entries(readVariables(root.text(file).split('\n'), {})));
-      return { origin: 'example', file, servers: [], env, isLikely: false, leftOut: [] };
+      const servers = Object.entries(env)
+        .toSorted(([one], [other]) => Number(other.includes('TEST')) - Number(one.includes('TEST')))
+        .flatMap(([, value]) => serverOfUrl(value, file) ?? []);
+      return { origin: 'example', file, servers, env, isLikely: false, leftOut: [] };
     }),
   ];
 }

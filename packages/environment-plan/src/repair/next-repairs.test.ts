@@ -158,6 +158,19 @@ test('a refused connection brings the server of a Compose file, and then the set
   expect(plan.repairs[2]).toMatchObject({ from: 'postgres:14', to: plan.services[0]?.server?.server });
 });
 
+test('a missing setting brings the example file, with its local server', () => {
+  const example =
+    '\uFEFFDB_URL="postgresql://app:pw@localhost:6000/shop?schema=public"\r\nCACHE=redis://cache.example.com\r\n';
+  const { services, env } = repaired(
+    { ...NPM_PROJECT, '.env.example': example },
+    { output: 'DB_URL is required' },
+  );
+  expect(services.map(({ server }) => server)).toEqual([
+    { server: 'postgres', user: 'app', password: 'pw', database: 'shop', port: 6000 },
+  ]);
+  expect(Object.keys(env)).toEqual(['DB_URL', 'CACHE']);
+});
+
 test('a step of .whoosh.yaml has no candidates, and an unknown repair changes nothing', () => {
   const files = {
     ...PYTHON,

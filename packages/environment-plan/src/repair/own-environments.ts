@@ -25,7 +25,7 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
       const { line } = check;
       const bare = line.reached[0]?.bare ?? '';
       if (line.role !== 'tests' || !installsAndTests(bare)) return check;
-      const { extension, installOnly } = findLanguage(bare) ?? {};
+      const { extension, installOnly, wrapperVariables } = findLanguage(bare) ?? {};
       const inner = testedProject(line, job, facts.projects)?.install && readInner(line, facts);
       const repair = {
         kind: 'install',
@@ -48,8 +48,7 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
         seen.add(key);
         return { ...check, line: inner.line };
       }
-      // A plugin of the wrapper chooses the environments of the present version only in CI.
-      const kept = { ...line, env: { GITHUB_ACTIONS: 'true', ...line.env }, installs: extension };
+      const kept = { ...line, env: { ...wrapperVariables, ...line.env }, installs: extension };
       const command = installOnly?.(line.text);
       if (command !== undefined) install.push({ ...kept, text: `{ ${command} || true; }`, role: 'install' });
       return { ...check, line: kept };

@@ -53,7 +53,7 @@ export function chooseServers(start: Draft, { facts, choices }: ChoiceContext): 
   return { ...draft, servers: draft.servers.map((server) => chooseServerVersion(server, choices)) };
 }
 
-/** Settings are tried when the output names one of them, or when the tests do not find their server. */
+/** Settings, with the servers that they name, are tried when the output names one of them, or when the tests do not find their server. */
 export function chooseVariables(start: Draft, { facts, choices }: ChoiceContext): Draft {
   return facts.stacks.reduce((draft, stack) => {
     const names = Object.keys(stack.env).filter((name) => !draft.variables.some((it) => it.name === name));
@@ -66,7 +66,7 @@ export function chooseVariables(start: Draft, { facts, choices }: ChoiceContext)
     const repair = { kind: 'variables', from: '', to: names.join(', '), file: stack.file } as const;
     const when = { stages: STAGES, sign: signs.join('|'), needsSign: true };
     return names.length > 0 && signs.length > 0 && choices.applies(stack.file, repair, when)
-      ? withVariables(draft, stack)
+      ? { ...withVariables(draft, stack), servers: mergeServers([...draft.servers, ...stack.servers]) }
       : draft;
   }, start);
 }

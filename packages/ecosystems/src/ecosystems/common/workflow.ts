@@ -35,6 +35,8 @@ export interface WorkflowFacts {
   readonly unwrap?: (words: readonly string[], folder: Folder, env: Texts) => InnerScripts | undefined;
   /** Matches the beginning of a command that installs the project into an environment of its own, and tests it there. */
   readonly installsAndTests?: RegExp;
+  /** The variables with which such a command behaves as in CI, and passes the options of WHOOSH on to its runner. */
+  readonly wrapperVariables?: Texts;
   /** Returns the form of such a command that only installs. */
   readonly installOnly?: (command: string) => string | undefined;
   /** Returns an install command without the versions of the packages that it names. */

@@ -64,6 +64,11 @@ export const workflow: WorkflowFacts = {
   folderOption: /(?<=^(?:uv|poetry)(?: run| sync| install)?) (?:--directory|-C)[ =]([\w./-]+)/,
   unwrap: unwrapTox,
   installsAndTests: /[tn]ox|hatch test/,
+  // Only in CI does a plugin of tox choose the environments of the present Python.
+  wrapperVariables: {
+    GITHUB_ACTIONS: 'true',
+    TOX_OVERRIDE: 'testenv.pass_env+=PYTEST_*,PYTHONPATH,WHOOSH_*',
+  },
   installOnly: (command) =>
     /^[^|;&>]*\btox\b[^|;&>]*$/.test(command)
       ? `${command.replace(/(?<=\btox\b.*) -- .*/, '')} --notest`

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planOfFile } from '../../../test/server-plans.ts';
-import { placeServers, replaceHosts } from './server-addresses.ts';
+import { forwardAlias, hostsAndAliases, placeServers, replaceHosts } from './server-addresses.ts';
 
 function place(keys: object, isFree?: (port: number) => boolean) {
   const services = { db: { server: 'postgres', host: 'postgres' } };
@@ -62,4 +62,15 @@ test('in a command, a name changes only where it is a host', () => {
   expect(replaceHosts('psql -h db -U db db && rake db:create && wait-for db:5432', ['db'])).toBe(
     'psql -h localhost -U db db && rake db:create && wait-for localhost:5432',
   );
+});
+
+test('an alias gets its name, and its port unless another server has it', () => {
+  const db = { server: 'postgres', port: 5433, alias: 'db:5432' };
+  const alone = planOfFile({ services: { db } });
+  expect([hostsAndAliases(alone), forwardAlias(alone, 'db')]).toEqual([
+    ['db'],
+    expect.stringContaining('.listen(5432)'),
+  ]);
+  const both = planOfFile({ services: { db, other: 'postgres' } });
+  expect([forwardAlias(both, 'db'), forwardAlias(both, 'other')]).toEqual(['', '']);
 });

@@ -1,5 +1,5 @@
 /** Finds the servers that a job starts in containers, with actions, or as services of GitHub's machines. */
-import { chooseServer, serverOfContainer } from '@whoosh/ecosystems/servers';
+import { chooseServer, SERVER_KINDS, serverOfContainer } from '@whoosh/ecosystems/servers';
 import { ServerEntry } from '@whoosh/repository-rules';
 import { type Container } from '../read/containers.ts';
 import { findMissing, type Texts } from '../read/expressions.ts';
@@ -77,6 +77,27 @@ export function serverOfService(command: string, file: string): Server | undefin
   return kind === undefined
     ? undefined
     : checked(kind, file, { server: kind, password: kind === 'mysql' ? 'root' : undefined });
+}
+
+/** Reads a setting such as `postgres://app:secret@localhost/shop`. A host with a dot is somebody's real server. */
+export function serverOfUrl(value: string, file: string): Server | undefined {
+  const [, scheme = '', user, password, host, port, database] =
+    /^([\w+]+):\/\/(?:([^:@/%]*)(?::([^@/%]*))?@)?([\w-]+|127\.0\.0\.1)(?::(\d+))?(?:\/([\w-]*))?(?:\?|$)/.exec(
+      value,
+    ) ?? [];
+  const kind = SERVER_KINDS.find(({ words }) => words.test(scheme));
+  const settings = Object.entries({ user, password, database }).filter(
+    ([key, text]) => text && kind?.settings.some((it) => it === key),
+  );
+  return (
+    kind &&
+    checked(kind.names[0], file, {
+      server: kind.names[0],
+      ...Object.fromEntries(settings),
+      port: port && Number(port),
+      ...(host !== 'localhost' && host !== '127.0.0.1' && { host }),
+    })
+  );
 }
 
 /** Returns the command that an action for Compose runs. */
