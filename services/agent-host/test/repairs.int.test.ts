@@ -28,7 +28,7 @@ async function open(setup: string) {
     const number = gateway.results.length;
     gateway.task = { ...gateway.task, attempt, branch: `whoosh/${number}` };
     const env = { WHOOSH_AGENT_ISOLATED: String(isIsolated), WHOOSH_AGENT_EXTRA_RUNS_MAX: '0' };
-    const round = await playRound(gateway, [`ls -d data > notes.md; echo ${number} >> notes.md`], { env });
+    const round = await playRound(gateway, [`ls > notes.md; echo ${number} >> notes.md`], { env });
     return {
       ...round,
       seen: gateway.git('show', `whoosh/${number}:notes.md`),
