@@ -45,8 +45,8 @@ export function withoutOverridden(file: RulesFile, facts: Facts): Facts {
         job.setup,
         ({ installs }) => file.setup !== undefined || (hasInstall && installs !== undefined),
       ),
-      checks: job.checks.map(({ line, before, isExtra }) => ({
-        isExtra,
+      checks: job.checks.map(({ line, before, ...check }) => ({
+        ...check,
         line: withOwnVariables(line),
         before: before.map(withOwnVariables),
       })),

@@ -218,12 +218,22 @@ describe('safety', () => {
     [['make release-test'], {}],
     [[{ uses: 'docker/build-push-action@v6', with: { push: true } }], {}],
     [[{ uses: 'pypa/gh-action-pypi-publish@v1' }], {}],
-    [[], { environment: { name: 'production' } }],
-    [[], { name: 'Test and deploy' }],
-  ])('a job with %j %j is not used', (steps, more) => {
-    const translation = ofSteps(['pytest', ...steps], { 'scripts/ship.sh': 'rsync -a . web:/srv' }, more);
-    expect([translation.plan, reasons(translation)]).toEqual([undefined, { 'job test': 'publishes' }]);
+  ])('the tests run without %j', (steps, more) => {
+    const translation = ofSteps(
+      [...steps, 'pytest', ...steps],
+      { 'scripts/ship.sh': 'rsync -a . web:/srv' },
+      more,
+    );
+    expect([runs(translation), translation.plan?.setup]).toEqual([['pytest'], undefined]);
   });
+
+  test.each([{ environment: { name: 'production' } }, { name: 'Test and deploy' }])(
+    'a job with %j is not used',
+    (more) => {
+      const translation = ofSteps(['pytest'], {}, more);
+      expect([translation.plan, reasons(translation)]).toEqual([undefined, { 'job test': 'publishes' }]);
+    },
+  );
 
   test.each([
     'npx prisma migrate deploy',
@@ -238,7 +248,7 @@ describe('safety', () => {
     const of = (recipe: string) =>
       ofSteps(['make release-test'], { Makefile: `release-test:\n\tpytest\n\t${recipe}\n` });
     expect(runs(of('ruff check'))).toEqual(['make release-test']);
-    expect(reasons(of('twine upload dist/*'))).toEqual({ 'job test': 'publishes' });
+    expect(runs(of('twine upload dist/*'))?.join() ?? '').not.toMatch(/make|twine/);
   });
 
   test('what needs a secret is named and left out, unless it has a default', () => {

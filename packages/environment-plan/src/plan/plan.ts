@@ -111,7 +111,9 @@ export interface LeftOut {
   readonly file: string;
   readonly reason: LeftOutReason;
   /** Set when CI checks this, and the plan does not. `tests` wait for CI, and the others are only named. */
-  readonly role?: 'tests' | 'build' | 'lint' | 'variant';
+  readonly role?: 'tests' | 'build' | 'lint' | 'variant' | undefined;
+  /** The `testSignature` of its command. Another step of the plan may run the same. */
+  readonly signature?: string;
 }
 
 /** Another way to run one derived step. */

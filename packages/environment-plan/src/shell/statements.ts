@@ -23,6 +23,13 @@ export function reachLine(
   return (splitStatements(text) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
 }
 
+export function reachLine(
+  { text, folder }: { readonly text: string; readonly folder: string | undefined },
+  folderAt: (name: string) => Folder,
+): ReachedCommand[] {
+  return (splitStatements(text) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
+}
+
 /** Returns the commands of a statement, and those of the scripts, targets and shell files that they start. */
 export function reachCommands(
   statement: Statement,

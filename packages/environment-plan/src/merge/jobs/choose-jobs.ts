@@ -1,63 +1,65 @@
-/** Chooses the jobs whose tests can share one checkout. */
-import { runnerCommand } from '@whoosh/ecosystems';
-import { canonicalJson } from '@whoosh/stdx';
-import { type LeftOut } from '../../plan/plan.ts';
-import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../plan/left-out.ts';
-import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../repository/ci-files.ts';
-import { findFurtherEntries, fitEntry } from './matrix-entries.ts';
-import { type Job, type JobVariants, readJobs, readWorkflow } from '../../facts/ci/read/jobs.ts';
+/** Chooses the jobs whose checks can share one checkout, and names the others. */
+import { readJobs, readWorkflow } from '../../facts/ci/read/jobs.ts';
 import { readPipelines } from '../../facts/ci/read/pipelines.ts';
-import { type ChosenJob, sortLines } from './sort-lines.ts';
+import { type RepositoryView, type TranslatedJob } from '../../facts/ci/translate/job-facts.ts';
+import { isDeployJob } from '../../facts/ci/translate/publishing.ts';
+import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../plan/left-out.ts';
+import { type LeftOut } from '../../plan/plan.ts';
+import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../repository/ci-files.ts';
+import { fitExtra, withOwnFiles } from './extra-jobs.ts';
 import {
-  type JobLine,
-  type RepositoryView,
-  type TranslatedJob,
-  translateJob,
-} from '../../facts/ci/translate/job.ts';
-import { portOf, type Server } from '../../facts/ci/translate/servers.ts';
+  type Entry,
+  isForDocumentation,
+  type Matrix,
+  startsRunner,
+  testsCode,
+  translateMatrix,
+} from './matrix-entries.ts';
+import { withOwnServers } from './own-servers.ts';
+import { identify, repeats, repeatsInOtherVersion, withoutVersions } from './same-checks.ts';
+import { type ChosenJob, sortLines } from './sort-lines.ts';
+import { nameUnusedJob } from './unused-jobs.ts';
 
 const JOBS_USED_MAX = 8;
-/** With these reasons, a job that seems to run no tests may run some. */
-const HIDES_TESTS: readonly LeftOutReason[] = ['docker', 'browser'];
-const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:docs?|documentation)(?![a-z])/i;
 
-interface Candidate extends TranslatedJob {
-  /** The entries of its matrix that run other tests. */
-  readonly further: readonly TranslatedJob[];
-  readonly versions: readonly TranslatedJob[];
-}
-
-type Cost = (entry: TranslatedJob) => number;
-
-interface Choice {
+export interface Choice {
   readonly jobs: ChosenJob[];
+  /** The jobs whose tests do not run, and those without tests. They still give versions, servers and linters. */
   readonly unused: TranslatedJob[];
   readonly leftOut: LeftOut[];
 }
 
-/** The first group of files with usable tests counts. The others are often outdated copies. */
-export function chooseJobs(view: RepositoryView, cost: Cost): Choice {
+/** @param cost the cheapest entry of a matrix runs */
+export function chooseJobs(view: RepositoryView, cost: (job: TranslatedJob) => number = () => 0): Choice {
   const root = view.folderAt('');
   const { active, hidden } = listWorkflows(root.paths);
-  const all: Choice = {
-    jobs: [],
-    unused: [],
-    leftOut: wholeFiles(
+  const [pipelines = [], ...replaced] = listPipelines(root.paths).filter((files) => files.length > 0);
+  const read = [
+    ...readJobs([...active, ...pipelines], (file) =>
+      (WORKFLOWS.test(file) ? readWorkflow : readPipelines)(root, file),
+    ),
+  ];
+  const leftOut = [
+    ...wholeFiles(
       root.paths.filter((path) => UNREAD_CI.test(path)),
       'other_ci',
     ),
-  };
-  const read = (file: string) => (WORKFLOWS.test(file) ? readWorkflow : readPipelines)(root, file);
-  for (const files of [active, hidden, ...listPipelines(root.paths)]) {
-    const { jobs, unused, leftOut } =
-      all.jobs.length === 0
-        ? chooseAmong(readJobs(files, read), view, cost)
-        : { jobs: [], unused: [], leftOut: wholeFiles(files, 'other_folder') };
-    all.jobs.push(...jobs);
-    all.unused.push(...unused);
-    all.leftOut.push(...leftOut);
-  }
-  return all;
+    ...wholeFiles([...hidden, ...replaced.flat()], 'other_folder'),
+    ...read.filter((it) => 'reason' in it),
+  ];
+  const choice: Choice = { jobs: [], unused: [], leftOut };
+  const matrices = read
+    .flatMap((it) => ('reason' in it ? [] : translateMatrix(it, view, cost)))
+    .toSorted(({ entries: [one] }, { entries: [other] }) => rank(one) - rank(other));
+  // Further entries and builds come last, so that they do not use up the limit of jobs.
+  const { tests = [], others = [] } = Object.groupBy(matrices, ({ entries: [first] }) =>
+    testsCode(first) ? 'tests' : 'others',
+  );
+  for (const matrix of tests) addEntry(choice, matrix.entries[0], matrix, view);
+  for (const matrix of tests) addFurtherEntries(choice, matrix, view);
+  for (const matrix of others)
+    if (addEntry(choice, matrix.entries[0], matrix, view)) addFurtherEntries(choice, matrix, view);
+  return { ...choice, jobs: withOwnFiles(choice.jobs).map((job) => withAllPaths(job, tests)) };
 }
 
 function wholeFiles(files: readonly string[], reason: LeftOutReason): LeftOut[] {
@@ -65,123 +67,130 @@ function wholeFiles(files: readonly string[], reason: LeftOutReason): LeftOut[] 
 }
 
 /** Of two jobs with the same tests, one with servers is better, because tests often skip without them. A job that lacks something comes last. */
-function chooseAmong(read: Iterable<JobVariants | LeftOut>, view: RepositoryView, cost: Cost): Choice {
-  const unused: TranslatedJob[] = [];
-  const leftOut: LeftOut[] = [];
-  const candidates: Candidate[] = [];
-  for (const found of read) {
-    const result = 'reason' in found ? [found] : findTestJob(found, view, cost, unused);
-    if (Array.isArray(result)) leftOut.push(...result);
-    else candidates.push(result);
-  }
-  const rank = ({ gap, servers, job }: TranslatedJob): number =>
-    (gap ? 4 : 0) + (servers.length > 0 ? 0 : 2) + Number(/cov|sonar/i.test(job.file + job.name));
-  const jobs: ChosenJob[] = [];
-  for (const candidate of candidates.toSorted((one, other) => rank(one) - rank(other))) {
-    const { chosen, dropped } = sortLines(candidate, jobs, view);
-    const reason = whyUnused(chosen, candidate.gap, jobs);
-    // Two workflows can call the same job, which is then in use.
-    const isUsed = jobs.some(({ job }) => job.file === chosen.job.file && job.name === chosen.job.name);
-    if (reason === undefined) {
-      jobs.push(chosen);
-      leftOut.push(...candidate.leftOut, ...dropped);
-    } else if (reason !== 'repeated' || !isUsed) leftOut.push(wholeJob(candidate.job, reason));
-  }
-  // Further entries come last, so that they do not use up the limit of jobs.
-  for (const { job, further } of candidates) {
-    const first = jobs.find((it) => it.job === job);
-    const limit = jobs.length + MATRIX_ENTRIES_MAX - 1;
-    for (const entry of further) {
-      const { chosen, dropped } = fitEntry(entry, first, jobs, view);
-      const reason =
-        chosen === undefined || jobs.length === limit ? 'matrix_entry' : whyUnused(chosen, undefined, jobs);
-      if (chosen === undefined || reason !== undefined) {
-        const name = `${job.name} (${entry.job.entry})`;
-        leftOut.push(wholeJob({ ...job, name }, reason === 'repeated' ? reason : 'matrix_entry'));
-      } else {
-        jobs.push(chosen);
-        leftOut.push(...entry.leftOut, ...dropped);
-      }
-    }
-  }
-  return { jobs, unused, leftOut };
+function rank({ gap, servers, job }: TranslatedJob): number {
+  const flaws = [
+    job.skip || isDeployJob(job),
+    gap,
+    job.isAfterMerge,
+    servers.length === 0,
+    /cov|sonar|release|publish/i.test(job.file + job.name),
+  ];
+  return flaws.reduce<number>((sum, flaw) => sum * 2 + (flaw ? 1 : 0), 0);
 }
 
-function findTestJob(
-  { variants, entries }: JobVariants,
+function addFurtherEntries(choice: Choice, matrix: Matrix, view: RepositoryView): void {
+  const {
+    entries: [first, ...others],
+    size,
+  } = matrix;
+  if (first.job.skip || isDeployJob(first.job)) return;
+  const own = others.filter(
+    (entry) => (testsCode(first) || !entry.isOtherVersion) && addEntry(choice, entry, matrix, view),
+  );
+  const count = size - 1 - own.length;
+  const { name, file } = first.job;
+  if (count > 0)
+    choice.leftOut.push({
+      text: `${count} of ${size} variants of job ${name}`,
+      file,
+      reason: 'matrix',
+      role: 'variant',
+    });
+}
+
+/** Returns false when the entry is only a further version or system. */
+function addEntry(
+  { jobs, unused, leftOut }: Choice,
+  entry: Entry,
+  { entries }: Matrix,
   view: RepositoryView,
-  cost: Cost,
-  unused: TranslatedJob[],
-): Candidate | LeftOut[] {
-  const [first] = variants;
-  const hidden: LeftOut[] = [];
-  const all = variants.map((it) => translateJob(it, view)).filter((it) => it !== 'publishes');
-  if (all[0]?.job.entry !== first.entry || all.length === 0) return [wholeJob(first, 'publishes')];
-  for (const translated of all.toSorted((one, other) => cost(one) - cost(other))) {
-    const tests = translated.lines.filter(({ role }) => role === 'tests');
-    // In a job for the documentation, a script such as `test-links` is no test of the code.
-    if (DOCUMENTATION_JOB.test(first.name) ? tests.some(startsRunner) : tests.length > 0) {
-      const further = findFurtherEntries(
-        translated,
-        variants.filter((it) => it.entry !== translated.job.entry),
-        view,
-      );
-      const count = entries - 1 - further.length;
-      const others: LeftOut = {
-        text: `${count} of ${entries} variants of job ${first.name}`,
-        file: first.file,
-        reason: 'matrix',
-      };
-      return {
-        ...translated,
-        further,
-        versions: all.filter((it) => it !== translated && it.job.entry === translated.job.entry),
-        leftOut: [...translated.leftOut, ...(count > 0 ? [others] : [])],
-      };
-    }
-    if (translated === all[0])
-      hidden.push(
-        ...translated.leftOut.filter(
-          ({ reason, text }) =>
-            HIDES_TESTS.includes(reason) ||
-            reason === 'invalid' ||
-            (reason !== 'container' && /(?<!la)tests?\b|spec\b/i.test(text)),
-        ),
-      );
+): boolean {
+  const { job } = entry;
+  const isFirst = entry === entries[0];
+  const sorted = sortLines(entry, jobs, view, entry.isOtherVersion ? repeatsInOtherVersion : repeats);
+  const { checks } = sorted.chosen;
+  const siblings = jobs.filter((it) => it.job.file === job.file && it.job.name === job.name);
+  // Two workflows can call the same job, which is then in use.
+  if (checks.length === 0 && (!isFirst || siblings.length > 0)) {
+    const parts = [...entry.leftOut, ...sorted.dropped].filter(({ role }) => role !== undefined);
+    leftOut.push(
+      ...parts.filter(
+        ({ text }) => !leftOut.some((it) => withoutVersions(it.text) === withoutVersions(text)),
+      ),
+    );
+    return false;
   }
-  unused.push(...all.slice(0, 1));
-  const reason = HIDES_TESTS.find((it) => hidden.some((each) => each.reason === it));
-  return reason === undefined ? [...hidden, wholeJob(first, 'no_tests')] : [wholeJob(first, reason)];
-}
-
-function startsRunner({ reached }: JobLine): boolean {
-  return reached.some(({ bare }) => runnerCommand(bare) !== undefined);
-}
-
-function wholeJob({ name, file }: Job, reason: LeftOutReason): LeftOut {
-  return { text: `job ${name}`, file, reason };
+  // Beside another CI, a file can be an outdated copy, which must not change the install.
+  const isMain =
+    isFirst &&
+    checks.some(({ line, isExtra }) => line.role === 'tests' && !isExtra) &&
+    WORKFLOWS.test(job.file) === WORKFLOWS.test((jobs[0]?.job ?? job).file);
+  const served = withOwnServers(sorted, jobs);
+  const fitted = served && (isMain ? served.chosen : fitExtra(served.chosen, jobs));
+  const isMoot = job.isAfterMerge === true && jobs.some((it) => !it.job.isAfterMerge);
+  const reason = whyUnused(entry, sorted.chosen, jobs) ?? (isMoot && !isMain ? 'condition' : undefined);
+  if (served && fitted && reason === undefined && siblings.length < MATRIX_ENTRIES_MAX) {
+    jobs.push({
+      ...fitted,
+      versions: isMain
+        ? entries.filter((it) => it !== entry && it.job.entry === job.entry && testsCode(it))
+        : [],
+    });
+    leftOut.push(...entry.leftOut, ...served.dropped);
+    if (!testsCode(entry)) unused.push(entry);
+  } else {
+    const named = nameUnusedJob(entry, sorted, reason ?? (isFirst ? 'conflict' : 'matrix_entry'), jobs, view);
+    const checksNothing = isMoot || (isDeployJob(job) && !testsCode(entry));
+    leftOut.push(
+      ...(checksNothing
+        ? [{ text: `job ${job.name}`, file: job.file, reason: reason ?? 'conflict' }]
+        : named),
+    );
+    if (isFirst && job.skip !== 'machine') unused.push(entry);
+  }
+  return !entry.isOtherVersion;
 }
 
 function whyUnused(
+  entry: TranslatedJob,
   chosen: ChosenJob,
-  gap: LeftOutReason | undefined,
   earlier: readonly ChosenJob[],
 ): LeftOutReason | undefined {
+  const { job, gap, leftOut } = entry;
+  if (job.skip) return job.skip;
+  if (isDeployJob(job)) return 'publishes';
+  if (!testsCode(entry)) {
+    if (leftOut.some(({ reason }) => reason === 'publishes')) return 'publishes';
+    if (
+      chosen.checks.length === 0 ||
+      gap ||
+      isForDocumentation(entry) ||
+      leftOut.some(({ role }) => role === 'tests')
+    )
+      return 'no_tests';
+  }
+  if (chosen.checks.length === 0) return 'repeated';
   const folders = ({ checks }: ChosenJob) =>
     checks.flatMap(({ line }) => (line.role === 'tests' ? [line.folder] : []));
-  const login = ({ entry }: Server): string =>
-    canonicalJson({ ...entry, server: entry.server.replace(/:.*/, ''), port: 0 });
-  if (folders(chosen).length === 0) return 'repeated';
   // A job that may lack something is worth a try only when no other job tests its folder. The name of a script does not outweigh a runner.
   const hasRunner = ({ checks }: ChosenJob): boolean => checks.some(({ line }) => startsRunner(line));
   const rivals = gap === 'docker' && hasRunner(chosen) ? earlier.filter(hasRunner) : earlier;
   if (gap && rivals.flatMap(folders).some((it) => folders(chosen).includes(it))) return gap;
-  const taken = earlier.flatMap(({ servers }) => servers);
-  if (
-    chosen.servers.some((one) =>
-      taken.some((other) => portOf(one) === portOf(other) && login(one) !== login(other)),
-    )
-  )
-    return 'conflict';
   return earlier.length === JOBS_USED_MAX ? 'limit' : undefined;
+}
+
+/** Tests that several workflows start run for the paths of each. */
+function withAllPaths(chosen: ChosenJob, all: readonly Matrix[]): ChosenJob {
+  const { job, checks } = chosen;
+  if (job.paths.length === 0) return chosen;
+  const isShared = all.some(
+    ({ entries: [other] }) =>
+      !other.job.isAfterMerge &&
+      other.job.paths.join() !== job.paths.join() &&
+      other.lines.some(
+        (line) =>
+          line.role === 'tests' && checks.some(({ identity }) => repeats(identify(line, []), identity)),
+      ),
+  );
+  return isShared ? { ...chosen, job: { ...job, paths: [] } } : chosen;
 }

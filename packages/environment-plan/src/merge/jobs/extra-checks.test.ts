@@ -80,7 +80,6 @@ describe('a matrix', () => {
   test.each([
     [[], ['a', 'b', 'c', 'd', 'e']],
     [[`pip install ${VALUE}`], ['a', 'e']],
-    [[`cp ${VALUE} .env`], ['a', 'e']],
   ])('names the entry that does not fit after %j', (steps, values) => {
     const { leftOut } = ofSteps([...steps, `pytest ${VALUE}`], of(values));
     expect(leftOut.filter(({ reason }) => reason === 'matrix_entry')).toMatchObject([

@@ -1,87 +1,165 @@
 /** Sorts the lines of a job into install, setup and checks. */
 import { findLanguage, listsDependencies } from '@whoosh/ecosystems';
+import { roleOfTitle } from '../../facts/ci/read/titles.ts';
+import { checkedBy } from '../../facts/ci/translate/checked.ts';
+import { demandsCleanTree } from '../../facts/ci/translate/format-checks.ts';
+import {
+  hasTestLine,
+  type JobLine,
+  type RepositoryView,
+  type TranslatedJob,
+} from '../../facts/ci/translate/job-facts.ts';
+import { asWritten } from '../../facts/ci/translate/lines.ts';
+import { isBuild } from '../../facts/ci/translate/roles.ts';
 import { type LeftOutReason } from '../../plan/left-out.ts';
 import { type LeftOut } from '../../plan/plan.ts';
-import { type JobLine, type RepositoryView, type TranslatedJob } from '../../facts/ci/translate/job.ts';
-import { asWritten } from '../../facts/ci/translate/lines.ts';
-import { isBuild, testSignature } from '../../facts/ci/translate/roles.ts';
+import { isInstall, isPlainUtility, kindOfLateLine, looksLikeTests } from './late-lines.ts';
+import { identify, type Identity, repeats } from './same-checks.ts';
 
 const CHECKS_OF_JOB_MAX = 6;
-const BUILDS_OF_JOB_MAX = 2;
-/** Any other line after the tests could upload something. */
-const PREPARES_BUILD = /^(?:mkdir|cp|touch) |\b(?:generate|codegen)\b/;
+const LATE_CHECKS_MAX = 4;
 
 export interface JobCheck {
   readonly line: JobLine;
   /** The lines between the check before it and this one. */
   readonly before: readonly JobLine[];
   readonly isExtra: boolean;
+  /** It can read what the earlier checks have written. */
+  readonly needsEarlier?: boolean;
+  readonly identity: Identity;
 }
 
 export interface ChosenJob extends Pick<TranslatedJob, 'job' | 'tools' | 'servers' | 'env'> {
   readonly install: readonly JobLine[];
   readonly setup: readonly JobLine[];
   readonly checks: readonly JobCheck[];
+  /** The entries of its matrix that differ only in versions and systems. */
   readonly versions?: readonly TranslatedJob[];
+}
+
+export interface SortedJob {
+  readonly chosen: ChosenJob;
+  readonly dropped: readonly LeftOut[];
 }
 
 /**
  * What precedes the first tests is install or setup, and what stands between two checks belongs to the second. An install moves before the
- * setup, and so into the cache, unless it can depend on a line of the setup. A build after the last tests is a check.
+ * setup, and so into the cache, unless it can depend on a line of the setup.
  */
 export function sortLines(
   translated: TranslatedJob,
   earlier: readonly ChosenJob[],
   view: RepositoryView,
-  signatureOf: (line: JobLine) => string = ({ reached }) => testSignature(reached),
-): { chosen: ChosenJob; dropped: LeftOut[] } {
+  isRepeat: typeof repeats = repeats,
+): SortedJob {
   const [install, setup, checks, dropped]: [JobLine[], JobLine[], JobCheck[], LeftOut[]] = [[], [], [], []];
-  const drop = (lines: readonly JobLine[], reason: LeftOutReason) =>
-    dropped.push(...lines.map(({ text, file }) => ({ text, file, reason })));
-  const signatures = new Set(earlier.flatMap((job) => job.checks.map(({ line }) => signatureOf(line))));
-  const first = translated.lines.findIndex(({ role }) => role === 'tests');
+  const { lines, first } = findFirstCheck(translated, view);
+  const known = earlier.flatMap((job) => [
+    ...job.checks.map(({ identity }) => identity),
+    ...[...job.setup, ...job.checks.flatMap(({ before }) => before)].map((line) => identify(line, [])),
+  ]);
   let pending: JobLine[] = [];
-  for (const [index, line] of translated.lines.entries()) {
-    if (line.role === 'install' || line.role === 'setup') {
-      (index > first
-        ? pending
-        : line.role === 'install' && isIndependent(line, setup, view)
-          ? install
-          : setup
-      ).push(line);
-    } else if (signatures.has(signatureOf(line)) || translated.lines.some((it) => includesTests(it, line)))
-      drop([line], 'repeated');
-    else if (checks.filter((it) => it.line.role === line.role).length === CHECKS_OF_JOB_MAX)
-      drop([line], 'limit');
+  for (const [index, line] of lines.entries()) {
+    const { text, file, role } = line;
+    if (role === 'install' || role === 'setup') {
+      if (index >= first) pending.push(line);
+      // The verifier itself notices the tracked files that a setup rewrites.
+      else if (demandsCleanTree(line)) dropped.push({ text, file, reason: 'not_needed' });
+      else (role === 'install' && isIndependent(line, setup, view) ? install : setup).push(line);
+      continue;
+    }
+    const identity = identify(line, lines.slice(0, index));
+    if (known.some((it) => isRepeat(identity, it)) || lines.some((it) => includesTests(it, line)))
+      dropped.push({ text, file, reason: 'repeated' });
+    else if (!hasTestLine(translated)) dropped.push(nameLine(line, 'no_tests', view));
+    else if (checks.filter((it) => it.line.role === role).length === CHECKS_OF_JOB_MAX)
+      dropped.push({ text, file, reason: 'limit', role });
     else {
-      signatures.add(signatureOf(line));
+      const isFurther = line.isCheckedLater === true && checks.some((it) => it.line.role === 'tests');
+      const isExtra =
+        role === 'tests' && (isFurther || known.some((it) => it.signature === identity.signature));
+      known.push(identity);
       checks.push({
         line,
-        isExtra:
-          line.isCheckedLater === true &&
-          line.role === 'tests' &&
-          checks.some((it) => it.line.role === 'tests'),
-        before: line.role === 'tests' ? pending : pending.filter(({ role }) => role === 'install'),
+        identity,
+        isExtra,
+        before: role === 'tests' ? pending : pending.filter((it) => it.role === 'install'),
       });
-      if (line.role === 'tests') pending = [];
+      if (role === 'tests') pending = [];
     }
   }
-  const builds = pending.filter(
-    (it) => it.role === 'setup' && !it.installs && !it.mayFail && isBuild(it.reached),
+  const late = sortLateLines(pending, (identity) => known.some((it) => isRepeat(identity, it)), view);
+  return {
+    chosen: { ...translated, install, setup, checks: [...checks, ...late.checks] },
+    dropped: [...dropped, ...late.dropped],
+  };
+}
+
+/** In a job with a name such as `test` and without a known runner, the last command of its own stands for the tests. */
+function findFirstCheck(
+  translated: TranslatedJob,
+  view: RepositoryView,
+): { lines: readonly JobLine[]; first: number } {
+  const { lines, job, leftOut } = translated;
+  if (hasTestLine(translated)) return { lines, first: lines.findIndex(({ role }) => role === 'tests') };
+  const last = lines.findLast(
+    (it) => it.role === 'setup' && !isPlainUtility(it) && /check|unknown/.test(kindOfLateLine(it, view)),
   );
-  for (const [index, line] of builds.entries()) {
-    const before = pending
-      .slice(0, pending.indexOf(line))
-      .filter((it) => it.role === 'install' || it.installs !== undefined || PREPARES_BUILD.test(it.text));
-    if (signatures.has(signatureOf(line))) drop([line], 'repeated');
-    else if (index >= BUILDS_OF_JOB_MAX) drop([line], 'limit');
-    else checks.push({ line: { ...line, role: 'lint' }, before, isExtra: true });
+  if (last && roleOfTitle(job.name) === 'tests' && !leftOut.some(({ role }) => role === 'tests'))
+    return {
+      lines: lines.map((it) => (it === last ? { ...it, title: it.title || job.name } : it)),
+      first: lines.indexOf(last),
+    };
+  return { lines, first: lines.findIndex((it) => !isInstall(it)) };
+}
+
+function sortLateLines(
+  lines: readonly JobLine[],
+  isKnown: (identity: Identity) => boolean,
+  view: RepositoryView,
+): { checks: JobCheck[]; dropped: LeftOut[] } {
+  const [checks, dropped]: [JobCheck[], LeftOut[]] = [[], []];
+  let before: JobLine[] = [];
+  for (const line of lines) {
+    const { text, file } = line;
+    const [kind, identity] = [kindOfLateLine(line, view), identify(line, [])];
+    if (kind === 'preparation') before.push(line);
+    else if (kind === 'idle') dropped.push({ text, file, reason: 'after_tests' });
+    else if (isKnown(identity)) dropped.push({ text, file, reason: 'repeated' });
+    else if (kind === 'unknown') dropped.push(nameLine(line, 'unknown', view));
+    else if (checks.length === LATE_CHECKS_MAX) dropped.push(nameLine(line, 'limit', view));
+    else {
+      checks.push({
+        line: { ...line, role: 'lint' },
+        before,
+        identity,
+        isExtra: true,
+        needsEarlier: kind === 'check',
+      });
+      // A process in the background ends with its check.
+      before = before.filter((it) => /& \}$|^sleep /.test(it.text));
+    }
   }
-  drop(
-    pending.filter((line) => !builds.includes(line) && !checks.some(({ before }) => before.includes(line))),
-    'after_tests',
-  );
-  return { chosen: { ...translated, install, setup, checks }, dropped };
+  const unused = before.filter((line) => !checks.some((it) => it.before.includes(line)));
+  return {
+    checks,
+    dropped: [
+      ...dropped,
+      ...unused.map(({ text, file }): LeftOut => ({ text, file, reason: 'after_tests' })),
+    ],
+  };
+}
+
+/** Names a line with which CI checks something. */
+export function nameLine(line: JobLine, reason: LeftOutReason, view: RepositoryView): LeftOut {
+  const { text, file, reached } = line;
+  return {
+    text,
+    file,
+    reason,
+    role: looksLikeTests(line) && !isBuild(reached) ? 'tests' : 'lint',
+    ...checkedBy(reached, view),
+  };
 }
 
 function includesTests(line: JobLine, other: JobLine): boolean {

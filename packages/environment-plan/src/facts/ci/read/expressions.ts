@@ -19,6 +19,8 @@ const ONLY_IN_CI = /\b(?:steps|needs|vars|job|github|gitea|forge(?:jo)?)[.[]|\bh
 /** Such a condition usually holds: it asks whether files have changed, or for the usual repository, server or target. */
 const USUALLY_TRUE =
   /(?<![!\w])(?:(?:needs|steps)\.[\w-]+\.(?:outputs\.(?!cache-hit|\w*skip)[\w-]+(?: *== *'true'|(?![\w-]| *[=!)]))|(?:result|outcome|conclusion) *== *'success')|git(?:hub|ea)\.(?:(?:repository(?:_owner)?|server_url) *== *'(?!https:\/\/github\.com)[^']*'|base_ref *== *'(?:main|master|develop)'))/g;
+/** Matches an operand of `&&` or `||`. */
+const TERM = /!?\w[\w.-]*(?:\((?:[^()]|\([^()]*\))*\)[\w.]*)?(?: *[=!<>]=? *(?:'[^']*'|[\w.-]+))?/g;
 const FUNCTIONS = new Map(
   Object.entries({ success: true, always: true, failure: false, cancelled: false, hashfiles: null }).map(
     ([name, result]) => [name, { name, minArgs: 0, maxArgs: 255, call: () => data.reviver('', result) }],
@@ -68,10 +70,28 @@ export function holds(condition: unknown, contexts: Contexts): boolean {
   if (typeof condition !== 'string') return Boolean(condition);
   const source = condition
     .replaceAll(EXPRESSION, '$1')
-    .replaceAll(USUALLY_TRUE, 'true')
+    .replaceAll(USUALLY_TRUE, (term) =>
+      valueAt(contexts, ...term.split(/[ .=]/, 4)) === undefined ? 'true' : term,
+    )
     .replaceAll(/hashFiles\([^)]*\)/g, "'hash'");
   const result = evaluate(source, contexts, (text) => text.replaceAll(new RegExp(MARK, 'g'), ''));
   return result !== undefined && truthy(result);
+}
+
+/** Tells a condition that is false for a change from one that only CI can decide. */
+export function whySkipped(
+  condition: unknown,
+  contexts: Contexts,
+): 'condition' | 'secret' | 'expression' | undefined {
+  if (holds(condition ?? true, contexts)) return undefined;
+  if (typeof condition !== 'string') return 'condition';
+  const lackOf = (term: string) => {
+    const values =
+      term.match(/\b(?:env\.|secrets\.|vars\.|(?:steps|needs)\.[\w-]+\.outputs\.(?!cache-hit))[\w-]+/g) ?? [];
+    return findMissing(values.map((it) => fillText(`\${{ ${it} }}`, contexts)).join());
+  };
+  const atBest = condition.replaceAll(TERM, (term) => (lackOf(term) ? 'true' : term));
+  return (holds(atBest, contexts) ? lackOf(condition) : undefined) ?? 'condition';
 }
 
 /** Returns undefined for an invalid expression. */

@@ -1,13 +1,25 @@
 /** Reads the jobs that run for a change, also through the repository's reusable workflows. */
 import { type Folder, keysAt, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
+import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { readYaml } from '../../../repository/read-yaml.ts';
 import { type Container } from './containers.ts';
-import { type Contexts, fillText, fillTexts, fillValue, holds, type Texts } from './expressions.ts';
-import { describeEntry, entriesToTry, listEntries } from './matrix.ts';
+import {
+  type Contexts,
+  fillText,
+  fillTexts,
+  fillValue,
+  findMissing,
+  holds,
+  MISSING,
+  type Texts,
+  whySkipped,
+} from './expressions.ts';
+import { entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from '../../../repository/paths.ts';
 import { DEPTH_MAX, inputDefaults, readSteps, type Step, STEPS_MAX } from './steps.ts';
-import { WrittenVariables } from './written-variables.ts';
+import { isDeployTitle, roleOfTitle } from './titles.ts';
+import { plainOutputs, WrittenVariables } from './written-variables.ts';
 
 const JOBS_MAX = 50;
 const WORKFLOWS_MAX = 50;
@@ -18,9 +30,13 @@ export interface Job {
   readonly file: string;
   /** Its own name and title, and those of the jobs that call it. */
   readonly titles: string;
-  /** The result of `describeEntry` for its entry of the matrix. */
+  /** The kind of its entry of the matrix, such as `suite: api`. */
   readonly entry: string | undefined;
   readonly environment: string;
+  /** Why it cannot run here, although CI may run it for a change. */
+  readonly skip?: LeftOutReason | undefined;
+  /** CI runs it only for pushes to certain branches, so nobody can wait for its result. */
+  readonly isAfterMerge?: boolean;
   /** The workflow runs only for changes of these files. */
   readonly paths: readonly string[];
   readonly image: string;
@@ -35,7 +51,7 @@ export interface JobVariants {
   readonly entries: number;
 }
 
-interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry'> {
+interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry' | 'skip' | 'isAfterMerge'> {
   readonly root: Folder;
   readonly workflow: unknown;
   readonly contexts: Contexts;
@@ -57,7 +73,7 @@ export function* readJobs(
         : undefined;
     yield* found?.slice(0, JOBS_MAX) ?? [];
     if (found === undefined || found.length > JOBS_MAX)
-      yield { file, text: found ? 'further jobs' : 'all jobs', reason: 'limit' };
+      yield { file, text: found ? 'further jobs' : 'all jobs', reason: 'limit', role: 'lint' };
   }
 }
 
@@ -79,25 +95,49 @@ export function* readWorkflow(root: Folder, file: string): Generator<JobVariants
   if (problem !== undefined) yield { file, text: problem, reason: 'invalid' };
   else if (keysAt(workflow, 'jobs').length === 0) yield { file, text: 'all jobs', reason: 'unreadable' };
   else if (event !== undefined) {
-    const paths = textsAt(workflow, 'on', event, 'paths');
+    const branches = textsAt(workflow, 'on', 'push', 'branches');
+    const isAfterMerge = (it: string): boolean =>
+      it === 'merge_group' ||
+      (it === 'push' && branches.length > 0 && !branches.some((name) => /^\*|^whoosh/.test(name)));
     for (const name of keysAt(workflow, 'jobs')) {
-      // A job can skip pull requests, because it has run for their push already.
-      const contexts =
-        started.map(contextsOf).find((it) => holds(valueAt(workflow, 'jobs', name, 'if') ?? true, it)) ??
-        contextsOf(event);
-      yield* readJob(name, {
-        root,
-        file,
-        workflow,
-        paths,
-        contexts,
-        titles: '',
-        entry: '',
-        depth: 0,
-        entries: 1,
-      });
+      const job = valueAt(workflow, 'jobs', name);
+      // A job can skip pull requests, because it has run for their push already. So can a step.
+      const [first = event, ...others] = started.filter((it) =>
+        holds(valueAt(job, 'if') ?? true, contextsOf(it)),
+      );
+      const pathsOf = (it: string): string[] => textsAt(workflow, 'on', it, 'paths');
+      const differs = (it: string): boolean =>
+        JSON.stringify(job).includes('.event_name') || pathsOf(it).join() !== pathsOf(first).join();
+      for (const each of [first, ...others.filter((it) => !isAfterMerge(it) && differs(it))]) {
+        const contexts = { ...contextsOf(each), needs: outputsOfNeeds(workflow, job) };
+        const scope = { root, file, workflow, contexts, titles: '', entry: '', depth: 0, entries: 1 };
+        yield* readJob(name, { ...scope, paths: pathsOf(each), isAfterMerge: isAfterMerge(each) });
+      }
     }
   } else if (!events.includes('workflow_call')) yield { file, text: 'all jobs', reason: 'condition' };
+}
+
+/** Returns the context `needs` with the outputs that are plain texts, such as the list for a matrix. */
+function outputsOfNeeds(workflow: unknown, job: unknown): Contexts {
+  const read = (name: string): [string, object] => {
+    const written = [valueAt(workflow, 'jobs', name, 'steps')]
+      .flat()
+      .slice(0, STEPS_MAX)
+      .filter((it) => valueAt(it, 'if') === undefined);
+    const steps = Object.fromEntries(
+      written.map((it) => [textAt(it, 'id') ?? '', { outputs: plainOutputs(textAt(it, 'run') ?? '') }]),
+    );
+    const outputs = Object.entries(fillTexts(valueAt(workflow, 'jobs', name, 'outputs'), { steps }));
+    return [
+      name,
+      {
+        outputs: Object.fromEntries(
+          outputs.filter(([, value]) => !findMissing(value) && !/^(?:false|)$/.test(value)),
+        ),
+      },
+    ];
+  };
+  return Object.fromEntries(textsAt(job, 'needs').slice(0, JOBS_MAX).map(read));
 }
 
 /** The values describe a change on a branch of its own, and are the same for all commits. */
@@ -126,32 +166,43 @@ function contextsOf(event: string): Contexts {
 function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> {
   const job = valueAt(scope.workflow, 'jobs', name);
   const named = { file: scope.file, text: `job ${name}` };
+  const title = `${name} ${textAt(job, 'uses')?.replaceAll(/.*\/|@.*/g, '') ?? ''}`;
+  const unread = {
+    ...named,
+    role: scope.isAfterMerge || isDeployTitle(title) ? undefined : (roleOfTitle(title) ?? 'lint'),
+  };
+  const skip = whySkipped(valueAt(job, 'if'), scope.contexts);
   const all = listEntries(valueAt(job, 'strategy', 'matrix'), scope.contexts).map((matrix) => ({
     ...scope.contexts,
-    matrix,
+    matrix: { ...unknownAxes(job, scope.contexts), ...matrix },
   }));
   const onLinux = all.filter((contexts) => {
     const labels = [valueAt(job, 'runs-on') ?? contexts.matrix].flat().map((it) => fillValue(it, contexts));
     return !OTHER_SYSTEM.test(JSON.stringify(labels));
   });
-  const required = onLinux.filter((contexts) => !holds(valueAt(job, 'continue-on-error'), contexts));
+  const required = (onLinux.length > 0 ? onLinux : all.slice(0, 1)).filter(
+    (contexts) => !holds(valueAt(job, 'continue-on-error'), contexts),
+  );
   const own = {
     ...scope,
     titles: `${scope.titles} ${name} ${textAt(job, 'name') ?? ''}`,
     entries: scope.entries * all.length,
+    skip: scope.skip ?? skip ?? (onLinux.length === 0 ? ('machine' as const) : undefined),
   };
-  const [first, ...others] = entriesToTry(required.map(({ matrix }) => matrix)).map((matrix): Scope => {
-    const parts = [scope.entry, describeEntry(matrix)];
-    const entry = parts.includes(undefined) ? undefined : parts.filter(Boolean).join(', ');
-    return { ...own, entry, contexts: { ...scope.contexts, matrix } };
-  });
-  if (!holds(valueAt(job, 'if') ?? true, scope.contexts)) yield { ...named, reason: 'condition' };
-  else if (first === undefined) yield { ...named, reason: onLinux.length === 0 ? 'machine' : 'optional' };
+  const [first, ...others] = entriesToTry(required.map(({ matrix }) => matrix)).map(
+    ({ matrix, kind }): Scope => {
+      const parts = [scope.entry, kind];
+      const entry = parts.includes(undefined) ? undefined : parts.filter(Boolean).join(', ');
+      return { ...own, entry, contexts: { ...scope.contexts, matrix } };
+    },
+  );
+  if (skip === 'condition') yield { ...named, reason: 'condition' };
+  else if (first === undefined) yield { ...named, reason: 'optional', role: unread.role && 'variant' };
   else if (textAt(job, 'uses') === undefined) {
     const read = (variant: Scope): Job => readVariant(name, variant);
     const best = read(first);
     yield best.steps.length > STEPS_MAX
-      ? { ...named, reason: 'limit' }
+      ? { ...unread, reason: 'limit' }
       : { variants: [best, ...others.map(read)], entries: own.entries };
   } else {
     // Only the outermost matrix counts, because each level would multiply the work.
@@ -159,7 +210,7 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
       .filter(({ entry }) => scope.depth === 0 && entry !== first.entry)
       .flatMap((it) => readCall(job, named, it).take(JOBS_MAX).toArray())
       .flatMap((it) => ('reason' in it ? [] : it.variants[0]));
-    for (const found of readCall(job, named, first)) {
+    for (const found of readCall(job, unread, first)) {
       if ('reason' in found) yield found;
       else
         yield {
@@ -171,6 +222,14 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
         };
     }
   }
+}
+
+/** Of a matrix that an earlier job computes, each value is missing. */
+function unknownAxes(job: unknown, contexts: Contexts): Texts {
+  const matrix = fillValue(valueAt(job, 'strategy', 'matrix'), contexts);
+  const isUnknown = [matrix, fillValue(valueAt(matrix, 'include'), contexts)].includes(MISSING.expression);
+  const names = isUnknown ? JSON.stringify(job).match(/(?<=\bmatrix\.)[\w-]+/g) : undefined;
+  return Object.fromEntries((names ?? []).map((name) => [name, MISSING.expression]));
 }
 
 function* readCall(
@@ -200,7 +259,7 @@ function* readCall(
 }
 
 function readVariant(name: string, scope: Scope): Job {
-  const { root, file, workflow, paths, titles, entry } = scope;
+  const { root, file, workflow, paths, titles, entry, skip, isAfterMerge = false } = scope;
   const job = valueAt(workflow, 'jobs', name);
   let env: Texts = {};
   for (const owner of [workflow, valueAt(job, 'container'), job])
@@ -238,6 +297,7 @@ function readVariant(name: string, scope: Scope): Job {
       contexts,
       depth: 0,
       variables: new WrittenVariables(),
+      outputs: [{ run: 'false', env: valueAt(owner, 'outputs') }],
     })
       .take(STEPS_MAX + 1)
       .toArray();
@@ -252,6 +312,8 @@ function readVariant(name: string, scope: Scope): Job {
     file,
     titles,
     entry,
+    skip,
+    isAfterMerge,
     paths,
     env,
     services,

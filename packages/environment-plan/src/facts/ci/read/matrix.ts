@@ -3,7 +3,7 @@ import { type Contexts, fillValue } from './expressions.ts';
 
 /** GitHub has the same limit. */
 const ENTRIES_MAX = 256;
-/** A further version counts only when the earlier ones run no tests. */
+/** A further version can have steps of its own, or replace one that cannot run. */
 const VERSIONS_TRIED_MAX = 8;
 const ENTRIES_TRIED_MAX = 20;
 const VERSION = /^\d+(?:\.\d+)*(?:\.x)?$/;
@@ -12,9 +12,12 @@ const UNSTABLE =
   /nightly|beta|alpha|canary|pypy|-dev"|-rc|\dt"|"(?:head|main|master|tip|next)"|"experimental":true/;
 
 const VERSION_KEY =
-  /version|^(?:os|platform|system|arch\w*|runner|runs-on|image|container|distribution|experimental)$/i;
+  /version|^(?:os|platform|system|arch\w*|runner|runs-on|image|container|distribution|goos|goarch|experimental)$/i;
 const VERSION_VALUE =
   /^(?:\D*\d+\.[\dx*].*|(?:\w+:|py|node|jdk|[v^~<>=]*)\d+(?:-\w+)?|(?:\w+:)?(?:latest|lts.*)|(?:old)?stable|current|node|\*|(?:ubuntu|linux).*)$/i;
+/** The plain numbers of such a key are versions. */
+const TOOL_KEY =
+  /^(?:v|ver|node\w*|java|jdk|py\w*|ruby|php|go|dotnet|pg|postgres\w*|mysql|mariadb|redis|mongo\w*)$/i;
 /** The numbers of such a key are no versions. */
 const PART_KEY = /shard|part|group|chunk|index|suite|split/i;
 
@@ -49,24 +52,40 @@ export function listEntries(written: unknown, contexts: Contexts): Entry[] {
     if (product.some(fits)) product = product.map((entry) => (fits(entry) ? { ...entry, ...other } : entry));
     else added.push({ ...other });
   }
-  const risk = (entry: Entry): number => Number(UNSTABLE.test(JSON.stringify(entry)));
-  const entries = [...product, ...added].toSorted((one, other) => risk(one) - risk(other));
+  const all = [...product, ...added];
+  const versionKeys = findVersionKeys(all);
+  const risk = (entry: Entry): number => Number(isUnstable(entry, versionKeys));
+  const entries = all.toSorted((one, other) => risk(one) - risk(other));
   return entries.length === 0 ? [{}] : entries;
 }
 
-/** Returns what tells an entry from the others apart from versions and systems, such as `suite: api`. Undefined for an unstable version. */
-export function describeEntry(entry: Entry): string | undefined {
-  if (
-    UNSTABLE.test(
-      JSON.stringify(Object.fromEntries(Object.entries(entry).filter(([key]) => !PART_KEY.test(key)))),
-    )
-  )
-    return undefined;
+/** Matches `3.12` and `py312`. A plain number, or a name such as `v2`, can be anything. */
+export function isVersionText(text: string): boolean {
+  return VERSION_VALUE.test(text) && !/^v?\d+$|^node$|[/ ]\w/.test(text);
+}
+
+/** Such a key has the name of a version, or a version among its values. Elsewhere, `main` and `beta` are ordinary names. */
+function findVersionKeys(all: readonly Entry[]): Set<string> {
+  const isVersion = ([key, value]: [string, unknown]): boolean =>
+    VERSION_KEY.test(key) || (!PART_KEY.test(key) && /\d|stable|latest|nightly/.test(JSON.stringify(value)));
+  return new Set(all.flatMap((entry) => Object.entries(entry).filter(isVersion)).map(([key]) => key));
+}
+
+function isUnstable(entry: Entry, versionKeys: ReadonlySet<string>): boolean {
+  return UNSTABLE.test(
+    JSON.stringify(Object.fromEntries(Object.entries(entry).filter(([key]) => versionKeys.has(key)))),
+  );
+}
+
+/** Returns what tells an entry from the others apart from versions and systems, such as `suite: api`. */
+function describeEntry(entry: Entry): string {
   const describe = ([key, value]: [string, unknown]): string[] => {
     if (VERSION_KEY.test(key)) return [];
     if (typeof value === 'object') return Object.entries(value ?? {}).flatMap(describe);
     const text = String(value as string);
-    const isVersion = VERSION_VALUE.test(text) && !/^[01]$/.test(text) && !PART_KEY.test(key);
+    const isVersion =
+      !PART_KEY.test(key) &&
+      (TOOL_KEY.test(key) && !/^[01]$/.test(text) ? VERSION_VALUE.test(text) : isVersionText(text));
     // An image such as `mysql:8` has more than a version.
     const rest = isVersion ? /^(\w+):/.exec(text)?.[1] : text;
     return rest === undefined ? [] : [`${key}: ${rest}`];
@@ -74,11 +93,13 @@ export function describeEntry(entry: Entry): string | undefined {
   return Object.entries(entry).flatMap(describe).join(', ');
 }
 
-/** Keeps the first entries, and the first of each further kind. */
-export function entriesToTry(entries: readonly Entry[]): Entry[] {
-  const kinds = entries.map(describeEntry);
+/** Keeps the first entries, and the first of each further kind. An unstable version has no kind. */
+export function entriesToTry(entries: readonly Entry[]): { matrix: Entry; kind: string | undefined }[] {
+  const versionKeys = findVersionKeys(entries);
+  const kinds = entries.map((it) => (isUnstable(it, versionKeys) ? undefined : describeEntry(it)));
   return entries
-    .filter((_, index) => index < VERSIONS_TRIED_MAX || kinds.indexOf(kinds[index]) === index)
+    .map((matrix, index) => ({ matrix, kind: kinds[index] }))
+    .filter(({ kind }, index) => index < VERSIONS_TRIED_MAX || kinds.indexOf(kind) === index)
     .slice(0, ENTRIES_TRIED_MAX);
 }
 

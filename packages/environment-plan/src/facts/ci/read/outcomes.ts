@@ -3,7 +3,7 @@ import { textAt, valueAt } from '@whoosh/ecosystems';
 import { type Contexts, holds } from './expressions.ts';
 
 const OUTCOME = /steps\.([\w*-]+)\.outcome/g;
-const FAILS = /\bexit +(?!0)|^\s*false\s*$|setFailed|^\s*(?:test|\[\[?) [^&|\n]*success/m;
+const FAILS = /\bexit +(?!0)|^\s*false\s*$|setFailed|^\s*(?:test|\[\[?) [^&|\n]*(?:success|failure)/m;
 
 /** Whether `later` fails, or tries the same script again, after `step` has failed. */
 export function checksOutcome(later: unknown, step: unknown, contexts: Contexts): boolean {

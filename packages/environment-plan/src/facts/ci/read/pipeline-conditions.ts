@@ -18,12 +18,11 @@ const pushTo = (branch: readonly string[]): Run => ({
 });
 
 /** Returns the runs whose steps count. A pipeline for pushes to the default branch counts too, but no step that is reserved for them. */
-export function findRuns(when: unknown, matrix: Texts): Run[] {
+export function findRuns(when: unknown, matrix: Texts): { runs: Run[]; isAfterMerge: boolean } {
   const push = pushTo(['change']);
-  return [
-    ...(accepts(when, PULL, matrix) ? [PULL] : []),
-    ...([push, pushTo(MAIN)].some((run) => accepts(when, run, matrix)) ? [push] : []),
-  ];
+  const runs = [PULL, push].filter((run) => accepts(when, run, matrix));
+  const isAfterMerge = runs.length === 0 && accepts(when, pushTo(MAIN), matrix);
+  return { runs: isAfterMerge ? [push] : runs, isAfterMerge };
 }
 
 /** One condition of a list must hold, with all of its filters. */

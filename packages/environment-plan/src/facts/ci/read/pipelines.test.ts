@@ -126,6 +126,6 @@ test('the files of any other CI are named', () => {
   });
   expect(leftOut).toMatchObject([
     ...unread.map((file) => ({ file, reason: 'other_ci' })),
-    { file: '.drone.yml', reason: 'other_folder' },
+    { file: '.drone.yml', reason: 'repeated' },
   ]);
 });

@@ -1,14 +1,15 @@
 /** Reads the pipelines of Woodpecker and Drone as jobs. Woodpecker is a fork of Drone, so one reader serves both. */
-import { type Folder, keysAt, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
+import { type Folder, keysAt, quote, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { readYaml } from '../../../repository/read-yaml.ts';
 import { fillText, fillTexts, MISSING, type Texts } from './expressions.ts';
 import { type Job, type JobVariants, OTHER_SYSTEM } from './jobs.ts';
-import { describeEntry, entriesToTry, listEntries } from './matrix.ts';
+import { entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from '../../../repository/paths.ts';
 import { accepts, findRuns } from './pipeline-conditions.ts';
 import { type Step, STEPS_MAX } from './steps.ts';
+import { roleOfTitle } from './titles.ts';
 
 /** The values describe a change on a branch of its own, and are the same for all commits. */
 const BUILT_IN = new Map(
@@ -39,29 +40,41 @@ export function* readPipelines(root: Folder, file: string): Generator<JobVariant
     if (written === null || /^(?:secret|signature)$/.test(textAt(written, 'kind') ?? '')) continue;
     const name = textAt(written, 'name') ?? file.replaceAll(/^.*\/\.?|^\.|\.ya?ml$/g, '');
     const entries = listEntries(valueAt(written, 'matrix'), {});
-    const read = entriesToTry(entries).map((entry) =>
-      readPipeline({ name, written }, file, fillTexts(entry, {})),
+    const read = entriesToTry(entries).map(({ matrix, kind }) =>
+      readPipeline({ name, written }, file, fillTexts(matrix, {}), kind),
     );
-    const [first, ...others] = read.filter((it) => typeof it !== 'string');
+    const jobs = read.filter((it) => typeof it !== 'string');
+    const [first = jobs[0], ...others] = jobs.filter(({ skip }) => skip === undefined);
+    const reason = read.find((it) => typeof it === 'string') ?? 'unreadable';
     yield first === undefined
-      ? { file, text: `job ${name}`, reason: read.find((it) => typeof it === 'string') ?? 'unreadable' }
+      ? {
+          file,
+          text: `job ${name}`,
+          reason,
+          ...(reason !== 'condition' && { role: roleOfTitle(name) ?? 'lint' }),
+        }
       : { variants: [first, ...others], entries: entries.length };
   }
 }
 
-function readPipeline({ name, written: pipeline }: Named, file: string, matrix: Texts): Job | LeftOutReason {
+function readPipeline(
+  { name, written: pipeline }: Named,
+  file: string,
+  matrix: Texts,
+  entry: Job['entry'],
+): Job | LeftOutReason {
   const text = (owner: unknown, ...keys: string[]): string => substitute(valueAt(owner, ...keys), matrix);
   const lines = (owner: unknown, key: string): string[] => flatten(valueAt(owner, key)).map((it) => text(it));
   // Before version 1, both called their steps `pipeline`.
   const all = listNamed(valueAt(pipeline, 'steps') ?? valueAt(pipeline, 'pipeline'));
-  const runs = findRuns(valueAt(pipeline, 'when') ?? valueAt(pipeline, 'trigger'), matrix);
+  const { runs, isAfterMerge } = findRuns(valueAt(pipeline, 'when') ?? valueAt(pipeline, 'trigger'), matrix);
   const platform =
     text(pipeline, 'platform', 'os') || text(pipeline, 'labels', 'platform') || text(pipeline, 'platform');
   if (all.length === 0) return 'unreadable';
   if (all.length > STEPS_MAX) return 'limit';
   if (runs.length === 0 || textsAt(pipeline, 'runs_on').join() === 'failure') return 'condition';
-  if (OTHER_SYSTEM.test(platform) || !/^(?:|docker|kubernetes|exec)$/.test(text(pipeline, 'type')))
-    return 'machine';
+  const isElsewhere =
+    OTHER_SYSTEM.test(platform) || !/^(?:|docker|kubernetes|exec)$/.test(text(pipeline, 'type'));
   const whySkipped = (written: unknown): LeftOutReason | undefined => {
     const conditions = flatten(valueAt(written, 'when'));
     const met = conditions.filter((it) => runs.some((run) => accepts(it, run, matrix)));
@@ -81,7 +94,9 @@ function readPipeline({ name, written: pipeline }: Named, file: string, matrix: 
       ports: [],
     }));
   const steps = inOrder(all.filter((it) => !detached.includes(it))).map(({ name: title, written }): Step => {
-    const run = lines(written, 'commands').join('\n');
+    const run =
+      lines(written, 'commands').join('\n') ||
+      lines(written, 'entrypoint').concat(lines(written, 'command')).map(quote).join(' ');
     return {
       file,
       name: `step ${title}`,
@@ -98,8 +113,21 @@ function readPipeline({ name, written: pipeline }: Named, file: string, matrix: 
   });
   const used = [...BUILT_IN].filter(([variable]) => steps.some(({ run }) => run.includes(variable)));
   const env = { ...Object.fromEntries(used), ...matrix, ...readEnvironment(pipeline, matrix) };
-  const entry = describeEntry(matrix);
-  return { name, file, titles: name, entry, environment: '', paths: [], image: '', services, env, steps };
+
+  return {
+    name,
+    file,
+    titles: name,
+    entry,
+    environment: '',
+    paths: [],
+    image: '',
+    services,
+    env,
+    steps,
+    isAfterMerge,
+    skip: isElsewhere ? 'machine' : undefined,
+  };
 }
 
 function flatten(list: unknown): unknown[] {
@@ -146,15 +174,14 @@ function readEnvironment(owner: unknown, matrix: Texts): Texts {
 
 /** The server replaces `${NAME}` before a shell sees it, and knows no variable of a step. `$$` stands for `$`. */
 function substitute(written: unknown, matrix: Texts): string {
-  return fillText(written, {}).replaceAll(
-    /\$\$|\$\{(\w+)([^}]*)\}/g,
-    (_, name: string | undefined, operation: string) => {
+  return fillText(written, {})
+    .replaceAll(/\$\$|\$\{(\w+)([^}]*)\}/g, (_, name: string | undefined, operation: string) => {
       if (name === undefined) return '$';
       const value = textAt(matrix, name) ?? BUILT_IN.get(name);
       const otherwise = /^(?::?=|:-)(.*)/.exec(operation)?.[1];
       if (otherwise !== undefined) return value || otherwise;
       const isUnknown = operation !== '' || (value === undefined && /^(?:CI|DRONE)_/.test(name));
       return isUnknown ? MISSING.expression : (value ?? '');
-    },
-  );
+    })
+    .replaceAll(/(?<![\w.])\/drone\/src\b/g, WORKSPACE);
 }

@@ -15,10 +15,10 @@ test.each([
 test.each([
   ['.gitea/workflows/tests/ci.yml', 'pytest new', 'pytest new', 'other_folder'],
   ['.forgejo/workflows/ci.yml', 'pytest new', 'pytest new', 'other_folder'],
-  ['.gitea/workflows/ship.yml', 'npm publish', 'pytest old', 'publishes'],
+  ['.gitea/workflows/ship.yml', 'npm publish', undefined, 'other_folder'],
 ])('beside the folder of GitHub, %s with `%s` gives `%s`', (file, step, run, reason) => {
   const translation = ofSteps(['pytest old'], { [file]: { on: 'push', jobs: { ci: job([step]) } } });
-  expect(translation).toMatchObject({ plan: { checks: [{ run }] }, leftOut: [{ reason }] });
+  expect([translation.plan?.checks[0]?.run, translation.leftOut[0]?.reason]).toEqual([run, reason]);
 });
 
 test('inputs and variables stay as they are typed, and conditions keep their type', () => {

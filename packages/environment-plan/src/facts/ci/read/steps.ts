@@ -1,10 +1,10 @@
 /** Makes one flat list of the steps of a job, with those of its local actions, and without expressions. */
 import { type Folder, keysAt, textAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
-import { type Contexts, fillText, fillTexts, holds, MISSING, type Texts } from './expressions.ts';
+import { type Contexts, fillText, fillTexts, holds, MISSING, type Texts, whySkipped } from './expressions.ts';
 import { checksOutcome } from './outcomes.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
-import { withShellVariables, type WrittenVariables } from './written-variables.ts';
+import { plainOutputs, withShellVariables, type WrittenVariables } from './written-variables.ts';
 
 export const STEPS_MAX = 200;
 export const DEPTH_MAX = 4;
@@ -36,23 +36,29 @@ export interface StepScope extends Pick<
   readonly root: Folder;
   readonly contexts: Contexts & { readonly env: Texts };
   readonly depth: number;
+  /** Steps that stand for the outputs of the job, with which a later job can fail. */
+  readonly outputs?: readonly unknown[];
   readonly variables: WrittenVariables;
 }
 
 /** Also yields the step that calls a local action. So a caller that takes a limited number limits the work. */
 export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
   const all = [steps ?? []].flat().slice(0, STEPS_MAX + 1);
+  const outputs: Record<string, object> = {};
+  const known = { ...scope.contexts, steps: outputs };
   const judges = new Set<unknown>();
   for (const [index, written] of all.entries()) {
-    const own = all.slice(index + 1).filter((later) => checksOutcome(later, written, scope.contexts));
+    const own = [...all.slice(index + 1), ...(scope.outputs ?? [])].filter((later) =>
+      checksOutcome(later, written, scope.contexts),
+    );
     for (const later of own) judges.add(later);
     const outer = { ...scope.variables.contextOf(written, scope.contexts.env), ...scope.env };
     // `NAME: ${{ env.NAME }}` must not hide the value that the shell gets at run time.
-    const declared = Object.entries(
-      fillTexts(valueAt(written, 'env'), { ...scope.contexts, env: outer }),
-    ).filter(([name, value]) => value !== MISSING.expression || outer[name] !== value);
+    const declared = Object.entries(fillTexts(valueAt(written, 'env'), { ...known, env: outer })).filter(
+      ([name, value]) => value !== MISSING.expression || outer[name] !== value,
+    );
     const env = { ...scope.env, ...Object.fromEntries(declared) };
-    const contexts = { ...scope.contexts, env: { ...outer, ...env } };
+    const contexts = { ...known, env: { ...outer, ...env } };
     const script = textAt(written, 'run');
     const text = (key: string): string => fillText(valueAt(written, key), contexts);
     const step: Step = {
@@ -70,9 +76,12 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
       skip:
         scope.skip ??
         (judges.has(written) ? 'not_needed' : undefined) ??
-        (holds(valueAt(written, 'if') ?? true, contexts) ? undefined : 'condition'),
+        whySkipped(valueAt(written, 'if'), contexts),
     };
-    if (step.skip === undefined) scope.variables.add(step.run);
+    if (step.skip === undefined) {
+      scope.variables.add(step.run);
+      outputs[text('id')] = { outputs: plainOutputs(step.run) };
+    }
     if (step.uses.startsWith('./')) yield* readLocalAction(step, { ...scope, contexts });
     else yield step;
   }

@@ -35,6 +35,21 @@ export class WrittenVariables {
   }
 }
 
+/** Returns the outputs of a step whose values are the same in each run. */
+export function plainOutputs(script: string): Texts {
+  const writers = script.includes('_OUTPUT')
+    ? (splitStatements(script) ?? []).filter(({ text }) => text.includes('_OUTPUT'))
+    : [];
+  return writers.every(({ form, text }) => form === 'command' && text.startsWith('echo '))
+    ? Object.fromEntries(
+        writers.flatMap(({ commands: [words = []] }) => {
+          const [, name, value = ''] = /^([\w-]+)=([^$`]*)$/.exec(words.slice(1).join(' ')) ?? [];
+          return name === undefined ? [] : [[name, value]];
+        }),
+      )
+    : {};
+}
+
 /** Lets the shell read each variable whose value only a run can tell. */
 export function withShellVariables(script: string, env: Texts): string {
   return script.replaceAll(SCRIPT_PART, (part) =>

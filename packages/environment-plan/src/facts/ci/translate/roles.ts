@@ -1,14 +1,7 @@
-/** Decides what a statement or a job is good for, by the commands that it reaches. */
-import {
-  buildsProject,
-  LINT_RULES,
-  publishesPackage,
-  runnerCommand,
-  skipsTests,
-  taskNames,
-} from '@whoosh/ecosystems';
+/** Decides what a statement is good for, by the commands that it reaches. */
+import { buildsProject, LINT_RULES, runnerCommand, skipsTests, taskNames } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
-import { type Job } from '../read/jobs.ts';
+
 import { type ReachedCommand } from '../../../shell/statements.ts';
 
 /** Matches `test:unit`, `run_tests` and `runtests`. */
@@ -18,7 +11,7 @@ const PREPARATION_NAME =
   /(?:^|[-_:])(?:prep\w*|setup|init|create|seed|migrat\w+|install|build|gen\w*|deps|env|db|data|up|down|start|stop|clean\w*|reset|report)(?:$|[-_:])/;
 const BENCHMARK_NAME = /^bench|[-_:](?:bench\w*|fuzz|perf|load)$/;
 export const CONTAINER_COMMAND = /^(?:sudo )?(?:docker|podman)(?:-compose)? (?!--version)/;
-const BROWSER =
+export const BROWSER =
   /^(?:\S*\/)?(?:(?:playwright|cypress) (?:install|test|run)|(?:karma|wdio|testcafe|nightwatch|chromedriver|test-storybook)\b|ng (?:test|e2e)\b)|^\S*rails (?!.*\btest )(?:.* )?test:system/;
 /** Installers that are piped into a shell come from hosts that a checkout cannot reach. */
 const MACHINE =
@@ -27,19 +20,11 @@ const DOWNLOAD = /^(?:curl|wget|git clone) .*https:\/\/(?!localhost|127\.)/;
 /** A job can fetch its commit by hand, and WHOOSH has the checkout already. */
 const CHECKOUT =
   /^git (?:clone .* \.$|init(?: -q)?(?: \.)?$|remote add origin |(?:checkout|switch|reset) .*(?:0000000|\bchange$|FETCH_HEAD|\$\{?(?:GITHUB|GITEA|CI|DRONE)_))/;
-const REPORTING = /^(?:\S*\/)?(?:codecov\S*|[cg]overalls|cc-test-reporter|sonar-scanner|commitlint)(?: |$)/;
+/** The commits of a checkout are not those of the pull request. */
+const READS_HISTORY = /^commitlint/;
 /** Nobody reads what a setup prints. */
 const WITHOUT_EFFECT =
   /^(?:echo|printf|ls|pwd|printenv|cat|which|true|:)(?: |$)|^env$|^\S+ (?:--version|-[vV]|version)$/;
-const DEPLOY_COMMAND =
-  /^(?:sudo )?(?:(?:docker|podman|buildah)(?:-compose)? (?:.* )?(?:--)?push|git push|(?:gh|tea) releases?|ssh|scp|rsync .*\S:\S*|kubectl (?:apply|set|rollout)|helm (?:upgrade|push)|(?:terraform|tofu) apply|ansible-playbook|aws (?:s3|ecs|lambda)(?! .*--endpoint)|vercel|heroku|(?:fly(?:ctl)?|netlify|wrangler|firebase|serverless|sls|cdk|gcloud|docker stack|az) (?:.* )?deploy)(?: |$)/;
-const DEPLOY_NAME = /^(?:deploy|publish|release)(?:$|[-_:])/;
-/** Such a script tests what will be released. Its commands decide, when WHOOSH can read them. */
-const RELEASE_CHECK_NAME = /^release[-_:](?:test|check)s?$/;
-const DEPLOY_TITLE = /(?:^|[^a-z])(?:deploy(?:ment)?|publish|release)(?![a-z]| (?:mode|build))/i;
-/** Many actions with `publish` in their name only publish the results of tests. */
-const DEPLOY_ACTION =
-  /^(?![^@]*(?:test|coverage))[^@]*(?:deploy|publish|release(?!r|-downloader)|pages|ssh-action|scp-action|vercel|netlify|wrangler|auto-commit|github-push)/i;
 
 export type Role = 'tests' | 'lint' | 'setup';
 
@@ -75,32 +60,14 @@ export function findObstacle(
   if (has(own, DOWNLOAD) || has(reached, /^(?:pre-commit|prek) run/)) return 'download';
   const isIdle =
     own.length > 0 && !text.includes('>') && own.every(({ words }) => WITHOUT_EFFECT.test(words.join(' ')));
-  return isIdle || has(reached, REPORTING) || /GIT(?:HUB|EA)_(?:OUTPUT|STEP_SUMMARY)/.test(text)
+  return isIdle ||
+    has(reached, READS_HISTORY) ||
+    (/GIT(?:HUB|EA)_(?:OUTPUT|STEP_SUMMARY)/.test(text) &&
+      roleOf(reached) === 'setup' &&
+      !isBuild(reached) &&
+      !/\bexit [1-9]/.test(text))
     ? 'not_needed'
     : undefined;
-}
-
-/** A step also counts when it runs only for a tag, or only after the tests. */
-export function deploys({ titles, environment, steps }: Job, reached: readonly ReachedCommand[]): boolean {
-  return (
-    DEPLOY_TITLE.test(titles) ||
-    !/^(?:|ci|test\w*)$/i.test(environment) ||
-    steps.some(
-      ({ uses, inputs }) =>
-        DEPLOY_ACTION.test(uses) ||
-        (inputs['push'] ?? 'false') !== 'false' ||
-        /^release(?!.*--snapshot)/.test(inputs['args'] ?? ''),
-    ) ||
-    reached.some(deploysByCommand)
-  );
-}
-
-function deploysByCommand({ bare, isFollowed }: ReachedCommand): boolean {
-  const name = taskNames(bare).find((it) => it !== 'run') ?? '';
-  const hasDeployName = DEPLOY_NAME.test(name) && !(isFollowed && RELEASE_CHECK_NAME.test(name));
-  return (
-    !bare.includes('--dry-run') && (DEPLOY_COMMAND.test(bare) || publishesPackage(bare) || hasDeployName)
-  );
 }
 
 /** Two commands with the same signature run the same tests, apart from coverage and output. */

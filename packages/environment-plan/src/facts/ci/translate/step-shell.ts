@@ -8,9 +8,11 @@ import { exportLine, type Line } from './lines.ts';
 
 const FOR_LATER_STEPS = /^(.*?) *(?:>>|\| *tee -a) *"?\$\{?(?:GITHUB|GITEA|FORGEJO)_(ENV|PATH)\}?"?$/s;
 const CHANGES_SHELL = /^(?:export|unset|\.|source|eval|shopt|ulimit|umask)$/;
+/** Each line gets `-e` and `pipefail` where it needs them. */
+const KEPT_FLAGS = { a: 'allexport', f: 'noglob', u: 'nounset' };
 const PIPE = /[^|]\|[^|]/;
 /** Such a pipe always fails with pipefail, so it was written for GitHub's default shell, which has none. */
-const BROKEN_PIPE = /\byes\b[^|]*\||\| *head\b/;
+const BROKEN_PIPE = /\byes\b[^|]*\||\b(?:cat|tr|ls|find|grep|sort|git)\b[^|]*\| *head\b/;
 /** Makes shell text of lines such as `NAME=value`. */
 const AS_EXPORTS = String.raw`sed -n "s/^\([A-Za-z0-9_]*\)=\([^']*\)$/export \1='\2'/p"`;
 
@@ -29,11 +31,14 @@ export class StepShell {
   #state: Omit<Line, 'text'>;
   #pipefail: boolean | 'default';
   #hasErrexit: boolean;
+  readonly #needsNounset: boolean;
 
   /** Gitea's runner starts `bash -e -o pipefail` by default, and `sh -e` in a job with a container. */
   constructor(step: Step, env: Texts, handedOn: HandedOn, isInContainer: boolean) {
     this.#handedOn = handedOn;
     this.#stepEnv = step.env;
+    // Most variables of the runner do not exist here.
+    this.#needsNounset = /\$\{?\w/.test(step.run) && !/\$\{?(?:GITHUB|GITEA|RUNNER|CI|DRONE)_/.test(step.run);
     this.#pipefail = step.shell === '' && !isInContainer ? 'default' : /^bash$|pipefail/.test(step.shell);
     this.#hasErrexit = !step.shell.includes('{0}') || / -[a-z]*e|errexit/.test(step.shell);
     const folder = pathInRepository('', step.folder);
@@ -48,19 +53,22 @@ export class StepShell {
 
   line({ text, form, hasBlock = false }: Statement): Line {
     const { prelude } = this.#state;
-    const isPipe = form === 'compound' && PIPE.test(text) && this.#hasPipefail(text);
+    const functions = prelude.filter((it) => /^function |^[\w-]+ *\(\)/.test(it)).join('\n');
+    const isPipe =
+      PIPE.test(form === 'compound' || /="?\$\(/.test(text) ? functions + text : functions) &&
+      this.#hasPipefail(text);
     return {
       ...this.#state,
       text,
       prelude: isPipe ? [...prelude, 'set -o pipefail'] : prelude,
-      needsErrexit: this.#hasErrexit && hasBlock,
+      needsErrexit: this.#hasErrexit && (hasBlock || functions !== ''),
     };
   }
 
   /** Whether the shell can go on after a failure inside of the statement, as with `npm test || rc=$?`. */
   canHideFailure({ text, form }: Statement): boolean {
     const catches = /\|\||\bif |& \}$/.test(text) || (PIPE.test(text) && !this.#hasPipefail(text));
-    return form === 'compound' && (catches || !this.#hasErrexit);
+    return form === 'compound' ? catches || !this.#hasErrexit : /^\w+="?\$\(.*\)"?$/.test(text);
   }
 
   #hasPipefail(text: string): boolean {
@@ -90,7 +98,11 @@ export class StepShell {
     else if (program === 'set') {
       this.#pipefail = readFlag(text, / ([-+])[a-zA-Z]*o pipefail/) ?? this.#pipefail;
       this.#hasErrexit = readFlag(text, / ([-+])[a-zA-Z]*(?:e|o errexit)/) ?? this.#hasErrexit;
-      if (/^[-+]a$|allexport/.test(values.join(' '))) this.#add(text);
+      for (const [letter, name] of Object.entries(KEPT_FLAGS)) {
+        const isOn = readFlag(text, new RegExp(` ([-+])[a-zA-Z]*(?:${letter}|o ${name})`));
+        if (isOn !== undefined && (letter !== 'u' || this.#needsNounset))
+          this.#add(`set ${isOn ? '-' : '+'}${letter}`);
+      }
     } else if (program === 'popd' || text === 'cd -') this.#add(text, { folder: this.#pushed.pop() });
     else if (program === 'cd' || program === 'pushd') {
       this.#pushed.push(this.#state.folder);

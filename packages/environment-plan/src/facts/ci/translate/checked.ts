@@ -1,0 +1,58 @@
+/** Says what CI checks with a command or an action that WHOOSH leaves out. */
+import { buildsProject, isLintAction, quote } from '@whoosh/ecosystems';
+import { type LeftOut } from '../../../plan/plan.ts';
+import { type ReachedCommand, reachLine } from '../../../shell/statements.ts';
+import { roleOfTitle } from '../read/titles.ts';
+import { type RepositoryView } from './job-facts.ts';
+import { BROWSER, CONTAINER_COMMAND, roleOf, testSignature } from './roles.ts';
+
+const CONTAINER_WORDS_MAX = 40;
+const TESTS_IN_CONTAINER =
+  / (?:run|exec) (?!.*(?:isready|ping|psql|mysql))(?!(?:.* )?(?:-d|--detach) ).*(?:(?<!la)test|(?<!in)spec|unit)|--(?:exit-code-from|abort-on|target[= ]test)/;
+const PREPARING_ACTION = /commit-?lint|setup|install|title|login|checkout|browser-actions/i;
+
+export type Checked = Pick<LeftOut, 'role' | 'signature'>;
+
+export function checkedBy(reached: readonly ReachedCommand[], view: RepositoryView): Checked {
+  const inner = reached.map((it) => reachInContainer(it, view)).find((it) => it.length > 0);
+  const signature = testSignature(inner ?? reached);
+  const role = roleOf(inner ?? reached);
+  if (role !== 'setup') return { role, signature };
+  if (
+    reached.some(
+      (it) => testsInContainer(it) || (BROWSER.test(it.bare) && !/ install|^chromedriver/.test(it.bare)),
+    )
+  )
+    return { role: 'tests', signature };
+  const has = (isWanted: (bare: string) => boolean): boolean => reached.some(({ bare }) => isWanted(bare));
+  if (has((it) => buildsProject(it.replace(/ --release| (?:buildx|compose|image)\b/, ''))))
+    return { role: 'build', signature };
+  return has((it) => /^(?:pre-commit|prek) run/.test(it)) ? { role: 'lint' } : {};
+}
+
+export function testsInContainer({ bare }: ReachedCommand): boolean {
+  return CONTAINER_COMMAND.test(bare) && TESTS_IN_CONTAINER.test(bare);
+}
+
+/** Returns the commands of `npm test` for `docker compose run web npm test`. */
+function reachInContainer({ words, bare, folder }: ReachedCommand, view: RepositoryView): ReachedCommand[] {
+  const start = CONTAINER_COMMAND.test(bare) ? words.findIndex((it) => /^(?:run|exec)$/.test(it)) : -1;
+  if (start < 0 || words.length > CONTAINER_WORDS_MAX) return [];
+  const rest = words.slice(start + 2);
+  return (
+    rest
+      .map((word, at) =>
+        /[:=]/.test(word)
+          ? []
+          : reachLine({ text: rest.slice(at).map(quote).join(' '), folder }, view.folderAt),
+      )
+      .find((it) => roleOf(it) !== 'setup') ?? []
+  );
+}
+
+/** @param name an action, or the image of a plugin */
+export function roleOfAction(name: string): LeftOut['role'] {
+  if (PREPARING_ACTION.test(name)) return undefined;
+  if (/cypress|playwright/.test(name)) return 'tests';
+  return isLintAction(name) ? 'lint' : roleOfTitle(name.replace(/^[^/]*\//, ''));
+}

@@ -1,0 +1,49 @@
+/** Finds the commands that a line starts, and what keeps it from running here. */
+
+import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { reachCommands, type ReachedCommand, reachLine, splitStatements } from '../../../shell/statements.ts';
+import { type JobDraft } from './job-facts.ts';
+import { type Line } from './lines.ts';
+import { publishes } from './publishing.ts';
+import { findObstacle, roleOf } from './roles.ts';
+
+export interface Inspection {
+  readonly reached: readonly ReachedCommand[];
+  readonly obstacle: LeftOutReason | undefined;
+}
+
+export function inspect(
+  { view, leftOut }: JobDraft,
+  { text, folder, prelude }: Pick<Line, 'text' | 'folder' | 'prelude'>,
+): Inspection {
+  const reach = (script: string): ReachedCommand[] => reachLine({ text: script, folder }, view.folderAt);
+  const statements = splitStatements(text) ?? [];
+  const direct = statements.flatMap((it) => reachCommands(it, folder, view.folderAt));
+  const own = direct.filter(({ words }) => statements.some(({ commands }) => commands.includes(words)));
+  // A function of the step can also start its arguments, as `retry npm test` does.
+  const called = own.flatMap(({ words: [name, ...values] }) =>
+    prelude
+      .filter((it) => /^(?:function (?=\w)|(?=[\w-]+ *\(\)))([\w-]+)/.exec(it)?.[1] === name)
+      .flatMap((it) => [it, values.join(' ')]),
+  );
+  const trapped = own.flatMap(({ words: [name, script = ''] }) => (name === 'trap' ? script : []));
+  const [inFunctions, substituted] = [
+    called.flatMap(reach),
+    (text.match(/(?<=[$<]\()[^()]*/g) ?? []).flatMap(reach),
+  ];
+  const hidesTests =
+    /(?<!export |local )\b\w+="?\$\(/.test(text) &&
+    !text.startsWith('echo ') &&
+    roleOf(substituted) === 'tests';
+  const reached = [...direct, ...inFunctions, ...(hidesTests ? substituted : [])];
+  if ([...reached, ...substituted, ...trapped.flatMap(reach)].some(publishes))
+    return { reached, obstacle: 'publishes' };
+  const archives = text.match(/[\w.-]+\.(?:tar\.\w+|tgz|zip)\b/g) ?? [];
+  const lacksArchive = leftOut.some(
+    (it) => it.reason === 'download' && archives.some((name) => it.text.includes(name)),
+  );
+  return {
+    reached,
+    obstacle: lacksArchive && roleOf(reached) === 'setup' ? 'download' : findObstacle(text, own, reached),
+  };
+}

@@ -1,0 +1,68 @@
+/** What one job of a CI says about the repository. */
+import { type Folder, type ToolNeed } from '@whoosh/ecosystems';
+import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { type LeftOut } from '../../../plan/plan.ts';
+import { type ReachedCommand } from '../../../shell/statements.ts';
+import { type Texts } from '../read/expressions.ts';
+import { type Job } from '../read/jobs.ts';
+import { type Line } from './lines.ts';
+import { type Role } from './roles.ts';
+import { type Server } from './servers.ts';
+
+export interface RepositoryView {
+  readonly folderAt: (name: string) => Folder;
+  readonly today: string;
+}
+
+export interface JobLine extends Line {
+  readonly role: Role | 'install';
+  readonly reached: readonly ReachedCommand[];
+  /** The name of its step. */
+  readonly title?: string;
+  /** The line makes the guessed install of the project with this extension needless. */
+  readonly installs?: string | undefined;
+  /** CI goes on after its failure, and fails later. */
+  readonly isCheckedLater?: boolean;
+  readonly mayFail?: boolean;
+  /** It may need a secret, or something that a left-out line has started. */
+  readonly mayLackSomething?: boolean;
+  /** It prepares the servers of its own job, so the same line of another job does not replace it. */
+  readonly isForOwnServers?: boolean;
+}
+
+export interface TranslatedJob {
+  readonly job: Job;
+  readonly tools: readonly ToolNeed[];
+  readonly servers: readonly Server[];
+  readonly lines: readonly JobLine[];
+  /** The variables that the translated commands need. */
+  readonly env: Texts;
+  readonly leftOut: readonly LeftOut[];
+  /** What its tests may lack, such as a container that is no known server. */
+  readonly gap: LeftOutReason | undefined;
+}
+
+/** A job while its steps are translated. */
+export interface JobDraft extends TranslatedJob {
+  readonly view: RepositoryView;
+  readonly tools: ToolNeed[];
+  readonly servers: Server[];
+  readonly lines: JobLine[];
+  readonly env: Record<string, string>;
+  readonly leftOut: LeftOut[];
+  gap: LeftOutReason | undefined;
+}
+
+export function hasTestLine({ lines }: TranslatedJob): boolean {
+  return lines.some(({ role }) => role === 'tests');
+}
+
+export function leave(
+  draft: JobDraft,
+  { text, file }: Pick<LeftOut, 'text' | 'file'>,
+  reason: LeftOutReason,
+  { role, signature }: Pick<LeftOut, 'role' | 'signature'> = {},
+): void {
+  draft.leftOut.push({ text, file, reason, ...(role && { role }), ...(role && signature && { signature }) });
+  if (reason === 'browser' && !hasTestLine(draft)) draft.gap ??= reason;
+}

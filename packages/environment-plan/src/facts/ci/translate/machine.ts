@@ -1,0 +1,100 @@
+/** Collects what a job expects of its machine: programs, system packages and servers. */
+import { toolOfImage, type ToolWish } from '@whoosh/ecosystems';
+import { PROVIDE_PORT_PROBE, systemPackage, usualProgram } from '@whoosh/ecosystems/servers';
+import { type LeftOut } from '../../../plan/plan.ts';
+import { type ReachedCommand, type Statement } from '../../../shell/statements.ts';
+import { type Container, findContainers } from '../read/containers.ts';
+import { checkedBy, testsInContainer } from './checked.ts';
+import { type JobDraft, leave } from './job-facts.ts';
+import { type Line } from './lines.ts';
+import { CONTAINER_COMMAND } from './roles.ts';
+import { serverOf, serverOfService } from './servers.ts';
+import { findTool, listSystemPackages } from './tools.ts';
+
+export function addTools(draft: JobDraft, wishes: readonly ToolWish[], file: string): void {
+  draft.tools.push(...wishes.flatMap((wish) => findTool(wish, file, draft.view.today) ?? []));
+}
+
+/** The steps of a pipeline can use several versions of one program. */
+export function addImages(draft: JobDraft): void {
+  const { job } = draft;
+  const images = [job, ...job.steps.filter(({ skip }) => !skip)].flatMap(({ image }) => image || []);
+  const versions = new Map<string, string>();
+  for (const image of new Set(images)) {
+    const [tool, named] = [toolOfImage(image), { text: `container ${image}`, file: job.file }];
+    if (tool === undefined) leave(draft, named, 'machine');
+    else addTools(draft, [tool], job.file);
+    if (tool?.version && versions.getOrInsert(tool.program, tool.version) !== tool.version)
+      leave(draft, named, 'matrix', { role: 'variant' });
+  }
+}
+
+export function addContainers(draft: JobDraft, containers: readonly Container[]): void {
+  const { env, steps, image } = draft.job;
+  const variables = [env, ...steps.map((step) => step.env)].flatMap((it) =>
+    Object.entries(it).map((pair) => pair.join('=')),
+  );
+  const text = [...variables, ...steps.map(({ run }) => run)].join('\n');
+  for (const container of containers) {
+    const { name, file, initFiles = [] } = container;
+    const server = serverOf(container, text, image !== '');
+    if (server === undefined) {
+      leave(draft, { text: `service ${name}`, file }, 'container');
+      draft.gap ??= 'docker';
+      continue;
+    }
+    draft.servers.push(server);
+    for (const path of initFiles) leave(draft, { text: `the start script ${path}`, file }, 'container');
+  }
+}
+
+export function addSystemPackages(draft: JobDraft, names: readonly string[], file: string): void {
+  for (const name of names) {
+    const needs = systemPackage(name);
+    if (needs === undefined) leave(draft, { text: `package ${name}`, file }, 'package');
+    else draft.tools.push(...needs.map((need) => ({ ...need, file })));
+  }
+}
+
+/** Returns true for a statement that installs packages of the system, or starts one of its servers. */
+export function addToMachine(draft: JobDraft, { commands }: Statement, file: string): boolean {
+  const names = commands.flatMap(listSystemPackages);
+  addSystemPackages(draft, names, file);
+  const servers = commands.flatMap((words) => serverOfService(words.join(' '), file) ?? []);
+  draft.servers.push(...servers);
+  return names.length + servers.length > 0;
+}
+
+/** Adds the programs that a line expects on the machine. */
+export function addPrograms(draft: JobDraft, line: Line, reached: readonly ReachedCommand[]): void {
+  const { file } = line;
+  const programs = [...new Set(reached.map(({ words: [program = ''] }) => program))];
+  addTools(
+    draft,
+    programs.map((program) => ({ program })),
+    file,
+  );
+  draft.tools.push(
+    ...programs.flatMap((name) => usualProgram(name) ?? []).map((need) => ({ ...need, file })),
+  );
+  const probesPort = reached.some(({ bare }) => /\bnc (?:.* )?-[a-z]*z/.test(bare));
+  if (probesPort && !draft.lines.some(({ text }) => text === PROVIDE_PORT_PROBE))
+    draft.lines.push({ ...line, text: PROVIDE_PORT_PROBE, role: 'setup', reached: [] });
+}
+
+/** Servers take the place of the containers that a command starts. */
+export function addContainerCommand(draft: JobDraft, line: Line, reached: readonly ReachedCommand[]): void {
+  const commands = reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
+  const unread: LeftOut[] = [];
+  const scope = { ...line, root: draft.view.folderAt(''), leave: (part: LeftOut) => unread.push(part) };
+  const containers = commands.flatMap(({ words, folder }) =>
+    findContainers(words.slice(words.findIndex((it) => /^(?:docker|podman)/.test(it))), { ...scope, folder }),
+  );
+  addContainers(draft, containers);
+  draft.leftOut.push(...unread);
+  const checked = checkedBy(reached, draft.view);
+  if (commands.some(testsInContainer) || checked.role === 'tests') leave(draft, line, 'docker', checked);
+  else if (containers.length + unread.length === 0) leave(draft, line, 'container', checked);
+  else if (reached.some((it) => !it.isFollowed && !commands.includes(it)))
+    leave(draft, { ...line, text: `the rest of ${line.text}` }, 'container', checked);
+}

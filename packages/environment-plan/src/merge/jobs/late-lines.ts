@@ -1,0 +1,72 @@
+/** Decides about the lines that no tests follow. Any of them can fail CI, but an unknown one could also upload something. */
+import { rewritesSources } from '@whoosh/ecosystems';
+import { CHECK_WORD, roleOfTitle } from '../../facts/ci/read/titles.ts';
+import { demandsCleanTree } from '../../facts/ci/translate/format-checks.ts';
+import { type JobLine, type RepositoryView } from '../../facts/ci/translate/job-facts.ts';
+import { isBuild } from '../../facts/ci/translate/roles.ts';
+import { pathInRepository } from '../../repository/paths.ts';
+import { type ReachedCommand } from '../../shell/statements.ts';
+
+const UTILITY =
+  /^(?:mkdir|cp|touch|ln|chmod|tar|(?:g|un)?zip|cat|echo|printf|sleep|cd|export|set|tee|ls|du|df|wc|head|tail|sort|tr|cut|awk|sed|jq|find|test|\[|grep|diff|cmp|exit|true|break|git|rm|mv|p?kill|trap|wait|(?:curl|wget) .*(?:localhost|127\.0\.0\.1)\S*)(?: |$)/;
+/** The checkout serves further checks. */
+const CLEANS_UP = /^(?:rm|mv|p?kill|trap|wait|sed -i|git (?!diff|status|grep|ls-files|--no-pager))/;
+const ASSERTS = /(?:^|\| *)(?:! )?(?:test|\[\[?|grep|diff|cmp|jq -e|curl|wget) |\bexit [1-9]/;
+const GENERATES = /\b(?:generate|codegen|tidy|combine)\b/;
+/** Such a command only converts the results of the tests. A report of coverage can have a threshold in its settings. */
+const CONVERTS = /^(?!\S+ report).*(?:cover(?:age)?\b|lcov|junit)/;
+const TAKES_LONG = /bench|fuzz|\bperf|mutat| --release/i;
+const MAY_SEND =
+  /https?\b|fetch|socket|request|curl|\bnet\b|spawn|exec|subprocess|system\(|upload|publish|deploy|token|sdk/i;
+
+/** A `preparation` runs only for a later check, an `unknown` line is named, and an `idle` one checks nothing. */
+export type LateKind = 'build' | 'check' | 'preparation' | 'unknown' | 'idle';
+
+export function isInstall({ role, installs }: JobLine): boolean {
+  return role === 'install' || installs !== undefined;
+}
+
+export function isPlainUtility({ reached }: JobLine): boolean {
+  return reached.every(({ bare, isFollowed }) => isFollowed || UTILITY.test(bare));
+}
+
+export function kindOfLateLine(line: JobLine, view: RepositoryView): LateKind {
+  const { text, title = '', reached, prelude } = line;
+  if (isInstall(line)) return 'preparation';
+  if (line.mayFail || /\|\| (?:true|:); \}$/.test(text)) return 'idle';
+  if (text.endsWith('& }')) return 'preparation';
+  if (isBuild(reached)) return 'build';
+  const check = line.mayLackSomething || TAKES_LONG.test(text + title) ? 'unknown' : 'check';
+  const asserts = ASSERTS.test(text) || demandsCleanTree(line);
+  if (isPlainUtility(line)) {
+    // The command whose exit code it reads is a check of its own.
+    if ([...prelude, text].some((it) => it.includes('$?'))) return 'idle';
+    if (asserts || reached[0]?.isFollowed) return check;
+    return reached.some(({ bare }) => CLEANS_UP.test(bare)) ? 'idle' : 'preparation';
+  }
+  if (CHECK_WORD.test(text)) return check;
+  if (GENERATES.test(text) || rewritesSources(text)) return 'preparation';
+  if (CONVERTS.test(text) && !asserts) return 'idle';
+  const isLocal = reached.every((it) => it.isFollowed || UTILITY.test(it.bare) || isOfflineScript(it, view));
+  return isLocal || CHECK_WORD.test(title) || looksLikeTests(line) ? check : 'unknown';
+}
+
+export function looksLikeTests(line: JobLine): boolean {
+  const { text, title = '' } = line;
+  const start = text.split(' ', 3).join(' ');
+  return (
+    !isPlainUtility(line) &&
+    !/cover|report/.test(text) &&
+    !TAKES_LONG.test(text + title) &&
+    [start, title].some((it) => roleOfTitle(it) === 'tests')
+  );
+}
+
+/** Whether a command runs a file of the repository, or inline code, that shows no use of the network or of other programs. */
+function isOfflineScript({ bare, words, folder }: ReachedCommand, { folderAt }: RepositoryView): boolean {
+  const path = /^(?:\S+ )??([\w./-]+\.\w{2,3})(?: |$)/.exec(bare)?.[1];
+  const source = /^-[ec]$/.test(words[1] ?? '')
+    ? bare
+    : path && folderAt('').text(pathInRepository(folder, path) ?? '');
+  return Boolean(source) && !MAY_SEND.test(`${bare}\n${source}`);
+}

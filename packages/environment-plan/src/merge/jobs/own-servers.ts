@@ -1,0 +1,73 @@
+/** In CI each job has its own servers. Here equal ones are shared, and one that differs gets another port. */
+import { canonicalJson } from '@whoosh/stdx';
+import { type JobLine } from '../../facts/ci/translate/job-facts.ts';
+import { isBuild } from '../../facts/ci/translate/roles.ts';
+import { portOf, type Server } from '../../facts/ci/translate/servers.ts';
+import { type LeftOut } from '../../plan/plan.ts';
+import { isInstall, isPlainUtility } from './late-lines.ts';
+import { type ChosenJob, type SortedJob } from './sort-lines.ts';
+
+/** Returns undefined when the job needs a port that is taken, and does not name it in its tests' variables or commands. */
+export function withOwnServers(
+  { chosen, dropped }: SortedJob,
+  earlier: readonly ChosenJob[],
+): SortedJob | undefined {
+  const taken = earlier.flatMap(({ servers }) => servers);
+  const shared: LeftOut[] = [];
+  let job = chosen;
+  for (const server of chosen.servers) {
+    const rival = taken.find((it) => portOf(it) === portOf(server));
+    if (rival === undefined || (login(rival) === login(server) && rival.entry.server === server.entry.server))
+      continue;
+    const moved = move(job, server, [...taken, ...job.servers]);
+    if (moved !== undefined) job = moved;
+    else if (login(rival) !== login(server)) return undefined;
+    else
+      shared.push({
+        text: `${server.entry.server} in job ${job.job.name}`,
+        file: server.file,
+        reason: 'conflict',
+        role: 'variant',
+      });
+  }
+  const hasOwn = job.servers.some((own) => !taken.some((it) => portOf(it) === portOf(own)));
+  const setup = job.setup.map((line) =>
+    hasOwn && !isInstall(line) && !isPlainUtility(line) && !isBuild(line.reached)
+      ? { ...line, isForOwnServers: true }
+      : line,
+  );
+  return { chosen: { ...job, setup }, dropped: [...dropped, ...shared] };
+}
+
+function login({ entry }: Server): string {
+  return canonicalJson({ ...entry, server: entry.server.replace(/:.*/, ''), port: 0 });
+}
+
+function move(job: ChosenJob, server: Server, taken: readonly Server[]): ChosenJob | undefined {
+  const from = portOf(server) ?? 0;
+  const used = new Set(taken.map(portOf));
+  let port = from;
+  while (used.has(port)) port += 1;
+  // A URL can leave out the usual port. Its scheme begins like the name of the server.
+  const url = new RegExp(
+    String.raw`\b${server.entry.server.slice(0, 4)}[\w+]*://(?:[^\s/@]*@)?[\w.-]+(?=[/?"'\s]|$)`,
+    'g',
+  );
+  const edit = (text: string): string =>
+    text.replaceAll(new RegExp(String.raw`\b${from}\b`, 'g'), String(port)).replaceAll(url, `$&:${port}`);
+  const editLine = (line: JobLine): JobLine => ({
+    ...line,
+    text: edit(line.text),
+    prelude: line.prelude.map(edit),
+    env: Object.fromEntries(Object.entries(line.env).map(([name, value]) => [name, edit(value)])),
+  });
+  const namesPort = ({ text, prelude, env }: JobLine): boolean =>
+    [text, ...prelude, ...Object.values(env)].some((it) => edit(it) !== it);
+  if (!job.checks.some(({ line }) => namesPort(line))) return undefined;
+  return {
+    ...job,
+    servers: job.servers.map((it) => (it === server ? { ...it, entry: { ...it.entry, port } } : it)),
+    setup: job.setup.map(editLine),
+    checks: job.checks.map((it) => ({ ...it, line: editLine(it.line), before: it.before.map(editLine) })),
+  };
+}

@@ -1,0 +1,77 @@
+/** Names what CI checks in a job that does not run here. */
+import { roleOfTitle } from '../../facts/ci/read/titles.ts';
+import { type RepositoryView, type TranslatedJob } from '../../facts/ci/translate/job-facts.ts';
+import { CHECKS_NOTHING } from '../../facts/ci/translate/job.ts';
+import { isBuild } from '../../facts/ci/translate/roles.ts';
+import { type LeftOutReason } from '../../plan/left-out.ts';
+import { type LeftOut } from '../../plan/plan.ts';
+import { testsCode } from './matrix-entries.ts';
+import { hasSameCommand } from './same-checks.ts';
+import { type ChosenJob, nameLine, type SortedJob } from './sort-lines.ts';
+
+/** Its tests stand under the name of the job, and its builds and linters under their commands. */
+export function nameUnusedJob(
+  entry: TranslatedJob,
+  { chosen, dropped }: SortedJob,
+  reason: LeftOutReason,
+  used: readonly ChosenJob[],
+  view: RepositoryView,
+): LeftOut[] {
+  const { job } = entry;
+  const whole = { text: `job ${job.name}${job.entry ? ` (${job.entry})` : ''}`, file: job.file, reason };
+  const known = used.flatMap(({ checks }) => checks.map(({ identity }) => identity));
+  const ofChecks = chosen.checks.map(({ line, identity }): LeftOut => {
+    if (line.role !== 'tests') return nameLine(line, reason, view);
+    if (!testsCode(entry)) return { ...whole, role: 'lint' };
+    if (known.some((it) => hasSameCommand(identity, it))) return { ...whole, role: 'variant' };
+    // With other variables, the same command runs other tests.
+    const isOtherMode = reason !== 'machine' && known.some((it) => it.signature === identity.signature);
+    return { ...whole, role: 'tests', ...(!isOtherMode && { signature: identity.signature }) };
+  });
+  const builds = chosen.setup
+    .filter((it) => isBuild(it.reached) && !it.installs)
+    .map((it) => nameLine(it, reason, view));
+  const parts = [...entry.leftOut, ...dropped]
+    .filter((it) => it.role !== undefined || it.reason === 'invalid')
+    .map((it) =>
+      it.role === 'tests' && (it.reason === 'docker' || it.reason === 'browser')
+        ? { ...it, text: whole.text }
+        : it,
+    );
+  const all = [...ofChecks, ...builds, ...parts];
+  if (all.some(({ text }) => text === whole.text)) return all;
+  const role = testsCode(entry)
+    ? roleOfRepeat(entry, used)
+    : all.length === 0
+      ? roleOfUnknown(entry)
+      : undefined;
+  return [...all, { ...whole, ...(role && { role }) }];
+}
+
+function roleOfRepeat(
+  { job, tools, servers, gap }: TranslatedJob,
+  used: readonly ChosenJob[],
+): LeftOut['role'] {
+  const isSame =
+    tools.every(
+      ({ spec, reason }) =>
+        reason === undefined || used.some((it) => it.tools.some((tool) => tool.spec === spec)),
+    ) &&
+    servers.every(({ entry }) =>
+      used.some((it) => it.servers.some((server) => server.entry.server === entry.server)),
+    );
+  return isSame && !gap && !job.skip ? undefined : 'variant';
+}
+
+/** A job without a checkout, such as one that sets labels, cannot check the code. */
+function roleOfUnknown({ job, leftOut }: TranslatedJob): LeftOut['role'] {
+  const hasCode = job.steps.some(({ uses, image }) => uses.includes('/checkout@') || image !== undefined);
+  const hasUnknown = leftOut.some(({ reason }) => !CHECKS_NOTHING.includes(reason));
+  if (
+    !hasCode ||
+    !hasUnknown ||
+    leftOut.some(({ reason }) => reason === 'publishes' || reason === 'optional')
+  )
+    return undefined;
+  return roleOfTitle(job.name) ?? 'lint';
+}
