@@ -65,6 +65,9 @@ test-servers: export TESTS = test/real-servers
 test-servers: ## Each kind of server and some system libraries from conda-forge, in the sandbox and without (VERSIONS=all for each release line)
 	$(DEVKIT)/check.ts agents
 
+test-act: ## Small workflows with a good and a broken commit: whoosh prove must agree with act (needs the sandbox and micromamba; ONLY=pipe,loop for some)
+	$(NODE) test/act/run.ts
+
 test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST; needs prometheus (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
 	$(NODE) test/swarm/run.ts
 

@@ -1,8 +1,6 @@
 /** The programs of Kubernetes for the test, from conda-forge. */
-import { existsSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheDirectory, installFromCondaForge } from '@whoosh/devkit';
+import { ensurePackage, packageFolder } from '../conda-programs.ts';
 
 const KUBERNETES_VERSION = '1.34.3';
 const VERSIONS = {
@@ -12,7 +10,7 @@ const VERSIONS = {
 } as const;
 type Package = keyof typeof VERSIONS;
 
-const prefixOf = (name: Package) => join(cacheDirectory, `${name}-${VERSIONS[name]}`);
+const prefixOf = (name: Package) => packageFolder(name, VERSIONS[name]);
 
 export const PROGRAMS = {
   etcd: join(prefixOf('etcd'), 'bin', 'etcd'),
@@ -22,13 +20,5 @@ export const PROGRAMS = {
 } as const;
 
 export async function installPrograms(): Promise<void> {
-  for (const name of Object.keys(VERSIONS) as Package[]) {
-    const prefix = prefixOf(name);
-    const complete = join(prefix, 'complete');
-    if (existsSync(complete)) continue;
-    await rm(prefix, { recursive: true, force: true });
-    const context = { env: process.env, print: (line: string) => console.log(line) };
-    await installFromCondaForge({ title: name, name, version: VERSIONS[name] }, prefix, context);
-    await writeFile(complete, '');
-  }
+  for (const [name, version] of Object.entries(VERSIONS)) await ensurePackage(name, version);
 }

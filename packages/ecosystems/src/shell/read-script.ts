@@ -1,5 +1,5 @@
 /** The one reader of shell scripts for plans and checks. */
-import { parse, type SyntaxNode } from 'unbash';
+import { parse, type SyntaxNode, type WordPart } from 'unbash';
 
 /** These commands only ask something. */
 export const CONDITION = /^(?:! )?(?:\[\[?|test|grep|which|type|command -v) /;
@@ -74,6 +74,18 @@ function* descend(node: SyntaxNode): Generator<SyntaxNode> {
   if (node.type === 'Word') return;
   for (const child of Object.values(node).flat() as unknown[])
     if (typeof child === 'object' && child !== null && 'type' in child) yield* descend(child as SyntaxNode);
+}
+
+/** Returns the scripts inside of `$(…)`, backticks and `<(…)`, also nested ones. */
+export function substitutionsOf(script: string): string[] {
+  const inPart = (part: WordPart): string[] => {
+    if (part.type === 'DoubleQuoted') return part.parts.flatMap(inPart);
+    if (part.type !== 'CommandExpansion' && part.type !== 'ProcessSubstitution') return [];
+    const inner = part.text.slice(part.text.startsWith('`') ? 1 : 2, -1);
+    return [inner, ...substitutionsOf(inner)];
+  };
+  const nodes = /[(`]/.test(script) ? parse(script).commands.flatMap((it) => [...descend(it)]) : [];
+  return nodes.flatMap((node) => (node.type === 'Word' ? (node.parts ?? []).flatMap(inPart) : []));
 }
 
 /** Returns the statements of a script, each in one line. A script with a syntax error is one statement. */

@@ -3,7 +3,7 @@ import { chooseJobs } from '../merge/jobs/choose-jobs.ts';
 import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
 import { type LeftOut, type RepositoryFiles } from '../plan/plan.ts';
 import { foldersOf } from '../repository/repository-folder.ts';
-import { type RepositoryView, type TranslatedJob } from './ci/translate/job.ts';
+import { type RepositoryView, type TranslatedJob } from './ci/translate/job-facts.ts';
 import { findLinters, lintersOfJob } from './linters.ts';
 import { findProjects, type FoundProject } from './manifests/find-projects.ts';
 import { findStacks, type Stack, stackOfJob } from './stacks.ts';

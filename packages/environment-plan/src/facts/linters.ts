@@ -1,7 +1,7 @@
 /** Finds the lint and type commands in the jobs of a CI, and in the files of task runners. */
 import { findDeclaredLinters, type Folder, type Linter } from '@whoosh/ecosystems';
 import { type LeftOut } from '../plan/plan.ts';
-import { type TranslatedJob } from './ci/translate/job.ts';
+import { type TranslatedJob } from './ci/translate/job-facts.ts';
 import { asWritten } from './ci/translate/lines.ts';
 
 export function lintersOfJob({ job, lines }: Pick<TranslatedJob, 'job' | 'lines'>): Linter[] {

@@ -2,7 +2,7 @@
 import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
-import { type TranslatedJob } from './ci/translate/job.ts';
+import { type TranslatedJob } from './ci/translate/job-facts.ts';
 
 /** Most packages have prebuilt files for so many of the preferred release lines. */
 const WELL_SUPPORTED_LINES = 3;

@@ -6,7 +6,7 @@ import { isWithin } from '../repository/repository-folder.ts';
 import { type ChosenJob } from './jobs/sort-lines.ts';
 import { pathInRepository } from '../repository/paths.ts';
 import { type ReachedCommand, reachLine } from '../shell/statements.ts';
-import { type JobLine, type RepositoryView } from '../facts/ci/translate/job.ts';
+import { type JobLine, type RepositoryView } from '../facts/ci/translate/job-facts.ts';
 import { findObstacle } from '../facts/ci/translate/roles.ts';
 import { findUntestedParts, type UntestedParts } from './untested-parts.ts';
 

@@ -1,7 +1,7 @@
 import { type RulesFile } from '@whoosh/repository-rules';
 import { type LeftOut } from '../plan/plan.ts';
 import { type Facts } from '../facts/facts.ts';
-import { type JobLine } from '../facts/ci/translate/job.ts';
+import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 
 export function hasOwnInstall({ install, setup, secrets }: RulesFile): boolean {
   return install !== undefined || setup !== undefined || secrets.length > 0;

@@ -1,7 +1,7 @@
 /** Merges the installs and setups of projects and jobs. */
 import { listsDependencies } from '@whoosh/ecosystems';
 import { type Texts } from '../facts/ci/read/expressions.ts';
-import { type JobLine } from '../facts/ci/translate/job.ts';
+import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { type StepLine } from '../plan/plan.ts';

@@ -1,6 +1,6 @@
 /** Offers the install or the tests that the manifests show, in place of those of a job. The job's servers, variables and setup stay. */
 import { findLanguage, installsAndTests, quote } from '@whoosh/ecosystems';
-import { type JobLine } from '../facts/ci/translate/job.ts';
+import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';

@@ -4,7 +4,7 @@
  */
 import { buildsProject, findLanguage, installsAndTests, LINT_RULES } from '@whoosh/ecosystems';
 import { type RulesFile } from '@whoosh/repository-rules';
-import { type JobLine } from '../facts/ci/translate/job.ts';
+import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
 import { testedProject } from '../merge/match-projects.ts';

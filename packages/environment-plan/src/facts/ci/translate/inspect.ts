@@ -1,5 +1,6 @@
 /** Finds the commands that a line starts, and what keeps it from running here. */
 
+import { substitutionsOf } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { reachCommands, type ReachedCommand, reachLine, splitStatements } from '../../../shell/statements.ts';
 import { type JobDraft } from './job-facts.ts';
@@ -27,10 +28,7 @@ export function inspect(
       .flatMap((it) => [it, values.join(' ')]),
   );
   const trapped = own.flatMap(({ words: [name, script = ''] }) => (name === 'trap' ? script : []));
-  const [inFunctions, substituted] = [
-    called.flatMap(reach),
-    (text.match(/(?<=[$<]\()[^()]*/g) ?? []).flatMap(reach),
-  ];
+  const [inFunctions, substituted] = [called.flatMap(reach), substitutionsOf(text).flatMap(reach)];
   const hidesTests =
     /(?<!export |local )\b\w+="?\$\(/.test(text) &&
     !text.startsWith('echo ') &&

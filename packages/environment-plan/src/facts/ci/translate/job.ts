@@ -12,8 +12,6 @@ import { addScript, leaveScript } from './script.ts';
 import { composeCommand, serverOfAction } from './servers.ts';
 import { type HandedOn } from './step-shell.ts';
 
-export type { JobLine, RepositoryView, TranslatedJob } from './job-facts.ts';
-
 const NEEDLESS_ACTION = /cache|artifact|cov(?:erage|eralls|\b)|report|harden-runner/i;
 /** CI checks nothing with a part that is left out for such a reason. */
 export const CHECKS_NOTHING: readonly LeftOutReason[] = [
@@ -51,6 +49,10 @@ export function translateJob(job: Job, view: RepositoryView): TranslatedJob {
   return translated;
 }
 
+function isOtherCheckout({ uses, inputs }: Step): boolean {
+  return uses.includes('/checkout@') && /^[\w.-]+\/[\w.-]+$/.test(inputs['repository'] ?? '');
+}
+
 function leaveStep(draft: JobDraft, step: Step, reason: LeftOutReason): void {
   const { name, uses, run, image = '', file } = step;
   const named = { text: name || uses || run, file };
@@ -81,10 +83,11 @@ function settleRoles(draft: JobDraft, step: Step, start: number, isWhole: boolea
 
 function addAction(draft: JobDraft, step: Step, handedOn: HandedOn): void {
   const { uses, inputs, file } = step;
-  if (uses.includes('/checkout@') && inputs['repository'] === undefined) return;
+  if (uses.includes('/checkout@') && !isOtherCheckout(step)) return;
   const compose = composeCommand(uses, inputs);
   const known =
     compose === undefined ? translateAction(uses, inputs, draft.view.folderAt('')) : { run: compose };
+  if (isOtherCheckout(step)) draft.gap ??= 'download';
   const server = known ? undefined : serverOfAction(step);
   if (server !== undefined) draft.servers.push(server);
   else if (known === undefined) {

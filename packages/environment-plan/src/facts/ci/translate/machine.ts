@@ -36,15 +36,12 @@ export function addContainers(draft: JobDraft, containers: readonly Container[])
   );
   const text = [...variables, ...steps.map(({ run }) => run)].join('\n');
   for (const container of containers) {
-    const { name, file, initFiles = [] } = container;
+    const { name, file } = container;
     const server = serverOf(container, text, image !== '');
     if (server === undefined) {
       leave(draft, { text: `service ${name}`, file }, 'container');
       draft.gap ??= 'docker';
-      continue;
-    }
-    draft.servers.push(server);
-    for (const path of initFiles) leave(draft, { text: `the start script ${path}`, file }, 'container');
+    } else draft.servers.push(server);
   }
 }
 

@@ -12,15 +12,18 @@ import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
 import { type Statement } from '../../../shell/statements.ts';
 
+import { unwrapLine } from '../../../shell/unwrap.ts';
 import { findMissing } from '../read/expressions.ts';
 import { type Step } from '../read/steps.ts';
 import { checkedBy } from './checked.ts';
+import { withoutContainerWrapper } from './container-wrapper.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { inspect } from './inspect.ts';
 import { type JobDraft, type JobLine, leave } from './job-facts.ts';
 import { type Line } from './lines.ts';
 import { addContainerCommand, addPrograms, addSystemPackages, addTools } from './machine.ts';
 
+import { publishes } from './publishing.ts';
 import { roleOf } from './roles.ts';
 
 /** One entry of a matrix would run only a part of the tests. */
@@ -83,7 +86,9 @@ function addLine(
   const mayFail = step.mayFail && !isCheckedLater;
   // WHOOSH waits for its servers itself, but not for a process in the background.
   const waitsInVain = /^sleep \S+$/.test(line.text) && !draft.lines.some(({ text }) => text.endsWith('& }'));
-  if (obstacle === 'docker' && role !== 'tests') addContainerCommand(draft, line, reached);
+  const inner = line.startedBy ? undefined : unwrap(draft, line, obstacle);
+  if (inner !== undefined) for (const each of inner) addLine(draft, each, step);
+  else if (obstacle === 'docker' && role !== 'tests') addContainerCommand(draft, line, reached);
   else if (obstacle !== undefined || waitsInVain)
     leave(draft, line, obstacle ?? 'not_needed', checkedBy(reached, draft.view));
   else if (mayFail && (role === 'tests' || role === 'lint')) leave(draft, line, 'optional');
@@ -106,6 +111,18 @@ function addLine(
       mayLackSomething,
     });
   }
+}
+
+/** Returns the commands inside of a script that cannot run as a whole. */
+function unwrap(
+  { view }: JobDraft,
+  line: Line,
+  obstacle: LeftOutReason | undefined,
+): readonly Line[] | undefined {
+  if (obstacle === 'docker') return withoutContainerWrapper(line, view.folderAt);
+  const testsAndPublishes = (reached: JobLine['reached']): boolean =>
+    roleOf(reached) === 'tests' && reached.findIndex(publishes) > 0;
+  return obstacle === 'publishes' ? unwrapLine(line, view.folderAt, testsAndPublishes)?.lines : undefined;
 }
 
 function addFormatCheck({ lines }: JobDraft, demand: Line): void {
