@@ -6,7 +6,7 @@ import { type LeftOut } from '../plan/plan.ts';
 import { parentFolder } from '../repository/repository-folder.ts';
 import { type Container, findContainers, readVariables } from './ci/read/containers.ts';
 import { findMissing, type Texts } from './ci/read/expressions.ts';
-import { type TranslatedJob } from './ci/translate/job.ts';
+import { type TranslatedJob } from './ci/translate/job-facts.ts';
 import { type Server, serverOf, serverOfUrl } from './ci/translate/servers.ts';
 
 const FILES_MAX = 6;

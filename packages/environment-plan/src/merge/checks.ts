@@ -1,5 +1,6 @@
 /** Merges the checks of jobs and projects, and says what each one covers. */
 import { type Texts } from '../facts/ci/read/expressions.ts';
+import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { describeLine } from '../facts/ci/translate/lines.ts';
 import { type Facts, hasTests } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
@@ -55,8 +56,17 @@ function checksOfJobs(
 ): { check: DraftCheck; covered: CheckedProject[] }[] {
   const withServers = jobs.filter(({ servers }) => servers.length > 0);
   const taken = new Set<string>();
+  const tests = jobs
+    .flatMap(({ checks }) => checks.map(({ line }) => line))
+    .filter(({ role }) => role === 'tests');
+  // All commands get the variables of the first tests. In CI, other tests of their folder do not.
+  const withoutForeign = (line: JobLine, { role, folder }: JobLine): JobLine => {
+    const first = role === 'tests' ? tests.find((it) => it.folder === folder) : undefined;
+    const names = Object.keys(first?.env ?? {}).filter((name) => name in common && !(name in line.env));
+    return names.length === 0 ? line : { ...line, prelude: [`unset ${names.join(' ')}`, ...line.prelude] };
+  };
   return jobs.flatMap((job) =>
-    job.checks.map(({ line, before, isExtra }) => {
+    job.checks.map(({ line, before, isExtra, needsEarlier }) => {
       const command = describeLine({ ...line, text: line.detected?.name ?? line.text }, NAME_CHARACTERS_MAX);
       const entry = isExtra && taken.has(command) ? job.job.entry : undefined;
       const name = claimName(
@@ -66,10 +76,11 @@ function checksOfJobs(
       const isFirstTest = line === job.checks.find((it) => it.line.role === 'tests')?.line;
       const check: DraftCheck = {
         name,
-        lines: [...before, line].map((it) => lineOfJob(job, it, common)),
+        lines: [...before, line].map((it) => lineOfJob(job, withoutForeign(it, line), common)),
         reports: line.detected?.reports ?? [],
         ...(line.role === 'lint' && { isLinter: true }),
         ...(isExtra && { isExtra }),
+        ...(needsEarlier && { needsEarlier }),
         ...(isFirstTest && withServers.indexOf(job) > 0 && { resetsServers: true }),
         ...(job.job.paths.length > 0 && { paths: job.job.paths }),
       };

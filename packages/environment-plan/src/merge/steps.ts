@@ -69,7 +69,9 @@ export function mergeLines(
   const ofJobs: StepLine[] = [];
   for (const job of jobs) {
     const added = job[stage].filter(
-      (line) => !ofJobs.some(({ text, folder }) => text === line.text && folder === line.folder),
+      (line) =>
+        line.isForOwnServers === true ||
+        !ofJobs.some(({ text, folder }) => text === line.text && folder === line.folder),
     );
     ofJobs.push(...added.map((line) => lineOfJob(job, line, common)));
   }

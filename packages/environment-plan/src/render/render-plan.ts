@@ -8,12 +8,17 @@ import { NAME_CHARACTERS_MAX } from '../merge/checks.ts';
 import { distinct, type Draft, type DraftCheck } from '../merge/draft.ts';
 import { planServices } from '../merge/plan-services.ts';
 import { planTools } from '../merge/plan-tools.ts';
+import { stillLeftOut } from '../merge/still-left-out.ts';
 import { groupOfJob } from '../merge/steps.ts';
 import { type Check, type Command, type EnvironmentPlan, type Install, type StepLine } from '../plan/plan.ts';
 import { renderLines } from '../shell/render.ts';
 import { listSources, TEXT_CHARACTERS_MAX } from './sources.ts';
 
-export function renderPlan(file: RulesFile, { jobs }: Facts, draft: Draft): Omit<EnvironmentPlan, 'repairs'> {
+export function renderPlan(
+  file: RulesFile,
+  { jobs, view }: Facts,
+  draft: Draft,
+): Omit<EnvironmentPlan, 'repairs'> {
   const tools = planTools(file.tools, draft.tools);
   const servers = Object.keys(file.services).length > 0 ? [] : draft.servers;
   const services = planServices({
@@ -49,7 +54,7 @@ export function renderPlan(file: RulesFile, { jobs }: Facts, draft: Draft): Omit
       ...draft.notes.versions,
     ],
     leftOut: distinct(
-      draft.leftOut.map((it) => ({
+      stillLeftOut(draft, view).map((it) => ({
         ...it,
         text: describeLine({ text: withoutMarks(it.text), folder: '' }, TEXT_CHARACTERS_MAX),
       })),

@@ -4,6 +4,7 @@ import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
+import { identify } from '../merge/jobs/same-checks.ts';
 import { type ChosenJob, type JobCheck } from '../merge/jobs/sort-lines.ts';
 import { testedProject } from '../merge/match-projects.ts';
 import { type LeftOut } from '../plan/plan.ts';
@@ -72,7 +73,7 @@ function chooseTests(facts: Facts, project: FoundProject, choices: Choices): Fac
         reached: reachLine(place, facts.view.folderAt),
         detected: { name, reports: reports.map((it) => project.folder.pathOf(it)) },
       };
-      return { line, before: [], isExtra: false };
+      return { line, before: [], isExtra: false, identity: identify(line, []) };
     });
   const last = detected.at(-1)?.line;
   if (last === undefined || last.text === text) return facts;

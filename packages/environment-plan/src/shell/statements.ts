@@ -14,13 +14,8 @@ export interface ReachedCommand {
   readonly folder: string | undefined;
   /** Whether it starts a script whose commands follow. */
   readonly isFollowed: boolean;
-}
-
-export function reachLine(
-  { text, folder }: { readonly text: string; readonly folder: string | undefined },
-  folderAt: (name: string) => Folder,
-): ReachedCommand[] {
-  return (splitStatements(text) ?? []).flatMap((it) => reachCommands(it, folder, folderAt));
+  /** The statement around it, when that sets variables. */
+  readonly statement?: string;
 }
 
 export function reachLine(
@@ -40,7 +35,9 @@ export function reachCommands(
   const seen = new Set<string>();
   const visit = (statements: readonly Statement[], first: string | undefined): void => {
     let folder = first;
-    for (const words of statements.flatMap(({ commands }) => commands)) {
+    for (const [words, { text, form }] of statements.flatMap((it) =>
+      it.commands.map((each) => [each, it] as const),
+    )) {
       if (words[0] === 'cd') folder = pathInRepository(folder, words[1] ?? '~') ?? folder;
       const key = JSON.stringify([folder, words]);
       if (seen.has(key) || reached.length === REACHED_MAX) continue;
@@ -50,7 +47,13 @@ export function reachCommands(
         folder === undefined
           ? []
           : [...findScripts(bare, folderAt(folder)), ...shellScript(bare, folder, folderAt(''))];
-      reached.push({ words, bare, folder, isFollowed: scripts.length > 0 });
+      reached.push({
+        words,
+        bare,
+        folder,
+        isFollowed: scripts.length > 0,
+        ...(form === 'command' && /^\w+=/.test(text) && { statement: text }),
+      });
       for (const script of scripts)
         visit(splitStatements(script.slice(0, SCRIPT_CHARACTERS_MAX)) ?? [], folder);
     }

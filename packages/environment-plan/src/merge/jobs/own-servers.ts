@@ -40,11 +40,12 @@ export function withOwnServers(
 }
 
 function login({ entry }: Server): string {
-  return canonicalJson({ ...entry, server: entry.server.replace(/:.*/, ''), port: 0 });
+  return canonicalJson({ ...entry, server: entry.server.replace(/:.*/, ''), port: 0, alias: '' });
 }
 
 function move(job: ChosenJob, server: Server, taken: readonly Server[]): ChosenJob | undefined {
   const from = portOf(server) ?? 0;
+  const { alias: _, ...entry } = server.entry;
   const used = new Set(taken.map(portOf));
   let port = from;
   while (used.has(port)) port += 1;
@@ -66,7 +67,7 @@ function move(job: ChosenJob, server: Server, taken: readonly Server[]): ChosenJ
   if (!job.checks.some(({ line }) => namesPort(line))) return undefined;
   return {
     ...job,
-    servers: job.servers.map((it) => (it === server ? { ...it, entry: { ...it.entry, port } } : it)),
+    servers: job.servers.map((it) => (it === server ? { ...it, entry: { ...entry, port } } : it)),
     setup: job.setup.map(editLine),
     checks: job.checks.map((it) => ({ ...it, line: editLine(it.line), before: it.before.map(editLine) })),
   };

@@ -23,7 +23,7 @@ export function identify(
   earlier: readonly JobLine[],
 ): Identity {
   // A script can set variables too, as in `DB=mysql pytest`.
-  const assigned = [...prelude, text, ...reached.flatMap(({ words }) => words)]
+  const assigned = [...prelude, text, ...reached.flatMap(({ words, statement }) => statement ?? words)]
     .join(' ')
     .matchAll(/(?<![\w-])(?!PATH)([A-Z][A-Z\d_]*)=(\S*)/g)
     .map(([, name = '', value = '']) => [name, value] as const);

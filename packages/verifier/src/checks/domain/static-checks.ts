@@ -34,6 +34,9 @@ export function neededFor(all: readonly Check[], wanted: readonly Check[]): Chec
     isStaticCheck(check) ? mayBuild(check.run) : hasTests && (!areApart || check.nestedIn !== undefined);
   return all.filter(
     (check, index) =>
-      wanted.includes(check) || (isNeeded(check) && all.slice(index).some((later) => wanted.includes(later))),
+      wanted.includes(check) ||
+      all
+        .slice(index)
+        .some((later) => wanted.includes(later) && (later.needsEarlier === true || isNeeded(check))),
   );
 }

@@ -12,7 +12,7 @@ import { addScript, leaveScript } from './script.ts';
 import { composeCommand, serverOfAction } from './servers.ts';
 import { type HandedOn } from './step-shell.ts';
 
-const NEEDLESS_ACTION = /cache|artifact|cov(?:erage|eralls|\b)|report|harden-runner/i;
+const NEEDLESS_ACTION = /cache|artifact|cov(?:erage|eralls|\b)|report|notif|slack|comment|harden-runner/i;
 /** CI checks nothing with a part that is left out for such a reason. */
 export const CHECKS_NOTHING: readonly LeftOutReason[] = [
   'condition',
