@@ -1,4 +1,4 @@
-export * from './describe-plan.ts';
+export * from './render/describe-plan.ts';
 export { isCiFile, WORKFLOW_FOLDERS } from './repository/is-ci-file.ts';
 export { proposedRulesFile } from './proposal/proposed-rules-file.ts';
 export { concerns, outsideOfPaths, unmatchedPathNotices } from './scope/check-paths.ts';

@@ -1,6 +1,6 @@
 import { type Linter, type ToolNeed } from '@whoosh/ecosystems';
-import { chooseJobs } from '../merge/jobs/choose-jobs.ts';
-import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
+import { chooseJobs } from './ci/jobs/choose-jobs.ts';
+import { type ChosenJob } from './ci/jobs/sort-lines.ts';
 import { type LeftOut, type RepositoryFiles } from '../plan/plan.ts';
 import { foldersOf } from '../repository/repository-folder.ts';
 import { type RepositoryView, type TranslatedJob } from './ci/translate/job-facts.ts';

@@ -2,7 +2,7 @@
 import { findDeclaredLinters, type Folder, type Linter } from '@whoosh/ecosystems';
 import { type LeftOut } from '../plan/plan.ts';
 import { type TranslatedJob } from './ci/translate/job-facts.ts';
-import { asWritten } from './ci/translate/lines.ts';
+import { asWritten } from '../shell/lines.ts';
 
 export function lintersOfJob({ job, lines }: Pick<TranslatedJob, 'job' | 'lines'>): Linter[] {
   const isNightly = job.steps.some(({ uses, inputs }) =>

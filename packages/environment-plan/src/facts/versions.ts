@@ -1,7 +1,7 @@
 /** Orders the versions that a CI tests with, the cheapest first. */
 import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
-import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
+import { type ChosenJob } from './ci/jobs/sort-lines.ts';
 import { type TranslatedJob } from './ci/translate/job-facts.ts';
 
 /** Most packages have prebuilt files for so many of the preferred release lines. */

@@ -1,7 +1,7 @@
 /** Merges the checks of jobs and projects, and says what each one covers. */
 import { type Texts } from '../facts/ci/read/expressions.ts';
 import { type JobLine } from '../facts/ci/translate/job-facts.ts';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { type Facts, hasTests } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { type CheckedProject, type StepLine } from '../plan/plan.ts';

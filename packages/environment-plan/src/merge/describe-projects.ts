@@ -6,7 +6,7 @@ import { type FoundProject, PROJECTS_MAX } from '../facts/manifests/find-project
 import { FILES_READ_MAX, FOLDERS_MAX, projectFolders } from '../facts/manifests/project-folders.ts';
 import { type RepositoryFiles } from '../plan/plan.ts';
 import { type RemainingProject } from './match-projects.ts';
-import { type PlannedLinters } from './plan-linters.ts';
+import { type PlannedLinters } from './linters.ts';
 
 interface Planned {
   readonly all: readonly RemainingProject[];

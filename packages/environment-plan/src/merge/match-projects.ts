@@ -3,9 +3,9 @@ import { choosesMembers, findLanguage, runnerCommand } from '@whoosh/ecosystems'
 import { type CheckedProject } from '../plan/plan.ts';
 import { type FoundProject, hasCheck, isMemberOf } from '../facts/manifests/find-projects.ts';
 import { isWithin } from '../repository/repository-folder.ts';
-import { type ChosenJob } from './jobs/sort-lines.ts';
+import { type ChosenJob } from '../facts/ci/jobs/sort-lines.ts';
 import { pathInRepository } from '../repository/paths.ts';
-import { type ReachedCommand, reachLine } from '../shell/statements.ts';
+import { type ReachedCommand, reachLine } from '../shell/reach.ts';
 import { type JobLine, type RepositoryView } from '../facts/ci/translate/job-facts.ts';
 import { findObstacle } from '../facts/ci/translate/roles.ts';
 import { findUntestedParts, type UntestedParts } from './untested-parts.ts';

@@ -1,6 +1,6 @@
 import { commandsOf } from '@whoosh/ecosystems';
 import { type RulesFile } from '@whoosh/repository-rules';
-import { asWritten } from '../facts/ci/translate/lines.ts';
+import { asWritten } from '../shell/lines.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject, isMemberOf, PROJECTS_MAX } from '../facts/manifests/find-projects.ts';
 import { type StepLine } from '../plan/plan.ts';
@@ -8,7 +8,7 @@ import { mergeChecks } from './checks.ts';
 import { chooseProjects } from './choose-projects.ts';
 import { describeProjects } from './describe-projects.ts';
 import { type Draft } from './draft.ts';
-import { planLinters, type RunningCommand } from './plan-linters.ts';
+import { planLinters, type RunningCommand } from './linters.ts';
 import { mergeServers } from './servers.ts';
 import { keyOfJobs, keyOfProjects, linesOfProject, mergeLines } from './steps.ts';
 import { mergeTools } from './tools.ts';

@@ -2,7 +2,7 @@
 import { quote } from '@whoosh/ecosystems';
 import { chooseServer } from '@whoosh/ecosystems/servers';
 import { findContainers } from '../facts/ci/read/containers.ts';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { CONTAINER_COMMAND, roleOf } from '../facts/ci/translate/roles.ts';
 import { portOf, type Server } from '../facts/ci/translate/servers.ts';
 import { withoutContainerWrapper } from '../facts/ci/translate/container-wrapper.ts';
@@ -10,7 +10,7 @@ import { type Facts } from '../facts/facts.ts';
 import { stackOfContainers } from '../facts/stacks.ts';
 import { type LeftOut, type StepLine } from '../plan/plan.ts';
 import { asScriptLine } from '../shell/render.ts';
-import { reachLine } from '../shell/statements.ts';
+import { reachLine } from '../shell/reach.ts';
 import { NAME_CHARACTERS_MAX } from './checks.ts';
 import { type Draft, replaceCheck } from './draft.ts';
 

@@ -7,7 +7,7 @@ import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { type StepLine } from '../plan/plan.ts';
 import { pathInRepository } from '../repository/paths.ts';
 import { distinct } from './draft.ts';
-import { type ChosenJob } from './jobs/sort-lines.ts';
+import { type ChosenJob } from '../facts/ci/jobs/sort-lines.ts';
 
 const KEY_PATTERNS_MAX = 200;
 

@@ -1,7 +1,7 @@
 import { type RepositoryView } from '../facts/ci/translate/job-facts.ts';
 import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type LeftOut } from '../plan/plan.ts';
-import { reachLine } from '../shell/statements.ts';
+import { reachLine } from '../shell/reach.ts';
 import { type Draft } from './draft.ts';
 
 /** A command that one job cannot run is checked when another step runs it. Tests in another environment are then only a variant. */

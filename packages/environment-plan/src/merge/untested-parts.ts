@@ -5,7 +5,7 @@ import { pathFilter } from '../repository/path-filter.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { fileName, foldersAbove, parentFolder } from '../repository/repository-folder.ts';
 import { pathInRepository } from '../repository/paths.ts';
-import { type ReachedCommand } from '../shell/statements.ts';
+import { type ReachedCommand } from '../shell/reach.ts';
 
 const PATTERNS_MAX = 50;
 /** The path after such an option chooses no tests. */

@@ -2,9 +2,9 @@
 import { type RulesFile, VariableName } from '@whoosh/repository-rules';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { type Variable } from './draft.ts';
-import { type ChosenJob } from './jobs/sort-lines.ts';
+import { type ChosenJob } from '../facts/ci/jobs/sort-lines.ts';
 import { type Texts } from '../facts/ci/read/expressions.ts';
-import { CI_FOLDER } from '../facts/ci/translate/lines.ts';
+import { CI_FOLDER } from '../shell/lines.ts';
 
 const COMMON_MAX = 150;
 const FOLDERS: Texts = { GITHUB_WORKSPACE: '{checkout}', RUNNER_TEMP: '{home}/tmp' };

@@ -2,7 +2,7 @@ import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { type LeftOut } from '../plan/plan.ts';
-import { reachLine } from '../shell/statements.ts';
+import { reachLine } from '../shell/reach.ts';
 import { testedProject } from './match-projects.ts';
 
 /**

@@ -2,12 +2,12 @@
 import { type RulesFile } from '@whoosh/repository-rules';
 import { pathList } from '@whoosh/stdx';
 import { withoutMarks } from '../facts/ci/read/expressions.ts';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { type Facts } from '../facts/facts.ts';
 import { NAME_CHARACTERS_MAX } from '../merge/checks.ts';
 import { distinct, type Draft, type DraftCheck } from '../merge/draft.ts';
-import { planServices } from '../merge/plan-services.ts';
-import { planTools } from '../merge/plan-tools.ts';
+import { planServices } from './services.ts';
+import { planTools } from './tools.ts';
 import { stillLeftOut } from '../merge/still-left-out.ts';
 import { groupOfJob } from '../merge/steps.ts';
 import { type Check, type Command, type EnvironmentPlan, type Install, type StepLine } from '../plan/plan.ts';

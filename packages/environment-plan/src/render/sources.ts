@@ -1,6 +1,6 @@
 /** Says which file each step of a plan comes from. */
 import { RULES_FILE, type RulesFile } from '@whoosh/repository-rules';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { distinct, type Draft } from '../merge/draft.ts';
 import { type StepLine, type StepSource } from '../plan/plan.ts';
 import { renderLines } from '../shell/render.ts';

@@ -1,12 +1,12 @@
 /** Offers the commands inside of a script or target, for a wrapper that fails before it reaches its runner. */
 import { installsAndTests, runnerCommand } from '@whoosh/ecosystems';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { isBuild, roleOf } from '../facts/ci/translate/roles.ts';
 import { NAME_CHARACTERS_MAX } from '../merge/checks.ts';
 import { type Draft, type DraftCheck, replaceCheck } from '../merge/draft.ts';
 import { type LeftOut } from '../plan/plan.ts';
 import { asScriptLine } from '../shell/render.ts';
-import { type ReachedCommand, reachLine } from '../shell/statements.ts';
+import { type ReachedCommand, reachLine } from '../shell/reach.ts';
 import { unwrapLine } from '../shell/unwrap.ts';
 import { type ChoiceContext } from './choices.ts';
 

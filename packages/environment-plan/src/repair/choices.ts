@@ -1,6 +1,6 @@
 import { type RulesFile } from '@whoosh/repository-rules';
 import { sha256Hex } from '@whoosh/stdx';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type Candidate, type Repair } from '../plan/plan.ts';
 

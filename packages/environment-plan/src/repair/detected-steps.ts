@@ -4,11 +4,11 @@ import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
-import { identify } from '../merge/jobs/same-checks.ts';
-import { type ChosenJob, type JobCheck } from '../merge/jobs/sort-lines.ts';
+import { identify } from '../facts/ci/jobs/same-checks.ts';
+import { type ChosenJob, type JobCheck } from '../facts/ci/jobs/sort-lines.ts';
 import { testedProject } from '../merge/match-projects.ts';
 import { type LeftOut } from '../plan/plan.ts';
-import { reachLine } from '../shell/statements.ts';
+import { reachLine } from '../shell/reach.ts';
 import { type Choices } from './choices.ts';
 
 export function chooseDetectedSteps(start: Facts, choices: Choices): Facts {

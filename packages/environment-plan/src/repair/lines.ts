@@ -1,11 +1,11 @@
 /** Offers to go on without a line of CI's install or setup, or without the versions that an install names. */
 import { findLanguage } from '@whoosh/ecosystems';
-import { describeLine } from '../facts/ci/translate/lines.ts';
+import { describeLine } from '../shell/lines.ts';
 import { isBuild } from '../facts/ci/translate/roles.ts';
 import { NAME_CHARACTERS_MAX } from '../merge/checks.ts';
 import { claimName, type Draft } from '../merge/draft.ts';
 import { type StepLine } from '../plan/plan.ts';
-import { type ReachedCommand, reachLine } from '../shell/statements.ts';
+import { type ReachedCommand, reachLine } from '../shell/reach.ts';
 import { type ChoiceContext, type Choices } from './choices.ts';
 
 const CHECKING_WORD =

@@ -6,11 +6,11 @@ import { buildsProject, findLanguage, installsAndTests, LINT_RULES } from '@whoo
 import { type RulesFile } from '@whoosh/repository-rules';
 import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { type Facts } from '../facts/facts.ts';
-import { type ChosenJob } from '../merge/jobs/sort-lines.ts';
+import { type ChosenJob } from '../facts/ci/jobs/sort-lines.ts';
 import { testedProject } from '../merge/match-projects.ts';
 import { hasOwnInstall } from '../merge/overridden.ts';
 import { type LeftOut } from '../plan/plan.ts';
-import { reachLine } from '../shell/statements.ts';
+import { reachLine } from '../shell/reach.ts';
 import { unwrapLine } from '../shell/unwrap.ts';
 import { type Choices } from './choices.ts';
 import { besideDetectedInstall, isInstall, withoutInstall } from './detected-steps.ts';

@@ -1,6 +1,6 @@
 /** Renders the lines of a step for `sh -c`. */
 import { quote } from '@whoosh/ecosystems';
-import { joinLines } from '../facts/ci/translate/lines.ts';
+import { joinLines } from './lines.ts';
 import { type Command, type StepLine } from '../plan/plan.ts';
 
 const FAILED_LINE = /^Command (\d+) of this step failed\.$/gm;

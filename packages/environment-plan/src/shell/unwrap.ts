@@ -8,7 +8,7 @@ import {
 } from '@whoosh/ecosystems';
 import { type StepLine } from '../plan/plan.ts';
 import { pathInRepository } from '../repository/paths.ts';
-import { type ReachedCommand, reachLine, shellScript } from './statements.ts';
+import { type ReachedCommand, reachLine, shellScript } from './reach.ts';
 
 const DEPTH_MAX = 4;
 const LINES_MAX = 40;

@@ -1,6 +1,6 @@
 /** Follows what steps write to `$GITHUB_ENV`, for the expressions `env.NAME` of later steps. */
+import { splitStatements } from '@whoosh/ecosystems';
 import { MISSING, type Texts } from './expressions.ts';
-import { splitStatements } from '../../../shell/statements.ts';
 
 export const WRITES_VARIABLES = /(?:>|tee -a) *"?\$\{?((?:GITHUB|GITEA|FORGEJO)_ENV)\b/;
 /** Matches a text in quotes, or an expression outside of quotes. */

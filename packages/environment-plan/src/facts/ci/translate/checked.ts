@@ -1,7 +1,7 @@
 /** Says what CI checks with a command or an action that WHOOSH leaves out. */
 import { buildsProject, isLintAction, quote } from '@whoosh/ecosystems';
 import { type LeftOut } from '../../../plan/plan.ts';
-import { type ReachedCommand, reachLine } from '../../../shell/statements.ts';
+import { type ReachedCommand, reachLine } from '../../../shell/reach.ts';
 import { roleOfTitle } from '../read/titles.ts';
 import { type RepositoryView } from './job-facts.ts';
 import { BROWSER, CONTAINER_COMMAND, roleOf, testSignature } from './roles.ts';

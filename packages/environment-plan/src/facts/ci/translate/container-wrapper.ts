@@ -1,8 +1,8 @@
 import { type Folder } from '@whoosh/ecosystems';
-import { type ReachedCommand, reachLine } from '../../../shell/statements.ts';
+import { type ReachedCommand, reachLine } from '../../../shell/reach.ts';
 import { unwrapLine } from '../../../shell/unwrap.ts';
 import { findContainers } from '../read/containers.ts';
-import { type Line } from './lines.ts';
+import { type Line } from '../../../shell/lines.ts';
 import { CONTAINER_COMMAND, roleOf } from './roles.ts';
 import { serverOf } from './servers.ts';
 

@@ -1,7 +1,7 @@
 /** Many workflows check the format in two statements: a formatter rewrites the files, and git fails when one has changed. */
 import { rewritesSources } from '@whoosh/ecosystems';
-import { type ReachedCommand } from '../../../shell/statements.ts';
-import { type Line } from './lines.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
+import { type Line } from '../../../shell/lines.ts';
 
 /** Matches `git diff --exit-code` and `test -z "$(git status --porcelain)"`. */
 const CLEAN_TREE =

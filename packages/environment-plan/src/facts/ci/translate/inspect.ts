@@ -1,10 +1,10 @@
 /** Finds the commands that a line starts, and what keeps it from running here. */
 
-import { substitutionsOf } from '@whoosh/ecosystems';
+import { splitStatements, substitutionsOf } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
-import { reachCommands, type ReachedCommand, reachLine, splitStatements } from '../../../shell/statements.ts';
+import { reachCommands, type ReachedCommand, reachLine } from '../../../shell/reach.ts';
 import { type JobDraft } from './job-facts.ts';
-import { type Line } from './lines.ts';
+import { type Line } from '../../../shell/lines.ts';
 import { publishes } from './publishing.ts';
 import { findObstacle, roleOf } from './roles.ts';
 

@@ -2,10 +2,10 @@
 import { type Folder, type ToolNeed } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
-import { type ReachedCommand } from '../../../shell/statements.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 import { type Texts } from '../read/expressions.ts';
 import { type Job } from '../read/jobs.ts';
-import { type Line } from './lines.ts';
+import { type Line } from '../../../shell/lines.ts';
 import { type Role } from './roles.ts';
 import { type Server } from './servers.ts';
 

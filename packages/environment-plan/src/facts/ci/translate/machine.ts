@@ -1,12 +1,12 @@
 /** Collects what a job expects of its machine: programs, system packages and servers. */
-import { toolOfImage, type ToolWish } from '@whoosh/ecosystems';
+import { type Statement, toolOfImage, type ToolWish } from '@whoosh/ecosystems';
 import { PROVIDE_PORT_PROBE, systemPackage, usualProgram } from '@whoosh/ecosystems/servers';
 import { type LeftOut } from '../../../plan/plan.ts';
-import { type ReachedCommand, type Statement } from '../../../shell/statements.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 import { type Container, findContainers } from '../read/containers.ts';
 import { checkedBy, testsInContainer } from './checked.ts';
 import { type JobDraft, leave } from './job-facts.ts';
-import { type Line } from './lines.ts';
+import { type Line } from '../../../shell/lines.ts';
 import { CONTAINER_COMMAND } from './roles.ts';
 import { serverOf, serverOfService } from './servers.ts';
 import { findTool, listSystemPackages } from './tools.ts';

@@ -1,6 +1,6 @@
 /** Finds the jobs, steps and commands that deploy, publish or upload. */
 import { publishesPackage, runnerCommand, taskNames } from '@whoosh/ecosystems';
-import { type ReachedCommand } from '../../../shell/statements.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 import { type Job } from '../read/jobs.ts';
 import { type Step } from '../read/steps.ts';
 import { isDeployTitle } from '../read/titles.ts';

@@ -2,7 +2,7 @@
 import { buildsProject, LINT_RULES, runnerCommand, skipsTests, taskNames } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 
-import { type ReachedCommand } from '../../../shell/statements.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 
 /** Matches `test:unit`, `run_tests` and `runtests`. */
 const TEST_NAME = /(?:^|[-_:]|run|unit)(?:tests?|specs?)(?:$|[-_:])/i;

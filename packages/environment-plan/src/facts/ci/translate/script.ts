@@ -1,8 +1,8 @@
 /** Splits the script of a step into the statements that can run apart, so that each one fails where the step would. */
+import { joinStatements, splitStatements, type Statement } from '@whoosh/ecosystems';
 import { VariableName } from '@whoosh/repository-rules';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
-import { joinStatements, splitStatements, type Statement } from '../../../shell/statements.ts';
 import { findMissing } from '../read/expressions.ts';
 import { type Step } from '../read/steps.ts';
 import { WRITES_VARIABLES } from '../read/written-variables.ts';

@@ -7,10 +7,10 @@ import {
   quote,
   RECOGNISED,
   splitFolderOption,
+  type Statement,
 } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
-import { type Statement } from '../../../shell/statements.ts';
 
 import { unwrapLine } from '../../../shell/unwrap.ts';
 import { findMissing } from '../read/expressions.ts';
@@ -20,7 +20,7 @@ import { withoutContainerWrapper } from './container-wrapper.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { inspect } from './inspect.ts';
 import { type JobDraft, type JobLine, leave } from './job-facts.ts';
-import { type Line } from './lines.ts';
+import { type Line } from '../../../shell/lines.ts';
 import { addContainerCommand, addPrograms, addSystemPackages, addTools } from './machine.ts';
 
 import { publishes } from './publishing.ts';

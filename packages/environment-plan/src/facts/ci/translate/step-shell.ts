@@ -1,10 +1,9 @@
-import { quote } from '@whoosh/ecosystems';
+import { CONDITION, quote, type Statement } from '@whoosh/ecosystems';
 import { type Texts } from '../read/expressions.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
-import { CONDITION, type Statement } from '../../../shell/statements.ts';
 import { type Step } from '../read/steps.ts';
 import { plainVariable, WRITES_VARIABLES } from '../read/written-variables.ts';
-import { exportLine, type Line } from './lines.ts';
+import { exportLine, type Line } from '../../../shell/lines.ts';
 
 const FOR_LATER_STEPS = /^(.*?) *(?:>>|\| *tee -a) *"?\$\{?(?:GITHUB|GITEA|FORGEJO)_(ENV|PATH)\}?"?$/s;
 const CHANGES_SHELL = /^(?:export|unset|\.|source|eval|shopt|ulimit|umask)$/;

@@ -5,8 +5,6 @@ import { pathInRepository } from '../repository/paths.ts';
 const REACHED_MAX = 500;
 const SCRIPT_CHARACTERS_MAX = 100_000;
 
-export { CONDITION, joinStatements, splitStatements, type Statement } from '@whoosh/ecosystems';
-
 export interface ReachedCommand {
   readonly words: readonly string[];
   /** The command without what only launches its program. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { job, translate, workflow } from '../../testing/translate.ts';
+import { job, translate, workflow } from '../../../testing/translate.ts';
 
 const ofSteps = (steps: readonly string[], files: object) =>
   translate({ ...files, ...workflow({ test: job(steps) }) });

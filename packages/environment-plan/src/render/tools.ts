@@ -2,7 +2,7 @@ import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
 import { sharedLibraries } from '@whoosh/ecosystems/servers';
 import { RULES_FILE, type RulesFile } from '@whoosh/repository-rules';
 import { type StepSource, type Tool } from '../plan/plan.ts';
-import { type DraftTool } from './draft.ts';
+import { type DraftTool } from '../merge/draft.ts';
 
 /**
  * The tools of the file, and the needed ones that it does not name.

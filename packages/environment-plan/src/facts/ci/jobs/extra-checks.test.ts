@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { job, translate, workflow } from '../../testing/translate.ts';
+import { job, translate, workflow } from '../../../testing/translate.ts';
 
 const ofSteps = (steps: readonly (string | object)[], more = {}) =>
   translate(workflow({ test: job(steps, more) }));

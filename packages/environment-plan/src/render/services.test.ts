@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { proposedRulesFile } from '../proposal/proposed-rules-file.ts';
 import { planOf } from '../testing/plan-of.ts';
 import { readRulesFile } from '@whoosh/repository-rules';
-import { planTools } from './plan-tools.ts';
+import { planTools } from './tools.ts';
 
 const FILE = `services:
   cache: redis

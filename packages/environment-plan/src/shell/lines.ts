@@ -1,6 +1,7 @@
 /** Writes the statements of workflows as lines for `sh -c` in the root of the checkout. */
 import { quote } from '@whoosh/ecosystems';
-import { type Texts } from '../read/expressions.ts';
+
+type Texts = Readonly<Record<string, string>>;
 
 /** One statement, with all that it needs of its step. */
 export interface Line {

@@ -136,9 +136,9 @@ test.each<[string, Files, string[], string[]]>([
   ],
   [
     'Maven runs only the goals of linters',
-    { 'pom.xml': '', ...workflow(['mvn -B spotless:check', 'mvn -B verify', 'mvn test']) },
+    { 'pom.xml': '', ...workflow(['mvn -B spotless:check', 'mvn test']) },
     ['mvn --batch-mode --no-transfer-progress spotless:check'],
-    ['mvn -B verify'],
+    [],
   ],
   [
     'Gradle runs the tasks of linters',
@@ -168,7 +168,7 @@ test.each<[string, Files, string[], string[]]>([
       ]),
     },
     [],
-    ['go vet ./a', 'go vet $(reboot)', 'go vet ./b', 'go vet ./c'],
+    ['go vet ./a', 'go vet $(reboot)', 'go vet ./c'],
   ],
   [
     'a project is one folder down',

@@ -1,7 +1,7 @@
 /** Fits a further entry of a matrix, a job that repeats tests in another mode, or a job without tests into the checkout of the others. */
 import { canonicalJson } from '@whoosh/stdx';
-import { type JobLine } from '../../facts/ci/translate/job-facts.ts';
-import { isBuild } from '../../facts/ci/translate/roles.ts';
+import { type JobLine } from '../translate/job-facts.ts';
+import { isBuild } from '../translate/roles.ts';
 import { isInstall, looksLikeTests } from './late-lines.ts';
 import { withoutVersions } from './same-checks.ts';
 import { type ChosenJob } from './sort-lines.ts';

@@ -1,11 +1,11 @@
 /** Chooses the jobs whose checks can share one checkout, and names the others. */
-import { readJobs, readWorkflow } from '../../facts/ci/read/jobs.ts';
-import { readPipelines } from '../../facts/ci/read/pipelines.ts';
-import { type RepositoryView, type TranslatedJob } from '../../facts/ci/translate/job-facts.ts';
-import { isDeployJob } from '../../facts/ci/translate/publishing.ts';
-import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../plan/left-out.ts';
-import { type LeftOut } from '../../plan/plan.ts';
-import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../repository/ci-files.ts';
+import { readJobs, readWorkflow } from '../read/jobs.ts';
+import { readPipelines } from '../read/pipelines.ts';
+import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
+import { isDeployJob } from '../translate/publishing.ts';
+import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../../plan/left-out.ts';
+import { type LeftOut } from '../../../plan/plan.ts';
+import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../../repository/ci-files.ts';
 import { fitExtra, withOwnFiles } from './extra-jobs.ts';
 import {
   type Entry,

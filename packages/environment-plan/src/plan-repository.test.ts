@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NPM_PROJECT, planOf } from '../testing/plan-of.ts';
+import { NPM_PROJECT, planOf } from './testing/plan-of.ts';
 
 const checkNames = (...given: Parameters<typeof planOf>) => planOf(...given).checks.map(({ name }) => name);
 

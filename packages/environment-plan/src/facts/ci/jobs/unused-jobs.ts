@@ -1,10 +1,10 @@
 /** Names what CI checks in a job that does not run here. */
-import { roleOfTitle } from '../../facts/ci/read/titles.ts';
-import { type RepositoryView, type TranslatedJob } from '../../facts/ci/translate/job-facts.ts';
-import { CHECKS_NOTHING } from '../../facts/ci/translate/job.ts';
-import { isBuild } from '../../facts/ci/translate/roles.ts';
-import { type LeftOutReason } from '../../plan/left-out.ts';
-import { type LeftOut } from '../../plan/plan.ts';
+import { roleOfTitle } from '../read/titles.ts';
+import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
+import { CHECKS_NOTHING } from '../translate/job.ts';
+import { isBuild } from '../translate/roles.ts';
+import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { type LeftOut } from '../../../plan/plan.ts';
 import { testsCode } from './matrix-entries.ts';
 import { hasSameCommand } from './same-checks.ts';
 import { type ChosenJob, nameLine, type SortedJob } from './sort-lines.ts';

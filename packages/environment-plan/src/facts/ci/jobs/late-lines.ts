@@ -1,11 +1,11 @@
 /** Decides about the lines that no tests follow. Any of them can fail CI, but an unknown one could also upload something. */
 import { rewritesSources } from '@whoosh/ecosystems';
-import { CHECK_WORD, roleOfTitle } from '../../facts/ci/read/titles.ts';
-import { demandsCleanTree } from '../../facts/ci/translate/format-checks.ts';
-import { type JobLine, type RepositoryView } from '../../facts/ci/translate/job-facts.ts';
-import { isBuild } from '../../facts/ci/translate/roles.ts';
-import { pathInRepository } from '../../repository/paths.ts';
-import { type ReachedCommand } from '../../shell/statements.ts';
+import { CHECK_WORD, roleOfTitle } from '../read/titles.ts';
+import { demandsCleanTree } from '../translate/format-checks.ts';
+import { type JobLine, type RepositoryView } from '../translate/job-facts.ts';
+import { isBuild } from '../translate/roles.ts';
+import { pathInRepository } from '../../../repository/paths.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 
 const UTILITY =
   /^(?:mkdir|cp|touch|ln|chmod|tar|(?:g|un)?zip|cat|echo|printf|sleep|cd|export|set|tee|ls|du|df|wc|head|tail|sort|tr|cut|awk|sed|jq|find|test|\[|grep|diff|cmp|exit|true|break|git|rm|mv|p?kill|trap|wait|(?:curl|wget) .*(?:localhost|127\.0\.0\.1)\S*)(?: |$)/;

@@ -1,18 +1,18 @@
 /** Sorts the lines of a job into install, setup and checks. */
 import { findLanguage, listsDependencies } from '@whoosh/ecosystems';
-import { roleOfTitle } from '../../facts/ci/read/titles.ts';
-import { checkedBy } from '../../facts/ci/translate/checked.ts';
-import { demandsCleanTree } from '../../facts/ci/translate/format-checks.ts';
+import { roleOfTitle } from '../read/titles.ts';
+import { checkedBy } from '../translate/checked.ts';
+import { demandsCleanTree } from '../translate/format-checks.ts';
 import {
   hasTestLine,
   type JobLine,
   type RepositoryView,
   type TranslatedJob,
-} from '../../facts/ci/translate/job-facts.ts';
-import { asWritten } from '../../facts/ci/translate/lines.ts';
-import { isBuild } from '../../facts/ci/translate/roles.ts';
-import { type LeftOutReason } from '../../plan/left-out.ts';
-import { type LeftOut } from '../../plan/plan.ts';
+} from '../translate/job-facts.ts';
+import { asWritten } from '../../../shell/lines.ts';
+import { isBuild } from '../translate/roles.ts';
+import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { type LeftOut } from '../../../plan/plan.ts';
 import { isInstall, isPlainUtility, kindOfLateLine, looksLikeTests } from './late-lines.ts';
 import { identify, type Identity, repeats } from './same-checks.ts';
 

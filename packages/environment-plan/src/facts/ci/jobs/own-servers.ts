@@ -1,9 +1,9 @@
 /** In CI each job has its own servers. Here equal ones are shared, and one that differs gets another port. */
 import { canonicalJson } from '@whoosh/stdx';
-import { type JobLine } from '../../facts/ci/translate/job-facts.ts';
-import { isBuild } from '../../facts/ci/translate/roles.ts';
-import { portOf, type Server } from '../../facts/ci/translate/servers.ts';
-import { type LeftOut } from '../../plan/plan.ts';
+import { type JobLine } from '../translate/job-facts.ts';
+import { isBuild } from '../translate/roles.ts';
+import { portOf, type Server } from '../translate/servers.ts';
+import { type LeftOut } from '../../../plan/plan.ts';
 import { isInstall, isPlainUtility } from './late-lines.ts';
 import { type ChosenJob, type SortedJob } from './sort-lines.ts';
 

@@ -1,9 +1,9 @@
 /** Tells whether a check only repeats another one. */
 import { buildsProject, LINT_RULES } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
-import { isVersionText } from '../../facts/ci/read/matrix.ts';
-import { type JobLine } from '../../facts/ci/translate/job-facts.ts';
-import { testSignature } from '../../facts/ci/translate/roles.ts';
+import { isVersionText } from '../read/matrix.ts';
+import { type JobLine } from '../translate/job-facts.ts';
+import { testSignature } from '../translate/roles.ts';
 import { isInstall } from './late-lines.ts';
 
 /** These variables decide only about output, caches and versions. */

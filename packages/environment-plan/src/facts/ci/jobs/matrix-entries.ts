@@ -1,8 +1,8 @@
 /** A matrix can list suites, folders or modes beside versions and systems. */
 import { runnerCommand } from '@whoosh/ecosystems';
-import { type JobVariants } from '../../facts/ci/read/jobs.ts';
-import { type JobLine, type RepositoryView, type TranslatedJob } from '../../facts/ci/translate/job-facts.ts';
-import { translateJob } from '../../facts/ci/translate/job.ts';
+import { type JobVariants } from '../read/jobs.ts';
+import { type JobLine, type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
+import { translateJob } from '../translate/job.ts';
 
 const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:docs?|documentation)(?![a-z])/i;
 
