@@ -85,7 +85,9 @@ export function substitutionsOf(script: string): string[] {
     return [inner, ...substitutionsOf(inner)];
   };
   const nodes = /[(`]/.test(script) ? parse(script).commands.flatMap((it) => [...descend(it)]) : [];
-  return nodes.flatMap((node) => (node.type === 'Word' ? (node.parts ?? []).flatMap(inPart) : []));
+  return nodes
+    .map((node) => (node.type === 'Assignment' ? node.value : node))
+    .flatMap((node) => (node.type === 'Word' ? (node.parts ?? []).flatMap(inPart) : []));
 }
 
 /** Returns the statements of a script, each in one line. A script with a syntax error is one statement. */

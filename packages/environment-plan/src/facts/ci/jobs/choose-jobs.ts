@@ -160,7 +160,11 @@ function whyUnused(
   if (job.skip) return job.skip;
   if (isDeployJob(job)) return 'publishes';
   if (!testsCode(entry)) {
-    if (leftOut.some(({ reason }) => reason === 'publishes')) return 'publishes';
+    if (
+      (job.isAfterMerge || chosen.checks.length === 0) &&
+      leftOut.some(({ reason }) => reason === 'publishes')
+    )
+      return 'publishes';
     if (
       chosen.checks.length === 0 ||
       gap ||

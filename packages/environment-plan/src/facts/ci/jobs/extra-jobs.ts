@@ -6,6 +6,8 @@ import { isInstall, looksLikeTests } from './late-lines.ts';
 import { withoutVersions } from './same-checks.ts';
 import { type ChosenJob } from './sort-lines.ts';
 
+/** Such a line changes the sources or the packages for all other checks too. */
+const LASTS = /\bsed (?:.* )?-i|\w (?:(?:un)?install|i|add|remove|update|upgrade|require|lock)(?: |$)/;
 /** Matches a line that can run again, and the file that it replaces. */
 const OVERWRITES = /^(?:(?:cp|ln -\w*f\w*) .* |(?:echo|printf|cat) .*[^>]> *)([\w./-]*\w)$/;
 
@@ -31,7 +33,7 @@ export function fitExtra(job: ChosenJob, earlier: readonly ChosenJob[]): ChosenJ
     ((role === 'tests' || line.installs === undefined) &&
       !done.some((it) => describe(it) === describe(line)));
   const added = [...job.install, ...job.setup].filter(isNeeded);
-  if (role === 'tests' && added.some(isInstall)) return undefined;
+  if (added.some((it) => (isInstall(it) ? role === 'tests' : LASTS.test(it.text)))) return undefined;
   const checks = job.checks.map((check) => ({
     ...check,
     before: [

@@ -15,7 +15,7 @@ const ASSERTS = /(?:^|\| *)(?:! )?(?:test|\[\[?|grep|diff|cmp|jq -e|curl|wget) |
 const GENERATES = /\b(?:generate|codegen|tidy|combine)\b/;
 /** Such a command only converts the results of the tests. A report of coverage can have a threshold in its settings. */
 const CONVERTS = /^(?!\S+ report).*(?:cover(?:age)?\b|lcov|junit)/;
-const TAKES_LONG = /bench|fuzz|\bperf|mutat| --release/i;
+const TAKES_LONG = /bench|fuzz|\bperf|mutat|link-?check|audit| --release/i;
 const MAY_SEND =
   /https?\b|fetch|socket|request|curl|\bnet\b|spawn|exec|subprocess|system\(|upload|publish|deploy|token|sdk/i;
 
@@ -35,7 +35,7 @@ export function kindOfLateLine(line: JobLine, view: RepositoryView): LateKind {
   if (isInstall(line)) return 'preparation';
   if (line.mayFail || /\|\| (?:true|:); \}$/.test(text)) return 'idle';
   if (text.endsWith('& }')) return 'preparation';
-  if (isBuild(reached)) return 'build';
+  if (isBuild(reached)) return /cross/.test(text) ? 'unknown' : 'build';
   const check = line.mayLackSomething || TAKES_LONG.test(text + title) ? 'unknown' : 'check';
   const asserts = ASSERTS.test(text) || demandsCleanTree(line);
   if (isPlainUtility(line)) {

@@ -1,4 +1,4 @@
-/** In CI each job has its own servers. Here equal ones are shared, and one that differs gets another port. */
+/** In CI each job has its own servers. Here equal ones with the same setup are shared, and any other gets another port. */
 import { canonicalJson } from '@whoosh/stdx';
 import { type JobLine } from '../translate/job-facts.ts';
 import { isBuild } from '../translate/roles.ts';
@@ -17,12 +17,13 @@ export function withOwnServers(
   let job = chosen;
   for (const server of chosen.servers) {
     const rival = taken.find((it) => portOf(it) === portOf(server));
-    if (rival === undefined || (login(rival) === login(server) && rival.entry.server === server.entry.server))
-      continue;
+    if (rival === undefined) continue;
+    const isSame = login(rival) === login(server) && rival.entry.server === server.entry.server;
+    if (isSame && earlier.some((it) => it.servers.includes(rival) && dataOf(it) === dataOf(chosen))) continue;
     const moved = move(job, server, [...taken, ...job.servers]);
     if (moved !== undefined) job = moved;
     else if (login(rival) !== login(server)) return undefined;
-    else
+    else if (!isSame)
       shared.push({
         text: `${server.entry.server} in job ${job.job.name}`,
         file: server.file,
@@ -32,11 +33,17 @@ export function withOwnServers(
   }
   const hasOwn = job.servers.some((own) => !taken.some((it) => portOf(it) === portOf(own)));
   const setup = job.setup.map((line) =>
-    hasOwn && !isInstall(line) && !isPlainUtility(line) && !isBuild(line.reached)
-      ? { ...line, isForOwnServers: true }
-      : line,
+    hasOwn && mayFillServer(line) ? { ...line, isForOwnServers: true } : line,
   );
   return { chosen: { ...job, setup }, dropped: [...dropped, ...shared] };
+}
+
+function mayFillServer(line: JobLine): boolean {
+  return !isInstall(line) && !isPlainUtility(line) && !isBuild(line.reached);
+}
+
+function dataOf({ setup }: ChosenJob): string {
+  return canonicalJson(setup.filter(mayFillServer).map(({ text, folder = '' }) => [text, folder]));
 }
 
 function login({ entry }: Server): string {

@@ -1,6 +1,6 @@
 /** Tells whether a check only repeats another one. */
 import { buildsProject, LINT_RULES } from '@whoosh/ecosystems';
-import { canonicalJson } from '@whoosh/stdx';
+
 import { isVersionText } from '../read/matrix.ts';
 import { type JobLine } from '../translate/job-facts.ts';
 import { testSignature } from '../translate/roles.ts';
@@ -12,7 +12,7 @@ const STRICTER_OPTION = /-race\b|(?:fail-under|[tT]hreshold|check-coverage)\S*/g
 
 export interface Identity {
   readonly signature: string;
-  readonly variables: string;
+  readonly variables: ReadonlySet<string>;
   /** What else can make it fail: earlier lines of its job, options, and the other commands of its script. */
   readonly traits: ReadonlySet<string>;
 }
@@ -39,17 +39,20 @@ export function identify(
   ];
   return {
     signature: reached.length === 0 ? text : testSignature(reached),
-    variables: role === 'tests' ? canonicalJson(Object.fromEntries(variables)) : '',
+    variables: new Set(role === 'tests' ? [...new Map(variables)].map((it) => it.join('=')) : []),
     traits: new Set(role === 'tests' ? traits : []),
   };
 }
 
+/** Whether `other` runs the same command, with at least the same variables. */
 export function hasSameCommand(one: Identity, other: Identity): boolean {
-  return one.signature === other.signature && one.variables === other.variables;
+  return one.signature === other.signature && one.variables.isSubsetOf(other.variables);
 }
 
 export function repeats(one: Identity, earlier: Identity): boolean {
-  return hasSameCommand(one, earlier) && one.traits.isSubsetOf(earlier.traits);
+  return (
+    hasSameCommand(one, earlier) && hasSameCommand(earlier, one) && one.traits.isSubsetOf(earlier.traits)
+  );
 }
 
 /** The variables and the setup of another version belong to that version. */

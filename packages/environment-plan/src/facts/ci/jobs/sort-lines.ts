@@ -88,7 +88,16 @@ export function sortLines(
       if (role === 'tests') pending = [];
     }
   }
-  const late = sortLateLines(pending, (identity) => known.some((it) => isRepeat(identity, it)), view);
+  // A tool that only a further check needs would be installed in each run.
+  const installed = earlier.flatMap((job) => job.install.map(({ text }) => text));
+  const needsTool = (hasTestLine(translated) ? pending : lines).some(
+    (it) => it.role === 'install' && !it.installs && !installed.includes(it.text),
+  );
+  const late = sortLateLines(
+    pending.map((it) => (needsTool && !looksLikeTests(it) ? { ...it, mayLackSomething: true } : it)),
+    (identity) => known.some((it) => isRepeat(identity, it)),
+    view,
+  );
   return {
     chosen: { ...translated, install, setup, checks: [...checks, ...late.checks] },
     dropped: [...dropped, ...late.dropped],

@@ -49,10 +49,12 @@ export function nameUnusedJob(
 }
 
 function roleOfRepeat(
-  { job, tools, servers, gap }: TranslatedJob,
+  { job, tools, servers, gap, lines }: TranslatedJob,
   used: readonly ChosenJob[],
 ): LeftOut['role'] {
+  const done = new Set(used.flatMap(({ install, setup }) => [...install, ...setup].map(({ text }) => text)));
   const isSame =
+    lines.every(({ role, text }) => role !== 'install' || done.has(text)) &&
     tools.every(
       ({ spec, reason }) =>
         reason === undefined || used.some((it) => it.tools.some((tool) => tool.spec === spec)),

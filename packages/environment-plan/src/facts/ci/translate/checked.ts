@@ -34,15 +34,15 @@ export function testsInContainer({ bare }: ReachedCommand): boolean {
   return CONTAINER_COMMAND.test(bare) && TESTS_IN_CONTAINER.test(bare);
 }
 
-/** Returns the commands of `npm test` for `docker compose run web npm test`. */
+/** Returns the commands of `npm test` for `docker compose run web npm test`, and for `sudo npm test`. */
 function reachInContainer({ words, bare, folder }: ReachedCommand, view: RepositoryView): ReachedCommand[] {
   const start = CONTAINER_COMMAND.test(bare) ? words.findIndex((it) => /^(?:run|exec)$/.test(it)) : -1;
-  if (start < 0 || words.length > CONTAINER_WORDS_MAX) return [];
+  if ((start < 0 && words[0] !== 'sudo') || words.length > CONTAINER_WORDS_MAX) return [];
   const rest = words.slice(start + 2);
   return (
     rest
       .map((word, at) =>
-        /[:=]/.test(word)
+        /[:=]/.test(word) || (start < 0 && /^(?!sudo)[a-z]/.test(words[at] ?? ''))
           ? []
           : reachLine({ text: rest.slice(at).map(quote).join(' '), folder }, view.folderAt),
       )

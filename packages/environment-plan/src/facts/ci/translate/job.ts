@@ -12,7 +12,8 @@ import { addScript, leaveScript } from './script.ts';
 import { composeCommand, serverOfAction } from './servers.ts';
 import { type HandedOn } from './step-shell.ts';
 
-const NEEDLESS_ACTION = /cache|artifact|cov(?:erage|eralls|\b)|report|notif|slack|comment|harden-runner/i;
+const NEEDLESS_ACTION =
+  /cache|artifact|cov(?:erage|\b)|overalls|paths-filter|changed-files|report|notif|slack|comment|harden-runner/i;
 /** CI checks nothing with a part that is left out for such a reason. */
 export const CHECKS_NOTHING: readonly LeftOutReason[] = [
   'condition',
@@ -77,7 +78,8 @@ function settleRoles(draft: JobDraft, step: Step, start: number, isWhole: boolea
     const isLate = hasTestLine(draft) && UNKNOWN.includes(part.reason);
     const role =
       isOpen && part === last ? (roleOfTitle(step.name) ?? (isLate ? 'lint' : undefined)) : part.role;
-    leave(draft, part, part.reason, isOptional ? {} : { ...part, role });
+    if (isOptional) leave(draft, part, role ? 'optional' : part.reason);
+    else leave(draft, part, part.reason, { ...part, role });
   }
 }
 

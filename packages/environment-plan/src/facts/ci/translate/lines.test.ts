@@ -53,6 +53,8 @@ test.each([
   ['a guarded command can fail', ['[ -f test.sh ] && cp none out\necho 1 >> out'], 'failed'],
   ['a loop stops at a failure', ['for a in false true; do $a; done', 'cd .\ntouch out'], 'failed'],
   ['a setup goes on after `set +e`', ['set +e\nrm none\necho 1 > out'], '1'],
+  ['an early exit ends only its step', ['[ -f none ] || exit 0\necho 1 > out', 'echo 2 >> out'], '2'],
+  ['an unset variable fails after `set -u`', ['set -eu\necho $NONE > out'], 'failed'],
   ['an endless pipe passes', ['yes | head -n 1 > out'], 'y'],
   [
     'an expression reads a written variable',
@@ -105,6 +107,12 @@ test.each([
   'sh test.sh &\npid=$!\nwait $pid',
   '[ -d . ] && export CODE=0\nsh test.sh',
   'sh test.sh || true',
+  'run() {\n sh test.sh | tee log\n echo done\n}\nrun',
+  'retry() { "$@" || "$@"; }\nretry sh test.sh',
+  'log=$(sh test.sh) || rc=$?\necho "$log"\nexit ${rc:-0}',
+  'sh test.sh | head -n 5',
+  '[ -f none ] || exit 0\nsh test.sh',
+  'set -u\nsh test.sh ${NONE:-}',
 ])("the check for %j ends as in the runner's shell", (script) => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-lines-'));
   writeFileSync(join(folder.path, 'test.sh'), 'exit $CODE');
