@@ -96,8 +96,9 @@ COPY --from=portable /opt/whoosh /opt/whoosh
 # The npm packages of coding agents, for example "@agentclientprotocol/claude-agent-acp". docs/AGENTS.md lists them.
 ARG AGENT_PACKAGES=""
 # Their scripts name the Node of WHOOSH, because the `node` on the PATH belongs to the repository.
+# Without the variable, npm 12 skips the install scripts that some agents need to start.
 RUN --mount=type=cache,target=/root/.npm \
-    [ -z "$AGENT_PACKAGES" ] || { npm install --global --prefix /opt/whoosh --no-audit --no-fund $AGENT_PACKAGES \
+    [ -z "$AGENT_PACKAGES" ] || { npm_config_dangerously_allow_all_scripts=true npm install --global --prefix /opt/whoosh --no-audit --no-fund $AGENT_PACKAGES \
  && for program in /opt/whoosh/bin/*; do \
       if head -n 1 "$program" | grep -qE '^#!/usr/bin/env (-S )?node\b'; then \
         sed -i --follow-symlinks '1s|node|/opt/whoosh/node/bin/node|' "$program"; \

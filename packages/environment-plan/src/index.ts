@@ -11,4 +11,4 @@ export { neededFiles } from './needed-files.ts';
 export { planRepository } from './plan-repository.ts';
 export { MANIFESTS_ONLY } from './repair/choices.ts';
 export { nextRepairs } from './repair/next-repairs.ts';
-export { failedLine, tracedRun } from './shell/render.ts';
+export { failedLine, renderLines, tracedRun } from './shell/render.ts';

@@ -7,6 +7,7 @@ export { rememberUntrackedFiles } from './checkout/untracked-files.ts';
 export { BROWSER_FLAGS, browserProgram } from './environment/browser.ts';
 export { createEnvironment } from './environment/environment.ts';
 export { buildInstall } from './environment/install/build-install.ts';
+export { readLoginFiles } from './environment/install/logins.ts';
 export { machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
 export { describeMachine, toolEnvironment } from './environment/machine.ts';
 export { findProgram, runProgram, shellWord } from './environment/programs.ts';
@@ -24,6 +25,7 @@ export {
   type CheckoutSource,
   type Environment,
   type EnvironmentOptions,
+  type Logins,
   type Progress,
   type RunningCommand,
   type RunOptions,

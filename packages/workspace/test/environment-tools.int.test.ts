@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { afterEach, expect, test, vi } from 'vitest';
 import { processesWith } from '@whoosh/lifecycle';
 import { endOfOutput } from '../src/environment/domain/end-of-output.ts';
+import { findProgram } from '../src/environment/programs.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './test-repository.ts';
 
 const DOWNLOAD = join(import.meta.dirname, '../src/environment/tools/download-micromamba.ts');
@@ -162,3 +163,25 @@ test('when a tool cannot be installed, or a package needs a newer one, the notic
   expect(notices).toEqual([expect.stringContaining(ran), expect.stringContaining(ran)]);
   expect(notices[1]).toContain('Requires-Python >=3.99');
 });
+
+test(
+  'a build tool that the machine lacks is installed at its first call, and a failure reaches the caller',
+  { timeout: INSTALL_TIMEOUT_MS },
+  async () => {
+    await using repository = await TestRepository.create({}, { Makefile: 'all:\n\t@echo built\n' });
+    const programs = join(repository.folder, 'programs');
+    writeFiles(programs, { micromamba: '#!/bin/sh\necho no network; exit 1' });
+    for (const name of ['sh', 'git', 'tar', 'cat', 'echo', 'sleep'])
+      symlinkSync(findProgram(name, process.env['PATH']) ?? '', join(programs, name));
+    vi.stubEnv('PATH', programs);
+    const offline = await repository.open();
+    expect(repository.transcript).toEqual([]);
+    expect(await offline.run('build', 'make')).toMatchObject({
+      exitCode: 127,
+      output: expect.stringMatching(/make: not found.*no network/s) as string,
+    });
+
+    rmSync(join(programs, 'micromamba'));
+    expect(await outputOf(await repository.open(), 'make & make; wait')).toBe('built\nbuilt');
+  },
+);

@@ -22,7 +22,7 @@ afterAll(() => deleteFolder(shared), timeoutMs);
 const LOGIN = { user: `o'b"r\`ien`, password: `p'"\\ $(exit 1) \`x\`; {port} ü`, database: "-sh'op`{data}" };
 
 const psql = (more = '') =>
-  `psql -h "$HOST" -p "$PORT" -qAt -c "${more} SELECT lower('Ü') FROM pg_user WHERE usename = user AND usesuper"`;
+  `psql -h "$HOST" -p "$PORT" -qAt -c "SET timezone = 'Europe/Berlin'; ${more} SELECT lower('Ü') FROM pg_user WHERE usename = user AND usesuper"`;
 const postgres = (more?: string) => ({
   ask: `PGUSER=$U PGPASSWORD=$P PGDATABASE=$D ${psql(more)}`,
   entry: LOGIN,

@@ -47,4 +47,6 @@ export const PROVIDER_VARIABLES: Readonly<Record<Provider, Readonly<Record<strin
   google: { GOOGLE_GEMINI_BASE_URL: '{model_url}', GEMINI_API_KEY: '{model_token}' },
 };
 
-export const npm = (name: string): string => `npm install --global ${name}`;
+/** npm 12 runs only the install scripts that it is told to. Older versions accept the option. */
+export const npm = (names: string): string =>
+  `npm install --global ${names} --allow-scripts=${names.replaceAll(' ', ',')}`;

@@ -19,6 +19,8 @@ export interface PartialEcosystem {
   /** The folder with the shared facts. Among ecosystems with the same one, only the first that recognises a project counts. */
   readonly basedOn?: PartialEcosystem;
   readonly programs?: readonly Program[];
+  readonly onDemand?: OnDemandTool;
+  readonly packageScripts?: PackageScripts;
   readonly source?: SourceFacts;
   readonly files?: FileFacts;
   readonly buildFormat?: BuildFormat;
@@ -30,6 +32,30 @@ export interface PartialEcosystem {
   readonly buildCaches?: readonly BuildCacheFacts[];
   readonly output?: OutputFacts;
   readonly network?: NetworkFacts;
+}
+
+/** Programs that builds call although no file of the repository names them. Where the machine lacks one, its first call installs it. */
+export interface OnDemandTool {
+  /** Packages of conda-forge that work without an activation. */
+  readonly specs: readonly string[];
+  /** The program of these packages with its first arguments, by the name that builds call. */
+  readonly programs: Variables;
+}
+
+/** The scripts with which downloaded packages build or fetch their binaries. All texts are for the shell. */
+export interface PackageScripts {
+  /** Matches an install that leaves these scripts out. */
+  readonly skippedBy: RegExp;
+  /** Matches a command of the setup that runs them, together with those of the repository. */
+  readonly command: RegExp;
+  /** Succeeds in a project whose installed packages may have such scripts. */
+  readonly probe: string;
+  /** Makes that command run only the scripts whose results fit each checkout. */
+  readonly runShared: (command: string) => string;
+  /** Makes that command leave out the scripts that have passed in `runShared`. */
+  readonly runRest: (command: string) => string;
+  /** Returns the statements with which a script's package manager runs them at all. `isPreparation` marks an install or a setup. */
+  readonly allow: (script: string, isPreparation: boolean) => string;
 }
 
 /** A manifest of which an install uses only a part. */
@@ -135,6 +161,7 @@ export interface MachineFacts {
   /** These variables get the path of the checkout. */
   readonly checkoutVariables?: readonly string[];
   readonly settings?: readonly SettingsFile[];
+  readonly logins?: readonly LoginFile[];
   /** Stored results of checks expire when the machine has another build of this program. */
   readonly mainProgram?: string;
   /** Cached installs expire then too, because packages are compiled for that program. */
@@ -155,6 +182,15 @@ export interface SettingsFile {
   readonly keep: (text: string) => string;
 }
 
+/** A file in the operator's home folder with logins for registries. */
+export interface LoginFile {
+  readonly path: string;
+  /** The first group of each match is a password or a token. */
+  readonly secret: RegExp;
+  /** Returns the settings that an install needs, with their logins. */
+  readonly keep: (text: string, env: Readonly<Record<string, string | undefined>>) => string;
+}
+
 /** The home folder of one checkout. Global installs go there, because other checkouts use the same tools. Paths are relative to it. */
 export interface HomeFacts {
   /** The folders for global installs, by their variables. */
@@ -173,6 +209,8 @@ export interface HomeFacts {
   readonly extended?: readonly string[];
   /** Returns what the activation of tools from conda-forge fails to set. `has` looks for a path among them. */
   readonly activate?: (has: (path: string) => boolean) => Variables;
+  /** What an activation sets in these variables is ignored. */
+  readonly notActivated?: readonly string[];
   /** After an activation, this variable names the real folder of the toolchain. */
   readonly toolchainVariable?: string;
 }
@@ -186,6 +224,8 @@ export interface VariableContext {
   readonly activated: Variables;
   /** Whether the machine has this file. */
   readonly exists: (path: string) => boolean;
+  /** Returns the real path of a program of the machine or the tools. An `OnDemandTool` does not count. */
+  readonly locate: (name: string) => string | undefined;
 }
 
 /** A writable installation in the home folder on top of a shared one, for a tool whose global installs no variable can move. */
@@ -212,6 +252,10 @@ export interface OutputFacts {
   readonly warning?: RegExp;
   /** Matches the words which say that a package needs another version of the toolchain. */
   readonly wrongVersion?: RegExp;
+  /** Matches the words which say that a registry wants a login. */
+  readonly needsLogin?: RegExp;
+  /** Matches the words for a missing package. Many registries answer so for a private one. */
+  readonly unknownPackage?: RegExp;
 }
 
 export interface NetworkFacts {

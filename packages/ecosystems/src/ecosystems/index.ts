@@ -12,7 +12,13 @@ export {
   type ToolNeed,
   versionInRange,
 } from './common/tool-needs.ts';
-export { type BuildCacheFacts, type Ecosystem, type HomeLayer } from './ecosystem.ts';
+export {
+  type BuildCacheFacts,
+  type Ecosystem,
+  type HomeLayer,
+  type OnDemandTool,
+  type PackageScripts,
+} from './ecosystem.ts';
 export * from './general/browser.ts';
 export { TOOL_VERSIONS } from './general/general.ts';
 export { RECOGNISED } from './list.ts';

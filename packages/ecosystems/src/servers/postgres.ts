@@ -10,6 +10,8 @@ import {
 
 const ADMIN = 'postgres';
 const FIRST_WITH_ICU = 17;
+/** Older packages of conda-forge can lack this dependency. */
+const FIRST_WITH_TIME_ZONES = 14;
 const OPTIONS =
   '-c fsync=off -c synchronous_commit=off -c full_page_writes=off -c dynamic_shared_memory_type=mmap';
 const RUN = `exec postgres -D {data}/db -p {port} -k {data} -h 127.0.0.1${withIpv6(',::1')} ${OPTIONS}`;
@@ -66,7 +68,10 @@ export const POSTGRES: ServerKind = {
     'psql createdb dropdb createuser dropuser pg_dump pg_dumpall pg_restore pg_isready pgbench vacuumdb reindexdb',
   ),
   images: /(?:^|\/)(?:postgres(?:ql)?|pgautoupgrade)$/,
-  packages: (version) => [`postgresql=${version}`],
+  packages: (version) => [
+    `postgresql=${version}`,
+    ...(Number(version) < FIRST_WITH_TIME_ZONES ? ['tzdata'] : []),
+  ],
   commands,
   restart: () => ({
     check: `psql -XAtw -h {data} -p {port} -U ${ADMIN} -c "${COUNT_RESTART_OBSTACLES}" | grep -qx 0`,

@@ -12,7 +12,7 @@ const FILE = `services:
 
 test('a server gets packages of its own, is described, and is proposed as one line', () => {
   const plan = planOf({}, FILE);
-  expect([plan.tools, plan.services[1]?.tools]).toEqual([[], ['postgresql=10']]);
+  expect([plan.tools, plan.services[1]?.tools]).toEqual([[], ['postgresql=10', 'tzdata']]);
   expect(plan.recognised.join()).toContain('`db` is PostgreSQL 10, the nearest to 9.6');
   expect(proposedRulesFile(undefined, plan)).toContain(FILE);
 });

@@ -25,6 +25,7 @@ import {
   terminalReport,
 } from '../prove/domain/report.ts';
 import { judgeHistory } from '../prove/judge-history.ts';
+import { chooseLogins } from '../prove/logins.ts';
 import { openMachine } from '../prove/machine.ts';
 import { checkOptions, type Options, proofOptions } from '../prove/options.ts';
 import { messageOf } from '../run/print-error.ts';
@@ -81,7 +82,13 @@ async function reportHistory(options: Options, signal: AbortSignal): Promise<Rep
     ].join('\n'),
   );
   // Only JSON has room for the result of that search.
-  const all = { ...machine, ...proofOptions(options), ...(!json && { untested: false }), signal };
+  const all = {
+    ...machine,
+    ...proofOptions(options),
+    logins: chooseLogins(options),
+    ...(!json && { untested: false }),
+    signal,
+  };
   const changes = await judgeHistory(checkout, wanted, all, json || markdown ? printOnStderr : printOnStdout);
   const history = { changes, left: wanted.length - changes.length, notices };
   if (json) printReport(jsonHistory(history, machine.isolation.isConfined));
@@ -129,6 +136,7 @@ async function verify(
   const evidence = await verifyCheckout(checkout, {
     ...machine,
     ...proofOptions(options),
+    logins: chooseLogins(options),
     commit: args[0],
     base,
     signal,

@@ -48,6 +48,7 @@ export async function openMachine(
       },
       privateFolders: [root, wanted.checkout],
       log: log.child({}, { level: 'error' }),
+      warn: wanted.say,
     });
   const shared = {
     temporaryFolder: join(folder, 'sandbox-tmp'),

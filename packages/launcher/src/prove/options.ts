@@ -20,9 +20,11 @@ export interface Options {
   readonly json?: boolean;
   readonly kind?: string;
   readonly last?: string;
+  readonly logins?: boolean;
   readonly markdown?: boolean;
   readonly plan?: boolean;
   readonly sandbox?: boolean;
+  readonly secrets?: string;
   readonly strict?: boolean;
   readonly untested?: boolean;
 }

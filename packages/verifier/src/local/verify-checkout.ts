@@ -47,6 +47,7 @@ export interface CheckoutOptions
     WantedCommits,
     Pick<Purpose, 'statedKind'>,
     Pick<ProofRequest, 'isStrict'>,
+    Pick<VerifierOptions, 'logins'>,
     Pick<
       VerifierOptions,
       'isolation' | 'cache' | 'slots' | 'folder' | 'run' | 'timeoutMs' | 'transcript' | 'signal' | 'log'
@@ -138,7 +139,9 @@ export async function proposeForCheckout(checkout: UserCheckout, options: OpenOp
   return uncovered.length === 0 ? proposed : proposed + warning;
 }
 
-type OpenOptions = WantedCommits & Parameters<typeof openLocalRepository>[1];
+type OpenOptions = WantedCommits &
+  Pick<CheckoutOptions, 'logins'> &
+  Parameters<typeof openLocalRepository>[1];
 
 async function openSubject(checkout: UserCheckout, options: OpenOptions) {
   const local = await openLocalRepository(checkout, options);
@@ -156,7 +159,7 @@ async function openSubject(checkout: UserCheckout, options: OpenOptions) {
   const hasNewWorkflow = changed.some(isCiFile) && own.planWith(true).workflows !== undefined;
   const notices = [
     ...chosen.notices,
-    ...ruleNotices(own, text !== undefined || (base !== undefined && changed.includes(RULES_FILE))),
+    ...ruleNotices(own, text !== undefined || (base !== undefined && changed.includes(RULES_FILE)), options),
     ...(hasNewWorkflow ? ['The change edits a workflow. WHOOSH reads only those of the base.'] : []),
   ];
   return { local, rules, commits: { ...chosen, base, notices } };
@@ -204,7 +207,9 @@ async function checkChange(
     : without('it needs tests that run, and changed code that is no refactoring');
 }
 
-function ruleNotices({ plan: { secrets, image }, notices }: CommitRules, hasChanged: boolean): string[] {
+function ruleNotices({ plan, notices }: CommitRules, hasChanged: boolean, { logins }: OpenOptions): string[] {
+  const { image } = plan;
+  const secrets = plan.secrets.filter((name) => logins?.variables[name] === undefined);
   return [
     ...notices,
     ...(hasChanged

@@ -40,6 +40,8 @@ export interface MachineSandboxOptions {
   /** These folders are hidden, as the user's home folder is. */
   readonly privateFolders: readonly string[];
   readonly log: Log;
+  /** The default writes to the log. */
+  readonly warn?: (message: string) => void;
 }
 
 export function machineSandbox(options: MachineSandboxOptions): SandboxBackend {
@@ -53,6 +55,7 @@ export function machineSandbox(options: MachineSandboxOptions): SandboxBackend {
       processes: settings.WHOOSH_SANDBOX_PROCESSES_MAX,
     },
     proxy: createProxy(settings, log),
+    warn: options.warn ?? ((message) => log.warn(message)),
   });
 }
 

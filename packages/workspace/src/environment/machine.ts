@@ -45,7 +45,9 @@ export function toolchainFolders(variables: Variables): string[] {
 }
 
 /** Changes with what the machine and the caller give to the commands of a repository, as far as that is known without running one. */
-export function describeMachine(options: Pick<EnvironmentOptions, 'variables' | 'isolation'>): unknown {
+export function describeMachine(
+  options: Pick<EnvironmentOptions, 'variables' | 'isolation' | 'logins'>,
+): unknown {
   const { PATH: path = '', ...variables } = {
     ...toolEnvironment('~', options.isolation),
     ...options.variables,
@@ -54,7 +56,7 @@ export function describeMachine(options: Pick<EnvironmentOptions, 'variables' | 
     .flatMap((name) => findProgram(name, path) ?? [])
     .concat(findBrowser() ?? [])
     .map((program) => [realpathSync(program), statSync(program).size]);
-  return [process.platform, process.arch, path, variables, programs];
+  return [process.platform, process.arch, path, variables, programs, ...(options.logins ? ['logins'] : [])];
 }
 
 function operatorPath(path: string): string {

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { HOME_LAYERS, MACHINE } from '@whoosh/ecosystems';
 import { fill } from '@whoosh/stdx';
@@ -68,16 +68,21 @@ export async function equipCheckout(
     ...HOME_LAYERS.map((layer) => createHomeLayer(layer, home, withoutLayers, options.cache)),
     ...MACHINE.bindingPrograms.map((name) => identify(findProgram(name, path))),
   ]);
+  const onDemand = await tools.offerOnDemand(home, path, display);
   const sources = {
     checkout,
     home,
     fixedHome: isolation.sandboxOf(home).fixedPath(home),
-    base: { ...base, ...homes },
+    base: { ...base, ...homes, PATH: [base['PATH'], ...onDemand].join(':') },
     tools: prefix,
     plan,
     services,
     git,
     exists: existsSync,
+    locate(name: string): string | undefined {
+      const program = findProgram(name, path);
+      return program && realpathSync(program);
+    },
   };
   return {
     checkout,

@@ -121,6 +121,17 @@ export interface TrustedInstalls {
   request(key: string, archive: string | undefined): Promise<TrustedInstall>;
 }
 
+/** What a person gives to the install of the default branch on their own machine. */
+export interface Logins {
+  readonly variables: Readonly<Record<string, string>>;
+  /** Files for its home folder, with the passwords and tokens that they contain. */
+  readonly files: readonly {
+    readonly path: string;
+    readonly text: string;
+    readonly secrets: readonly string[];
+  }[];
+}
+
 export interface EnvironmentOptions {
   readonly plan: EnvironmentPlan;
   /** Names the entries of this repository in the cache. */
@@ -128,8 +139,9 @@ export interface EnvironmentOptions {
   /** The files that may write the cache. Undefined when its rules are invalid. */
   readonly defaultBranch: { readonly commit: string; readonly plan: EnvironmentPlan } | undefined;
   readonly source: CheckoutSource;
-  /** Without them, no install gets secrets. */
-  readonly installs?: TrustedInstalls;
+  /** Without them, no install gets the secrets of the repository. */
+  readonly installs?: TrustedInstalls | undefined;
+  readonly logins?: Logins | undefined;
   readonly cache: Cache;
   readonly isolation: Isolation;
   /** For temporary files and checkouts. */

@@ -1,9 +1,11 @@
-import { type Command as SetupCommand, tracedRun } from '@whoosh/environment-plan';
+import { type Command as SetupCommand } from '@whoosh/environment-plan';
 import { type Isolation } from '../isolation/isolation.ts';
 import { completeDownloads } from './browser.ts';
 import { type BuildCache } from './builds/build-cache.ts';
+import { allowPackageScripts, setupScript } from './domain/step-scripts.ts';
 import { variablesForMocks } from './http-mocks.ts';
 import { type Installer } from './install/installer.ts';
+import { withLoginAdvice } from './install/logins.ts';
 import { Command, runCommand } from './run-command.ts';
 import { type Services } from './services/services.ts';
 import { endsPreparation, showCommand, stepOf, withCause, withNotes } from './shown-command.ts';
@@ -83,7 +85,7 @@ export class PreparedWorkspace implements Workspace {
     const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
     return this.#show(
       { name, run: line },
-      () => runCommand(this.#parts.services.withHosts(line), context, timeoutMs),
+      () => runCommand(this.#parts.services.withHosts(allowPackageScripts(line, false)), context, timeoutMs),
       options?.label,
     );
   }
@@ -129,7 +131,7 @@ export class PreparedWorkspace implements Workspace {
     this.#options.report({ state: 'planning', notes: 'runs the setup' });
     const described = { ...setup, name: 'setup' };
     const hadBackground = (await this.countBackground()) > 0;
-    const attempt = () => this.#show(described, () => this.#runSetup(tracedRun(setup)));
+    const attempt = () => this.#show(described, () => this.#runSetup(setupScript(setup)));
     const result = await attempt();
     if (result.exitCode === 0 || !hadBackground) return stepOf(described, result);
     // A server of the earlier setup may hold its port or its lock file.
@@ -142,7 +144,7 @@ export class PreparedWorkspace implements Workspace {
     this.#background.push(command);
     const exitCode = await command.wait(this.#options.timeoutMs);
     if (exitCode === null) await command[Symbol.asyncDispose]();
-    return withCause({ exitCode, ...(await command.readOutput()) });
+    return withLoginAdvice(withCause({ exitCode, ...(await command.readOutput()) }), this.#options);
   }
 
   #show(

@@ -47,10 +47,14 @@ export const general: PartialEcosystem = {
     defaults: { MISE_AUTO_INSTALL: 'false' },
     checkoutVariables: ['MISE_TRUSTED_CONFIG_PATHS'],
     settings: [{ path: TOOL_VERSIONS, keep: keepLines(/^[\w-]+\s+\S/) }],
+    logins: [{ path: '.netrc', secret: /\bpassword\s+"?([^\s"]+)/, keep: (text) => text }],
     etc: ['R'],
     installationSigns: ['conda-meta', 'Cellar'],
   },
-  output: { warning: /\[?(?:warn|deprecat)/ },
+  output: {
+    warning: /\[?(?:warn|deprecat)/,
+    needsLogin: /\b401\b.{0,20}Unauthorized|could not read Username/,
+  },
   network: {
     registries: [
       'conda.anaconda.org',

@@ -4,6 +4,7 @@ import { GOOGLE_STORAGE } from '../common/storage-hosts.ts';
 import { type Ecosystem } from '../ecosystem.ts';
 import { BUILD_CACHE, buildCache } from './build-cache.ts';
 import { GO, GOFMT_CHECK, goRecogniser } from './recognise.ts';
+import { goVariables } from './variables.ts';
 import { workflow } from './workflow.ts';
 
 const keep = keepLines(/^GO(?:PROXY|SUMDB|NOSUMDB|NOPROXY|PRIVATE|TOOLCHAIN)=/);
@@ -44,11 +45,9 @@ export const go: Ecosystem = {
     path: ['go/bin'],
     installed: ['go/bin'],
     readOnly: ['go'],
-    // Go compiles a package again when it is in another folder.
-    derive: ({ home, fixedHome, variables }) =>
-      variables['GOPATH'] === `${home}/go` && fixedHome !== home
-        ? { GOMODCACHE: variables['GOMODCACHE'] ?? `${fixedHome}/go/pkg/mod` }
-        : {},
+    derive: goVariables,
+    // Go then fetches the version that go.mod needs. conda-forge lacks many patch versions.
+    notActivated: ['GOTOOLCHAIN'],
     // The GOROOT of the machine belongs to another Go. For cgo, the Go of conda-forge expects a compiler that it does not bring.
     activate: (has) => (has('bin/go') ? { GOROOT: '', CC: 'cc', CXX: 'c++' } : {}),
   },

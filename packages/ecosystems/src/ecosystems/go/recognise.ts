@@ -22,9 +22,11 @@ export const goRecogniser: Recogniser = {
     const lowest = /^go +(\d+\.\d+(?:\.\d+)?)/m.exec(folder.text(evidence))?.[1];
     const packages = evidence === 'go.work' ? "$(go list -m -f '{{.Path}}/...')" : './...';
     const isVendored = folder.has('vendor/modules.txt');
+    const need = versionInRange(GO, lowest && `>=${lowest}`, folder.pathOf(evidence));
     return {
       evidence,
-      tools: [versionInRange(GO, lowest && `>=${lowest}`, folder.pathOf(evidence))],
+      // Go fetches a newer patch version itself.
+      tools: [{ ...need, spec: need.spec.replace(/(\d+\.\d+)\.\d+$/, '$1') }],
       install: isVendored
         ? undefined
         : { steps: ['go mod download'], key: ['**/go.mod', '**/go.sum', 'go.work'] },

@@ -8,6 +8,7 @@ export const make: Ecosystem = {
   workflow,
   recogniser: makeRecogniser,
   programs: [MAKE],
+  onDemand: { specs: ['make'], programs: { make: 'make' } },
   files: { build: buildFormat.names },
   buildFormat,
   commands: { taskRunners: ['make'], findLinters: findMakeLinters },

@@ -3,6 +3,7 @@ import { GITHUB_RELEASES, GITHUB_SOURCES, GOOGLE_STORAGE } from '../common/stora
 import { type PartialEcosystem } from '../ecosystem.ts';
 import { buildFormat } from './build-format.ts';
 import { installInput } from './install-input.ts';
+import { localHeaders, packageScripts } from './package-scripts.ts';
 import { BUN, NODEJS } from './versions.ts';
 import { workflow } from './workflow.ts';
 
@@ -36,6 +37,8 @@ export const node: PartialEcosystem = {
   },
   buildFormat,
   installInput,
+  packageScripts,
+  home: { derive: localHeaders },
   commands: {
     launcher: /npx|bunx/,
     programFolder: /node_modules\/\.bin\//,
@@ -59,7 +62,7 @@ export const node: PartialEcosystem = {
     installationFolder: 'node_modules',
   },
   network: {
-    // The scripts of packages fetch headers, engines and browsers.
+    // The scripts of packages fetch headers, engines, browsers and servers.
     registries: [
       'nodejs.org',
       'binaries.prisma.sh',
@@ -67,6 +70,14 @@ export const node: PartialEcosystem = {
       'playwright.download.prss.microsoft.com',
       'download.cypress.io',
       'cdn.cypress.io',
+      'fastdl.mongodb.org',
+      'download.redis.io',
+      'downloads.sentry-cdn.com',
+      'cdn.sheetjs.com',
+      // Builds fetch fonts.
+      'fonts.googleapis.com',
+      'fonts.gstatic.com',
+      'fonts.bunny.net',
     ],
     storage: [...GITHUB_SOURCES, ...GITHUB_RELEASES, GOOGLE_STORAGE],
     mocks: {

@@ -6,6 +6,9 @@ import { node } from '../node/node.ts';
 import { type PackageManager, TEST_MEMBERS } from '../node/package-manager.ts';
 import { packageJsonRecogniser } from '../node/project.ts';
 
+const MIRROR = /^(?:(?:@[\w.-]+:)?registry|cafile|strict-ssl)\s*=/;
+const LOGIN = /^(?:\/\/\S+:)?(?:_authToken|_auth|_password|username|always-auth)\s*=/;
+
 /** npm takes every package.json, so it is the last of its language in the list. */
 export const npm: Ecosystem = {
   name: 'npm',
@@ -15,7 +18,14 @@ export const npm: Ecosystem = {
   commands: { launcher: /npm exec/ },
   machine: {
     variables: ['NPM_CONFIG_REGISTRY', 'NPM_CONFIG_CAFILE'],
-    settings: [{ path: '.npmrc', keep: keepLines(/^(?:(?:@[\w.-]+:)?registry|cafile|strict-ssl)\s*=/) }],
+    settings: [{ path: '.npmrc', keep: keepLines(MIRROR) }],
+    logins: [
+      {
+        path: '.npmrc',
+        secret: /(?:_(?:authToken|auth|password) *= *["']?|:\/\/[^\s/:]*:(?=[^\s/]*@))([^\s"'@]+)/,
+        keep: withLogins,
+      },
+    ],
   },
   home: { folders: { NPM_CONFIG_PREFIX: '.local' } },
   output: {
@@ -23,9 +33,21 @@ export const npm: Ecosystem = {
     noise: /A complete log of this run|Run "npm help/,
     warning: /npm (?:warn|deprecat)/,
     wrongVersion: /notsup Required:/,
+    needsLogin: /\bE401\b|\bENEEDAUTH\b/,
+    unknownPackage: /\bE40[34]\b/,
   },
   network: { registries: ['registry.npmjs.org'] },
 };
+
+/** The install does not get the variables that the file names, so their values take their place. */
+function withLogins(text: string, env: Readonly<Record<string, string | undefined>>): string {
+  return text
+    .split('\n')
+    .map((line) => `${line.trim()}\n`)
+    .filter((line) => MIRROR.test(line) || LOGIN.test(line))
+    .join('')
+    .replaceAll(/\$\{(\w+)\??\}/g, (_, name: string) => env[name] ?? '');
+}
 
 function describeNpm(folder: Folder): PackageManager {
   const manifest = folder.json('package.json');

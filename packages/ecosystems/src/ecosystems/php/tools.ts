@@ -1,7 +1,7 @@
 import { pinnedVersion, type Program } from '../common/tool-needs.ts';
 
-/** conda-forge is known to have these release lines. Older code prints many deprecations on the newest one. */
-const LINES = ['8.1', '8.5', '8.0', '7.4', '7.3'];
+/** conda-forge is known to have these release lines. Only the first has mbstring, without which PHPUnit does not start. */
+const LINES = ['8.5', '8.1', '8.0', '7.4', '7.3'];
 
 export const PHP: Program = {
   name: 'php',
@@ -11,10 +11,16 @@ export const PHP: Program = {
   versionFiles: ['.php-version'],
   companions: [{ spec: 'curl', probe: 'curl --version' }],
   resolvePin(version, file) {
-    const line = /^8\.\d{1,2}/.exec(version)?.[0];
-    if (line === undefined || LINES.includes(line)) return undefined;
+    const line = /^[78]\.\d{1,2}/.exec(version)?.[0];
+    if (line === undefined || line === LINES[0]) return undefined;
     const pin = pinnedVersion(PHP, version, file);
-    return pin && { ...pin, spec: `php>=${line}`, reason: `${pin.reason}, which conda-forge may lack` };
+    return (
+      pin && {
+        ...pin,
+        spec: `php>=${line}`,
+        reason: `${pin.reason}, which conda-forge lacks with the usual extensions`,
+      }
+    );
   },
 };
 

@@ -3,6 +3,8 @@ import { type Ecosystem } from '../ecosystem.ts';
 import { python } from '../python/python.ts';
 import { pipRecogniser } from './recognise.ts';
 
+const SETTINGS = ['.config/pip/pip.conf', '.pip/pip.conf'];
+
 export const pip: Ecosystem = {
   name: 'pip',
   basedOn: python,
@@ -18,12 +20,15 @@ export const pip: Ecosystem = {
       'PIP_FIND_LINKS',
       'PIP_DEFAULT_TIMEOUT',
     ],
-    settings: ['.config/pip/pip.conf', '.pip/pip.conf'].map((path) => ({ path, keep: pipMirrors })),
+    settings: SETTINGS.map((path) => ({ path, keep: (text) => withoutLogins(pipMirrors(text)) })),
+    logins: SETTINGS.map((path) => ({ path, secret: /:\/\/(?:[^\s/:]*:)?([^\s/]+)@/, keep: pipMirrors })),
   },
   output: {
     noise:
       /\[notice\] |note: This (?:error originates from a subprocess|is an issue with the package)|hint: See above/,
     wrongVersion: /requires? a different python/,
+    needsLogin: /User for \S+: |401 (?:Client )?Error/,
+    unknownPackage: /from versions: none/,
   },
 };
 
@@ -34,6 +39,6 @@ function pipMirrors(text: string): string {
     .trim()
     .split(/\r?\n(?![ \t])/)
     .filter((setting) => kept.test(setting))
-    .map((setting) => `${withoutLogins(setting)}\n`)
+    .map((setting) => `${setting}\n`)
     .join('');
 }

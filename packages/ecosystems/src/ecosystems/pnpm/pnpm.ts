@@ -21,7 +21,11 @@ export const pnpm: Ecosystem = {
   files: { locks: ['pnpm-lock.yaml'], ignored: ['.pnpm-store/'], cacheFolders: ['pnpm', '.pnpm-store'] },
   commands: { launcher: /pnpm exec/, programRunners: ['pnpm'] },
   home: { folders: { PNPM_HOME: '.local/bin' } },
-  output: { wrongVersion: /^Expected version: |requires at least Node\.js/ },
+  output: {
+    wrongVersion: /^Expected version: |requires at least Node\.js/,
+    needsLogin: /ERR_PNPM_FETCH_401/,
+    unknownPackage: /ERR_PNPM_FETCH_40[34]/,
+  },
 };
 
 function describePnpm(folder: Folder, version: string | undefined): PackageManager {

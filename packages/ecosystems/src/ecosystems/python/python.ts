@@ -24,6 +24,8 @@ export const python: PartialEcosystem = {
   name: 'Python',
   workflow,
   programs: [PYTHON],
+  // The builds of other languages run it, such as node-gyp, whose older versions need the module distutils.
+  onDemand: { specs: ['python=3.11'], programs: { python3: 'python3' } },
   source: { searchPath: 'sys.path', ending: /\.py$/ },
   files: {
     settings: ['MANIFEST.in', 'py.typed'],
@@ -78,7 +80,13 @@ export const python: PartialEcosystem = {
       has('compiler_compat/ld') || has('share/python_compiler_compat/ld') ? { CC: 'cc', CXX: 'c++' } : {},
   },
   network: {
-    registries: ['pypi.org', 'pypi.python.org', 'files.pythonhosted.org', 'download.pytorch.org'],
+    registries: [
+      'pypi.org',
+      'pypi.python.org',
+      'files.pythonhosted.org',
+      'download.pytorch.org',
+      'download-r2.pytorch.org',
+    ],
     storage: GITHUB_SOURCES,
   },
 };

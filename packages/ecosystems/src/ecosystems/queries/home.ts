@@ -25,8 +25,12 @@ export function derivedVariables(context: VariableContext): Variables {
   return Object.fromEntries(collectFacts((it) => Object.entries(it.home?.derive?.(context) ?? {})));
 }
 
-export function activationDefaults(has: (path: string) => boolean): Variables {
-  return Object.fromEntries(collectFacts((it) => Object.entries(it.home?.activate?.(has) ?? {})));
+export function correctActivation(variables: Variables, has: (path: string) => boolean): Variables {
+  const ignored = collectFacts((it) => it.home?.notActivated);
+  return Object.fromEntries([
+    ...collectFacts((it) => Object.entries(it.home?.activate?.(has) ?? {})),
+    ...Object.entries(variables).filter(([name]) => !ignored.includes(name)),
+  ]);
 }
 
 /** Returns the folder of the toolchain that the variables of an activation name. */

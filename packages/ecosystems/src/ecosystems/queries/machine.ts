@@ -8,6 +8,7 @@ export const MACHINE = {
   defaults: Object.fromEntries(collectFacts((it) => Object.entries(it.machine?.defaults ?? {}))),
   checkoutVariables: collectFacts((it) => it.machine?.checkoutVariables),
   settings: collectFacts((it) => it.machine?.settings),
+  logins: collectFacts((it) => it.machine?.logins),
   mainPrograms: collectFacts((it) => it.machine?.mainProgram),
   bindingPrograms: collectFacts((it) => (it.machine?.bindsInstalls ? it.machine.mainProgram : undefined)),
   etc: collectFacts((it) => it.machine?.etc),

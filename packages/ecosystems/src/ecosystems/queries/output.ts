@@ -12,4 +12,6 @@ export const INSTALL_OUTPUT: Required<OutputFacts> = {
   noise: new RegExp(`^${sourceOfAll('noise')}`),
   warning: new RegExp(`^${sourceOfAll('warning')}`, 'i'),
   wrongVersion: new RegExp(sourceOfAll('wrongVersion'), 'i'),
+  needsLogin: new RegExp(sourceOfAll('needsLogin')),
+  unknownPackage: new RegExp(sourceOfAll('unknownPackage')),
 };

@@ -1,8 +1,11 @@
 import { anyPattern } from '../common/patterns.ts';
 import { type Program } from '../common/tool-needs.ts';
+import { type OnDemandTool, type PackageScripts } from '../ecosystem.ts';
 import { collectFacts, ECOSYSTEMS } from '../list.ts';
 
 export const PROGRAMS: readonly Program[] = collectFacts((it) => it.programs);
+export const ON_DEMAND_TOOLS: readonly OnDemandTool[] = collectFacts((it) => it.onDemand);
+export const PACKAGE_SCRIPTS: readonly PackageScripts[] = collectFacts((it) => it.packageScripts);
 
 /** Common names of tools that conda-forge has under another name. */
 export const CONDA_NAMES: ReadonlyMap<string, string> = new Map([

@@ -32,6 +32,8 @@ export const yarn: Ecosystem = {
     prefix: /➤ YN\d+:/,
     noise: /info Visit https:/,
     wrongVersion: /The engine "\w+" is incompatible/,
+    needsLogin: /YN00(?:33|41)/,
+    unknownPackage: /Couldn't find package/,
   },
   // Corepack downloads Yarn 2 and later from the second host.
   network: { registries: ['registry.yarnpkg.com', 'repo.yarnpkg.com'] },

@@ -64,7 +64,8 @@ describe('PHP', () => {
 
   test.each([
     ['~7.2', '', 'php=7.4'],
-    ['^7.4|^8.0', 'no range', 'php=8.1'],
+    ['^7.4|^8.0', 'no range', 'php=8.5'],
+    ['>=7.4', '', 'php=8.5'],
     ['^8.0', '>=8.2', 'php=8.5'],
   ])('a project for %s with a package for "%s" gets %s', (php, locked, tool) => {
     const lock = { packages: [{ require: { php: locked } }] };

@@ -9,6 +9,7 @@ const SOURCES: VariableSources = {
   plan: { env: {}, path: [], secrets: [] },
   services: {},
   git: {},
+  locate: (name: string) => `/bin/${name}`,
   exists: (path) => path.startsWith('/etc/pki/'),
 };
 

@@ -24,6 +24,8 @@ export interface VariableSources {
   readonly git: Variables;
   /** Whether the machine has this file. */
   readonly exists: (path: string) => boolean;
+  /** Returns the real path of a program. */
+  readonly locate: (name: string) => string | undefined;
 }
 
 /** Matches `{db.port}`. */
@@ -58,6 +60,7 @@ export function workspaceVariables(sources: VariableSources): Variables {
     variables: merged,
     activated: tools?.variables ?? {},
     exists,
+    locate: sources.locate,
   });
   return { ...merged, ...derived, ...git, HOME: home, PATH: path.join(':') };
 }

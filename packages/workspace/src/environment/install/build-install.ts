@@ -1,7 +1,9 @@
 import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type Install } from '@whoosh/environment-plan';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { SecretMask } from '../domain/secret-mask.ts';
+import { installScript, type SharedScripts, sharedScripts } from '../domain/step-scripts.ts';
 import { runCommand } from '../run-command.ts';
 import { endsPreparation, showCommand, withCause, withNotes } from '../shown-command.ts';
 import { type TooledCheckout, type ToolingOptions, equipCheckout } from '../tooled-checkout.ts';
@@ -9,7 +11,8 @@ import { Tools } from '../tools/tools.ts';
 import { type CommandResult, type TrustedInstall } from '../types.ts';
 import { type Entry, packEntry, readEntry, useSlot } from './entry.ts';
 import { keyOfCommit } from './install-key.ts';
-import { saveEntry, takeSnapshot } from './save-entry.ts';
+import { restoreEntry } from './restore-entry.ts';
+import { saveEntry, type Saving, takeSnapshot } from './save-entry.ts';
 
 export interface InstallBuild extends ToolingOptions {
   /** A commit of the default branch. `plan` is its environment plan. */
@@ -35,18 +38,8 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
   const { plan, commit, cache, repositoryKey, archive, signal } = options;
   if (plan.install === undefined)
     return { state: 'unavailable', reason: 'The default branch has no `install`.' };
-  await mkdir(options.folder, { recursive: true, mode: 0o700 });
-  // Programs write the real path of a folder into their files.
-  const folder = await realpath(await mkdtemp(join(options.folder, 'install-')));
   await using resources = new AsyncDisposableStack();
-  resources.defer(() => deleteFolder(folder));
-  resources.use(
-    await options.isolation.openSandbox({ writable: [folder], isInstall: true, usesFixedPath: true }),
-  );
-  const checkout = join(folder, 'checkout');
-  const missing = await options.source.checkOut(checkout, commit);
-  const request = { checkout, home: join(folder, 'home'), label: 'on the default branch', services: {} };
-  const tooled = await equipCheckout(options, tools, request);
+  const { tooled, missing } = await openFolders(options, tools, resources);
   const failed = tooled.toolSteps.find(endsPreparation);
   if (failed !== undefined) return { state: 'failed', exitCode: failed.exitCode, output: failed.output };
   const key = await keyOfCommit({ plan, repositoryKey, tooled }, commit);
@@ -60,7 +53,7 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
   resources.use(await slot.lock(signal));
   const entry =
     (await readEntry(slot.folder, signal)) ??
-    (await install(options, tooled, { key, folder: slot.folder, run: plan.install.run }));
+    (await install(options, tools, plan.install, { tooled, key, folder: slot.folder }));
   if ('exitCode' in entry)
     return { state: 'failed', exitCode: entry.exitCode, output: withNotes(entry, missing).output };
   if (archive !== undefined) await packEntry(entry, archive, signal);
@@ -68,21 +61,74 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
   return { state: 'cached', ...(notices.length > 0 && { notices }) };
 }
 
+async function openFolders(
+  options: InstallBuild,
+  tools: Tools,
+  resources: AsyncDisposableStack,
+): Promise<{ tooled: TooledCheckout; missing: readonly string[] }> {
+  const folder = await createFolder(options, resources);
+  resources.use(
+    await options.isolation.openSandbox({ writable: [folder], isInstall: true, usesFixedPath: true }),
+  );
+  const checkout = join(folder, 'checkout');
+  const missing = await options.source.checkOut(checkout, options.commit);
+  const request = { checkout, home: join(folder, 'home'), label: 'on the default branch', services: {} };
+  return { tooled: await equipCheckout(options, tools, request), missing };
+}
+
+async function createFolder({ folder }: InstallBuild, resources: AsyncDisposableStack): Promise<string> {
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  // Programs write the real path of a folder into their files.
+  return resources.adopt(await realpath(await mkdtemp(join(folder, 'install-'))), (path) =>
+    deleteFolder(path),
+  );
+}
+
 async function install(
-  { commit, secrets, timeoutMs, report }: InstallBuild,
-  tooled: TooledCheckout,
-  { key, folder, run }: { readonly key: string; readonly folder: string; readonly run: string },
+  options: InstallBuild,
+  tools: Tools,
+  step: Install,
+  target: Pick<Saving, 'tooled' | 'key' | 'folder'>,
 ): Promise<Entry | CommandResult> {
+  const { commit, secrets, logins, timeoutMs, report, isolation } = options;
+  const { tooled } = target;
   report({ state: 'planning', notes: 'installs the dependencies of the default branch' });
-  const mask = new SecretMask(Object.values(secrets));
+  const files = logins?.files ?? [];
+  const mask = new SecretMask([...Object.values(secrets), ...files.flatMap((file) => file.secrets)]);
+  for (const { path, text } of files)
+    await isolation.files.write(join(tooled.home, path), text, { mode: 0o600 });
   const before = await takeSnapshot(tooled);
   const commands = { ...tooled.commands, environment: { ...tooled.commands.environment, ...secrets }, mask };
   let entry: Entry | undefined;
-  const result = await showCommand(tooled.display, { name: 'install', run }, async () => {
-    const ended = await runCommand(run, commands, timeoutMs);
+  const result = await showCommand(tooled.display, { name: 'install', run: step.run }, async () => {
+    const ended = await runCommand(installScript(step), commands, timeoutMs);
     if (ended.exitCode !== 0) return withCause(ended);
-    entry = await saveEntry({ tooled, before, mask, folder, key, commit });
+    entry = await saveWithScripts(options, tools, { ...target, before, mask, commit });
     return withNotes(ended, entry.manifest.notices);
   });
   return entry ?? result;
+}
+
+/** Runs the scripts of the downloaded packages first. After a failure, the setup of each checkout runs the rest, and decides. */
+async function saveWithScripts(options: InstallBuild, tools: Tools, installed: Saving): Promise<Entry> {
+  const { plan, timeoutMs } = options;
+  const scripts: SharedScripts[] = [];
+  for (const each of sharedScripts(plan))
+    if ((await runCommand(each.probe, installed.tooled.commands, timeoutMs)).exitCode === 0)
+      scripts.push(each);
+  await using resources = new AsyncDisposableStack();
+  let saving = installed;
+  // A secret can be in any file that the install could write. So the scripts get new folders, with only what other checkouts get.
+  if (scripts.length > 0 && installed.mask.matchLengthMax > 0) {
+    const entry = await saveEntry({ ...installed, folder: await createFolder(options, resources) });
+    const { tooled } = await openFolders(options, tools, resources);
+    saving = { ...installed, tooled, before: await takeSnapshot(tooled), notices: entry.manifest.notices };
+    await restoreEntry(entry, tooled);
+  }
+  const { display, commands } = saving.tooled;
+  for (const { shown, run } of scripts)
+    await showCommand(display, { name: 'scripts of dependencies', run: shown }, async () =>
+      withCause(await runCommand(run, { ...commands, mask: installed.mask }, timeoutMs)),
+    );
+  return await saveEntry(saving);
 }

@@ -31,8 +31,9 @@ export class DefaultInstall implements Disposable {
 
   /** Whether the default branch installs something that a workspace cannot get by itself. */
   get needsSecrets(): boolean {
-    const plan = this.#options.defaultBranch?.plan;
-    return this.#options.installs !== undefined && plan?.install !== undefined && plan.secrets.length > 0;
+    const { defaultBranch: branch, installs, logins } = this.#options;
+    if (branch?.plan.install === undefined) return false;
+    return logins !== undefined || (installs !== undefined && branch.plan.secrets.length > 0);
   }
 
   /** Undefined when the default branch has no install that helps this checkout. */
@@ -93,7 +94,7 @@ export class DefaultInstall implements Disposable {
       options.report({ state: 'planning', notes: 'waits for the install on the default branch' });
       return options.installs.request(key, archive);
     }
-    return buildWithTools({ ...options, ...branch, secrets: {} }, this.#tools);
+    return buildWithTools({ ...options, ...branch, secrets: options.logins?.variables ?? {} }, this.#tools);
   }
 
   #hasSameTools({ plan }: Branch): boolean {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { type Install, tracedRun } from '@whoosh/environment-plan';
+import { type Install } from '@whoosh/environment-plan';
+import { installScript } from '../domain/step-scripts.ts';
 import { type Layers } from '../layers.ts';
 import { runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';
@@ -9,6 +10,7 @@ import { type CommandResult, type EnvironmentOptions, type Step } from '../types
 import { type DefaultInstall, type MissingInstall } from './default-install.ts';
 import { type Entry, isDamaged } from './entry.ts';
 import { git, installsLike, keyOfCheckout, keyOfCommit } from './install-key.ts';
+import { withLoginAdvice } from './logins.ts';
 import { restoreDownloads, restoreEntry } from './restore-entry.ts';
 
 const WITHOUT_SECRETS =
@@ -70,7 +72,7 @@ export class Installer {
     const cached = await this.#defaultInstall?.findCached(key);
     const found = cached ?? (await this.#defaultInstall?.find(this.#tooled));
     report({ state: 'planning', notes: 'installs the dependencies' });
-    const notes = this.#options.plan.secrets.length > 0 ? [WITHOUT_SECRETS] : [];
+    const notes = this.#options.plan.secrets.length > 0 || needsSecrets ? [WITHOUT_SECRETS] : [];
     if (found !== undefined && 'state' in found) {
       // With other files, the branch may repair the install or no longer need the secrets.
       if (needsSecrets && (found.key ?? key) === key) return await show(() => failureOf(found));
@@ -94,8 +96,10 @@ export class Installer {
           needsSecrets && entry.manifest.toolchain === toolchain ? restoreEntry : restoreDownloads,
         );
       }
-      const result = await runCommand(tracedRun(described), commands, timeoutMs);
-      return result.exitCode === 0 ? result : withNotes(withCause(result), notes);
+      const result = await runCommand(installScript(described), commands, timeoutMs);
+      return result.exitCode === 0
+        ? result
+        : withLoginAdvice(withNotes(withCause(result), notes), this.#options);
     });
     // An entry that was made for this workspace has passed just now.
     return cached && isRestored ? { ...step, status: 'cached' } : step;

@@ -49,6 +49,8 @@ export interface Saving {
   readonly folder: string;
   readonly key: string;
   readonly commit: string;
+  /** Those of the entry from which these files come. */
+  readonly notices?: readonly string[];
 }
 
 interface Found {
@@ -88,7 +90,7 @@ export async function saveEntry(saving: Saving): Promise<Entry> {
   const more = leftOut.length > NAMED_FILES_MAX ? ` and ${leftOut.length - NAMED_FILES_MAX} more` : '';
   const notice = `These files of the install contain a secret, so other checkouts do not get them: ${mask.mask(named)}${more}.`;
   const { toolchain, prefix } = tooled;
-  const notices = leftOut.length === 0 ? [] : [notice];
+  const notices = [...(saving.notices ?? []), ...(leftOut.length === 0 ? [] : [notice])];
   const entry = {
     folder,
     isLayer,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { activationDefaults } from '@whoosh/ecosystems';
+import { correctActivation } from '@whoosh/ecosystems';
 import { deleteFolder } from '@whoosh/lifecycle';
 import * as z from 'zod';
 import { type Activation } from '../domain/variables.ts';
@@ -18,7 +18,7 @@ type Options = Pick<EnvironmentOptions, 'cache' | 'run' | 'isolation' | 'signal'
 
 const DOWNLOADS = 'downloads';
 /** This file is written last, so a prefix without it is unfinished. */
-const ACTIVATION_FILE = 'whoosh-activation.json';
+export const ACTIVATION_FILE = 'whoosh-activation.json';
 const StoredActivation = z.object({ variables: z.record(z.string(), z.string()), path: z.array(z.string()) });
 /** A name and a version. Another channel, an address and an option do not match. */
 const SPEC = /^[a-z0-9_][\w.+-]*(?:[ =<>!~][\w.*+,|=<>!~ -]*)?$/i;
@@ -36,6 +36,13 @@ export class Prefixes implements Disposable {
     return await readPrefix(await this.#folder(specs));
   }
 
+  /** Returns the folder that `create` will fill, so that a sandbox can get it before. */
+  async reserve(specs: readonly string[]): Promise<string> {
+    const folder = await this.#folder(specs);
+    await mkdir(folder, { recursive: true });
+    return folder;
+  }
+
   /** Returns the result of micromamba when it fails. */
   async create(specs: readonly string[]): Promise<Prefix | CommandResult> {
     const folder = await this.#folder(specs);
@@ -46,14 +53,14 @@ export class Prefixes implements Disposable {
       // Another process may have created it while this one waited for the lock.
       const found = await readPrefix(folder);
       if (found !== undefined) return found;
-      await deleteFolder(folder);
+      await emptyFolder(folder);
       const activation = await inSandbox(this.#options, [downloads, folder], async () => {
         const created = await micromamba.create(folder, specs, false);
         return created.exitCode === 0 ? await micromamba.activate(folder, specs) : created;
       });
       if (isOwn) await deleteFolder(downloads);
       if ('exitCode' in activation) {
-        await deleteFolder(folder);
+        await emptyFolder(folder);
         return activation;
       }
       const file = join(folder, ACTIVATION_FILE);
@@ -97,6 +104,11 @@ export class Prefixes implements Disposable {
   }
 }
 
+/** A running sandbox would not see a new folder with the same path. */
+async function emptyFolder(folder: string): Promise<void> {
+  for (const name of await readdir(folder).catch(() => [])) await deleteFolder(join(folder, name));
+}
+
 /** Packages run scripts while they are installed and activated. */
 async function inSandbox<Result>(
   { isolation }: Options,
@@ -118,8 +130,7 @@ async function readPrefix(folder: string): Promise<Prefix | undefined> {
   }
 }
 
-/** The defaults are not stored, so they also reach a prefix that an earlier release has installed. */
+/** The corrections are not stored, so they also reach a prefix that an earlier release has installed. */
 function prefixOf(folder: string, { variables, path }: Activation): Prefix {
-  const defaults = activationDefaults((file) => existsSync(join(folder, file)));
-  return { folder, path, variables: { ...defaults, ...variables } };
+  return { folder, path, variables: correctActivation(variables, (file) => existsSync(join(folder, file))) };
 }

@@ -3,6 +3,7 @@ import { type Tool } from '@whoosh/environment-plan';
 import { type CommandContext, runCommand } from '../run-command.ts';
 import { type Display, resultOf, showCommand, stepOf } from '../shown-command.ts';
 import { type EnvironmentOptions, type Step } from '../types.ts';
+import { OnDemandTools } from './on-demand.ts';
 import { type Prefix, Prefixes } from './prefixes.ts';
 
 const PROBE_TIMEOUT_MS = 60_000;
@@ -28,12 +29,19 @@ type Options = Pick<
 export class Tools implements Disposable {
   readonly #options: Options;
   readonly #prefixes: Prefixes;
+  readonly #onDemand: OnDemandTools;
+  /** An installation on demand can outlast the command that has asked for it. */
+  readonly #ended = new AbortController();
   /** The attempts by their specs, so that a failed one is not repeated for each checkout. */
   readonly #attempts = new Map<string, Promise<ProvidedTools>>();
 
   constructor(options: Options) {
     this.#options = options;
-    this.#prefixes = new Prefixes(options);
+    this.#prefixes = new Prefixes({
+      ...options,
+      signal: AbortSignal.any([options.signal, this.#ended.signal]),
+    });
+    this.#onDemand = new OnDemandTools(this.#prefixes, options.isolation);
   }
 
   /** @param context where the probes run. Version managers read files of the checkout */
@@ -62,6 +70,16 @@ export class Tools implements Disposable {
     );
   }
 
+  /** Returns folders for the end of this PATH, whose programs are installed at their first call. */
+  offerOnDemand(home: string, path: string, display: Display): Promise<string[]> {
+    return this.#onDemand.offer(home, path, async (specs) => {
+      const tools = specs.map((spec) => ({ spec, isGuessed: true }));
+      // The command that waits remains the current work.
+      const install = (): Promise<ProvidedTools> => this.#install(tools, display, () => undefined);
+      return (await this.#attempts.getOrInsertComputed(JSON.stringify(tools), install)).steps;
+    });
+  }
+
   async #provide(tools: readonly Tool[], context: CommandContext, display: Display): Promise<ProvidedTools> {
     let provided: ProvidedTools = { prefix: undefined, specs: [], steps: [] };
     let needed: readonly Tool[] = [];
@@ -86,6 +104,8 @@ export class Tools implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#ended.abort();
+    this.#onDemand[Symbol.dispose]();
     this.#prefixes[Symbol.dispose]();
   }
 
@@ -115,13 +135,17 @@ export class Tools implements Disposable {
     return { ...rest, steps: [...failed, ...rest.steps] };
   }
 
-  async #install(tools: readonly Tool[], display: Display): Promise<ProvidedTools> {
+  async #install(
+    tools: readonly Tool[],
+    display: Display,
+    report: Options['report'] = this.#options.report,
+  ): Promise<ProvidedTools> {
     const specs = specsOf(tools);
     const step = describe(tools);
     let prefix = await this.#prefixes.find(specs);
     if (prefix !== undefined)
       return { prefix, specs, steps: [{ ...stepOf(step, resultOf(0, '')), status: 'cached' }] };
-    this.#options.report({ state: 'planning', notes: 'installs tools' });
+    report({ state: 'planning', notes: 'installs tools' });
     const result = await showCommand(display, step, async () => {
       const created = await this.#prefixes.create(specs);
       if ('exitCode' in created) return created;

@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type EgressProxy } from '@whoosh/lifecycle/egress';
 import { type ProcessTree, FIRST_PROCESS, type SandboxBackend, type SandboxFiles } from '../backend.ts';
 import { type Mount, sandboxArguments, USER } from './domain/mounts.ts';
-import { canMountLayers, withLayers } from './layers.ts';
+import { findMounter, type Mounter, UNSHARE, withLayers } from './layers.ts';
 import { exceededLimit, type Limits } from './limits.ts';
 import { type MachineFiles } from './machine-files.ts';
 
@@ -17,6 +17,8 @@ const FIXED_PATH = '/run/whoosh-work';
 const OUTSIDE_SOCKET = '/run/whoosh.sock';
 /** MongoDB's memory allocator aborts without this list of processor numbers. */
 const PROCESSORS = '/sys/devices/system/cpu/possible';
+const NO_LAYERS =
+  'This machine refuses overlay mounts, so each run copies the installed packages, which is slower. See docs/reference/machine.md.';
 const END_POLL_MS = 2;
 const END_TIMEOUT_MS = 30_000;
 
@@ -25,20 +27,32 @@ export interface BubblewrapOptions {
   readonly machine: MachineFiles;
   readonly limits: Limits;
   readonly proxy: EgressProxy;
+  /** Is called once when the machine refuses layers, with a sentence for its operator. */
+  readonly warn: (message: string) => void;
 }
 
 export function bubblewrap(options: BubblewrapOptions): SandboxBackend {
   let hasLayers: Promise<boolean> | undefined;
+  let mounter: Mounter | undefined;
+  const tryLayers = async (folder: string): Promise<boolean> => {
+    mounter = await findMounter(options.program, folder);
+    if (mounter === undefined) options.warn(NO_LAYERS);
+    return mounter !== undefined;
+  };
   return {
     proxy: options.proxy,
     socketFolder: '/tmp',
     fixedPath: FIXED_PATH,
-    canMountLayers: (folder) => (hasLayers ??= canMountLayers(options.program, folder)),
-    start: (files) => start(options, files),
+    canMountLayers: (folder) => (hasLayers ??= tryLayers(folder)),
+    start: (files) => start(options, files, mounter ?? UNSHARE),
   };
 }
 
-function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFiles): ProcessTree {
+function start(
+  { program, machine, limits }: BubblewrapOptions,
+  files: SandboxFiles,
+  mounter: Mounter,
+): ProcessTree {
   const [root = ''] = files.writable;
   const fixed: Mount = { path: FIXED_PATH, access: 'write', source: root };
   // Programs that use both paths get a link, because they could not move a file from one mount to another.
@@ -51,7 +65,11 @@ function start({ program, machine, limits }: BubblewrapOptions, files: SandboxFi
   // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
   const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
   const command = [...limiter, process.execPath, FIRST_PROCESS, OUTSIDE_SOCKET];
-  const launch = withLayers({ program, args: ['--info-fd', '3', ...args, ...command], cwd: '/' }, files);
+  const launch = withLayers(
+    { program, args: ['--info-fd', '3', ...args, ...command], cwd: '/' },
+    files,
+    mounter,
+  );
   // The environment of bubblewrap is readable from inside.
   const child = spawn(launch.program, launch.args, {
     env: {},

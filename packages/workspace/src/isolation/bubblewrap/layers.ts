@@ -20,10 +20,22 @@ interface Launch {
   readonly cwd: string;
 }
 
-/** The mount covers the first writable folder, in a namespace that only this launch has. The process keeps its id. */
+/** Starts a command that may mount in a namespace of its own. */
+export type Mounter = Omit<Launch, 'cwd'>;
+
+export const UNSHARE: Mounter = {
+  program: '/usr/bin/unshare',
+  args: ['--user', '--map-root-user', '--mount'],
+};
+const WITH_BUBBLEWRAP = '--unshare-user --uid 0 --gid 0 --cap-add ALL --die-with-parent --dev-bind / /'.split(
+  ' ',
+);
+
+/** The mount covers the first writable folder, in a namespace that only this launch has. Killing the process also ends the launch. */
 export function withLayers(
   launch: Launch,
   { layers, writable: [root = ''], folder }: Pick<SandboxFiles, 'layers' | 'writable' | 'folder'>,
+  mounter: Mounter,
 ): Launch {
   if (layers.length === 0) return launch;
   // The options of a mount cannot have all characters of a path, so they name links.
@@ -33,11 +45,18 @@ export function withLayers(
   for (const [index, layer] of layers.entries()) symlinkSync(resolve(layer), join(cwd, String(index)));
   const options = `lowerdir=${[...layers.keys()].toReversed().join(':')},${OPTIONS}`;
   const shell = ['/bin/sh', '-c', MOUNT, options, launch.program, ...launch.args];
-  return { program: '/usr/bin/unshare', args: ['--user', '--map-root-user', '--mount', ...shell], cwd };
+  return { program: mounter.program, args: [...mounter.args, ...shell], cwd };
+}
+
+/** Ubuntu's AppArmor allows a user namespace only to programs with a profile. Bubblewrap has one wherever sandboxes work, but costs a further process. */
+export async function findMounter(bubblewrap: string, parent: string): Promise<Mounter | undefined> {
+  for (const mounter of [UNSHARE, { program: bubblewrap, args: WITH_BUBBLEWRAP }])
+    if (await canMount(mounter, bubblewrap, parent)) return mounter;
+  return undefined;
 }
 
 /** Tries it, because the kernel, the file system and AppArmor can each refuse a mount, or the removal of a layer's folder. */
-export async function canMountLayers(bubblewrap: string, parent: string): Promise<boolean> {
+async function canMount(mounter: Mounter, bubblewrap: string, parent: string): Promise<boolean> {
   await using resources = new AsyncDisposableStack();
   try {
     await mkdir(parent, { recursive: true, mode: 0o700 });
@@ -48,6 +67,7 @@ export async function canMountLayers(bubblewrap: string, parent: string): Promis
     const { program, args, cwd } = withLayers(
       { program: bubblewrap, args: ['--unshare-user', '--bind', '/', '/', ...replace], cwd: '/' },
       { layers: [layer], writable: [own], folder },
+      mounter,
     );
     await promisify(execFile)(program, args, { cwd, env: {}, timeout: PROBE_TIMEOUT_MS });
     return true;
