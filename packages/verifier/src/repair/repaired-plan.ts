@@ -3,12 +3,11 @@ import { type planChoices, type upkeep } from '@whoosh/contracts';
 import { type EnvironmentPlan, MANIFESTS_ONLY, planOrigin } from '@whoosh/environment-plan';
 import { type CommitRules } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
-import { isPass } from '../checks/domain/judge-run.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type Attempt, digestOfPlan, isCurrent, readAttempts, workingIds } from './domain/attempts.ts';
 import { type Failure, findFailures, type Tried } from './domain/failures.ts';
-import { type Trial } from './domain/judge-repair.ts';
+import { countFailed, type Trial } from './domain/judge-repair.ts';
 import { ATTEMPTS_MAX, listCandidates, RepairSearch } from './search.ts';
 import { mayCauseSkips } from './skipped-tests.ts';
 
@@ -75,12 +74,12 @@ export class RepairedPlan {
     const all = await recall(rules, choices);
     const usable = all.filter((attempt) => !(attempt.only_for && (isLastingOnly || failing)));
     this.#failing = failing?.check;
-    this.#attempts = usable.filter(
-      (attempt) => isLastingOnly || (!anew && isCurrent(attempt, rules.commit, Date.now())),
+    this.#attempts = usable.filter((attempt) => !anew && isCurrent(attempt, rules.commit, Date.now()));
+    const earlier = (isLastingOnly ? usable : all).filter(
+      (attempt) => attempt.works && !this.#attempts.includes(attempt),
     );
-    if (isLastingOnly) return;
-    const earlier = all.filter((attempt) => attempt.works && !this.#attempts.includes(attempt));
-    if (earlier.some(({ id }) => id === MANIFESTS_ONLY.id)) await this.#leaveDetectedSteps();
+    const detected = earlier.find(({ id }) => id === MANIFESTS_ONLY.id);
+    if (detected) await this.#leaveDetectedSteps(detected.at_ms > 0);
     else if (earlier.length > 0)
       await this.#search(await this.#run(this.plan, [], ['install', 'setup']), anew ? [] : earlier);
     if (earlier.length > 0 || (anew && all.length > 0)) await this.#store();
@@ -105,15 +104,16 @@ export class RepairedPlan {
     return this.plan !== plan;
   }
 
-  /** A repository that has run its detected steps keeps them, until all tests of its whole plan pass. */
-  async #leaveDetectedSteps(): Promise<void> {
+  /** A repository whose detected steps have passed keeps them, until its whole plan does as well. */
+  async #leaveDetectedSteps(isConfirmed: boolean): Promise<void> {
     const { run } = await this.#search(await this.#run(this.plan, [], []), []);
-    const hasFailure = run.outcomes
-      .entries()
-      .some(([{ isLinter }, outcome]) => !isLinter && !isPass(outcome));
     const hasLostTests =
       this.maySkip || this.plan.leftOut.some(({ role, reason }) => role === 'tests' && reason === 'repaired');
-    if (run.failedSteps.length > 0 || hasFailure || hasLostTests)
+    const failed = hasLostTests ? Infinity : countFailed(run);
+    if (failed === 0) return;
+    const detected = countFailed(await this.#run(this.#planWith([MANIFESTS_ONLY.id]), [], []));
+    // When nothing works, the base may be broken.
+    if (detected < failed || (isConfirmed && failed === Infinity))
       this.#attempts = [{ id: MANIFESTS_ONLY.id, works: true, at_ms: Date.now() }];
   }
 

@@ -115,7 +115,8 @@ async function examineTip(
 ): Promise<upkeep.Breakage> {
   const { verifier } = pipeline;
   const found = await findBreakage(verifier, head, order);
-  if (found.verdict !== 'unknown') return found;
+  const isUnexplained = found.verdict === 'unknown' || (found.verdict === 'broken' && !found.bisection);
+  if (!isUnexplained) return found;
   await pipeline.plan();
   await pipeline.repair();
   return pipeline.verifier === verifier ? found : await findBreakage(pipeline.verifier, head, order);

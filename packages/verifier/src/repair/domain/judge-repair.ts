@@ -41,6 +41,15 @@ export function hasAdvanced(failure: Failure, after: Trial): boolean {
   );
 }
 
+/** Returns the number of failed tests, or infinity when a check does not really run its tests. */
+export function countFailed({ outcomes }: Tried): number {
+  const tests = [...outcomes].flatMap(([{ isLinter }, outcome]) =>
+    isLinter || judgeRun(outcome) === 'no_tests' ? [] : outcome,
+  );
+  if (tests.length === 0 || !tests.every(passesNearlyAll)) return Infinity;
+  return tests.reduce((sum, outcome) => sum + (countTests(outcome)?.failed ?? 0), 0);
+}
+
 function findFailure(
   { failures }: Trial,
   { name, isCheck }: Pick<Failure, 'name' | 'isCheck'>,

@@ -1,0 +1,1 @@
+DELETE FROM repository_plan_choices WHERE digest = repeat('0', 64);
