@@ -41,7 +41,7 @@ export function collectFacts(
       job,
       lines: checks.flatMap(({ line, isExtra }) => (isExtra ? [] : line)),
     })),
-    ...unused,
+    ...unused.filter(({ job }) => job.skip === undefined),
   ];
   return {
     files,

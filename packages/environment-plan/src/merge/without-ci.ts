@@ -14,7 +14,11 @@ export function withoutCi(facts: Facts, reason: 'not_isolated' | 'kept_steps'): 
   const signaturesOf = ({ checks, folder }: FoundProject): string[] =>
     checks.map(({ run }) => testSignature(reachLine({ text: run, folder: folder.name }, view.folderAt)));
   const detected = new Set(jobs.length === 0 ? [] : projects.flatMap(signaturesOf));
-  const ofJobs = new Set(jobs.flatMap(({ checks }) => checks.map(({ line }) => testSignature(line.reached))));
+  const ofJobs = new Set(
+    jobs.flatMap(({ checks }) =>
+      checks.flatMap(({ line }) => (line.role === 'tests' ? testSignature(line.reached) : [])),
+    ),
+  );
   const leftOut = jobs.flatMap((job): LeftOut[] => [
     ...job.servers.map(({ name, file }) => ({ text: `service ${name}`, file, reason })),
     ...job.setup

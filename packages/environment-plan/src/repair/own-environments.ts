@@ -19,8 +19,9 @@ export function chooseOwnEnvironments(facts: Facts, choices: Choices, file: Rule
   if (hasOwnInstall(file)) return facts;
   const leftOut = [...facts.leftOut];
   const unwrapped = new Set<string | undefined>();
+  const seen = new Set<string>();
   const jobs = facts.jobs.map((job): ChosenJob => {
-    const [install, seen] = [[...job.install], new Set<string>()];
+    const install = [...job.install];
     const checks = job.checks.flatMap((check) => {
       const { line } = check;
       const bare = line.reached[0]?.bare ?? '';

@@ -15,8 +15,8 @@ const LINES_MAX = 40;
 const CHANGES_SHELL = /^(?:|cd|export|unset|\.|source|set)$/;
 /** The lines stop at the first failure, so nothing has to carry an exit code past a cleanup. */
 const CLEANUP = /^(?:trap |\w+=\$\?$|exit (?:0|"?\$\S+)$|set [-+][eux]+$)/;
-/** Such a script needs its own file, its arguments or its package manager, or judges failures by itself. */
-const NEEDS_WRAPPER = /\$\{?(?:[\d#]|BASH_SOURCE|npm_)|(?:\|\||then|else)\s+\w+=|\b(?:pushd|exec|wait)\s/;
+/** Such a script needs its own file or its arguments, or judges failures by itself. */
+const NEEDS_WRAPPER = /\$\{?(?:[\d#]|BASH_SOURCE)|(?:\|\||then|else)\s+\w+=|\b(?:pushd|exec|wait)\s/;
 
 type Shell = Pick<StepLine, 'text' | 'folder' | 'env' | 'prelude' | 'startedBy' | 'needsErrexit'>;
 

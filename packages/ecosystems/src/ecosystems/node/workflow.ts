@@ -13,7 +13,7 @@ import { fetchManager } from './package-manager.ts';
 /** Matches `npm ci --legacy-peer-deps` and a bare `yarn`, but not `npm install jest`. */
 const INSTALL = /^(?:(?:npm|pnpm|yarn|bun) (?:ci|i|install|clean-install)|yarn(?! -+v))(?: -\S+(?: \d+)?)*$/;
 const MANIFESTS_MAX = 50;
-const GLOBAL_INSTALL = /^npm (?=.*\b(?:i|install)\b)(?=.*(?:-g|--global)\b)/;
+const GLOBAL_INSTALL = /^npm (?=.*\b(?:i|install)\b)(?=.*(?:-f?g|--global)\b)/;
 
 /** The scripts of these packages fetch a desktop program or a browser from hosts that a checkout cannot reach. Such tests are left to CI. */
 const SKIPPED_DOWNLOADS = {
@@ -81,6 +81,7 @@ function unwrap([program = '', ...words]: readonly string[], folder: Folder): In
   // npm takes the options before `--` for itself.
   if (!isManager || script === undefined || (program === 'npm' && /^-(?!-$)/.test(rest[0] ?? '')))
     return undefined;
+  if ([before, script, after].join().includes('npm_')) return undefined;
   const passed = rest.slice(rest[0] === '--' ? 1 : 0).map(quote);
   const levels = folder
     .pathOf('')
