@@ -1,4 +1,5 @@
-import { keysAt, valueAt } from '@whoosh/ecosystems';
+import { findLanguage, keysAt, programNamed, valueAt } from '@whoosh/ecosystems';
+import { chooseServer } from '@whoosh/ecosystems/servers';
 import { type Contexts, fillValue } from './expressions.ts';
 
 /** GitHub has the same limit. */
@@ -15,9 +16,6 @@ const VERSION_KEY =
   /version|^(?:os|platform|system|arch\w*|runner|runs-on|image|container|distribution|goos|goarch|experimental)$/i;
 const VERSION_VALUE =
   /^(?:\D*\d+\.[\dx*].*|(?:\w+:|py|node|jdk|[v^~<>=]*)\d+(?:-\w+)?|(?:\w+:)?(?:latest|lts.*)|(?:old)?stable|current|node|\*|(?:ubuntu|linux).*)$/i;
-/** The plain numbers of such a key are versions. */
-const TOOL_KEY =
-  /^(?:v|ver|node\w*|java|jdk|py\w*|ruby|php|go|dotnet|pg|postgres\w*|mysql|mariadb|redis|mongo\w*)$/i;
 /** The numbers of such a key are no versions. */
 const PART_KEY = /shard|part|group|chunk|index|suite|split/i;
 
@@ -61,7 +59,7 @@ export function listEntries(written: unknown, contexts: Contexts): Entry[] {
 
 /** Matches `3.12` and `py312`. A plain number, or a name such as `v2`, can be anything. */
 export function isVersionText(text: string): boolean {
-  return VERSION_VALUE.test(text) && !/^v?\d+$|^node$|[/ ]\w/.test(text);
+  return VERSION_VALUE.test(text) && !/^v?\d+$|^node$|[/ ][a-z-]/i.test(text);
 }
 
 /** Such a key has the name of a version, or a version among its values. Elsewhere, `main` and `beta` are ordinary names. */
@@ -69,6 +67,13 @@ function findVersionKeys(all: readonly Entry[]): Set<string> {
   const isVersion = ([key, value]: [string, unknown]): boolean =>
     VERSION_KEY.test(key) || (!PART_KEY.test(key) && /\d|stable|latest|nightly/.test(JSON.stringify(value)));
   return new Set(all.flatMap((entry) => Object.entries(entry).filter(isVersion)).map(([key]) => key));
+}
+
+/** The plain numbers of such a key are versions. */
+function namesTool(key: string): boolean {
+  return (
+    /^(?:v|ver|jdk|py|pg)$/.test(key) || Boolean(findLanguage(key) ?? programNamed(key) ?? chooseServer(key))
+  );
 }
 
 function isUnstable(entry: Entry, versionKeys: ReadonlySet<string>): boolean {
@@ -85,7 +90,7 @@ function describeEntry(entry: Entry): string {
     const text = String(value as string);
     const isVersion =
       !PART_KEY.test(key) &&
-      (TOOL_KEY.test(key) && !/^[01]$/.test(text) ? VERSION_VALUE.test(text) : isVersionText(text));
+      (namesTool(key.toLowerCase()) && !/^[01]$/.test(text) ? VERSION_VALUE.test(text) : isVersionText(text));
     // An image such as `mysql:8` has more than a version.
     const rest = isVersion ? /^(\w+):/.exec(text)?.[1] : text;
     return rest === undefined ? [] : [`${key}: ${rest}`];

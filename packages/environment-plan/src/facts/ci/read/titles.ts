@@ -1,4 +1,5 @@
 /** Where WHOOSH cannot read the commands, the name of a job, a step or an action tells what it does. */
+import { runnerCommand } from '@whoosh/ecosystems';
 import { type LeftOut } from '../../../plan/plan.ts';
 
 const words = (list: RegExp): RegExp => new RegExp(`(?<![a-z])(?:${list.source})(?![a-z])`, 'i');
@@ -11,9 +12,7 @@ const ASSISTS = words(
 const LINTS = words(
   /\w*lint\w*|prettier|format\w*|fmt|style|type-?check\w*|types|audit|scan|codeql|security|docs?|links?|bench\w*|fuzz\w*/,
 );
-const TESTS = words(
-  /(?:py|unit)?test(?:s|ing)?|r?specs|rspec|phpunit|e2e|(?<!continuous.)integration|acceptance|smoke/,
-);
+const TESTS = words(/(?:unit)?test(?:s|ing)?|specs|e2e|(?<!continuous.)integration|acceptance|smoke/);
 const BUILDS = words(/buildx?|compile/);
 export const CHECK_WORD = words(
   /check\w*(?<!checkout)|verif\w+|validat\w+|assert\w*|smoke|sanity|fail-under/,
@@ -26,6 +25,6 @@ export function isDeployTitle(title: string): boolean {
 export function roleOfTitle(title: string): LeftOut['role'] {
   if (ASSISTS.test(title) || DEPLOYS.test(title)) return undefined;
   if (LINTS.test(title)) return 'lint';
-  if (TESTS.test(title)) return 'tests';
+  if (TESTS.test(title) || title.toLowerCase().split(' ').some(runnerCommand)) return 'tests';
   return BUILDS.test(title) ? 'build' : CHECK_WORD.test(title) ? 'lint' : undefined;
 }
