@@ -28,8 +28,12 @@ export function source(name: string, expression: string): Files {
   return { [`src/${name}.js`]: `module.exports = ${expression};\n` };
 }
 
+/** One test always passes. WHOOSH rejects a run without any, and that would hide a lost exit code. */
 function testOf(name: string): string {
-  return `require('node:test')('${name} works', () => require('node:assert').equal(require('../src/${name}.js'), 1));\n`;
+  return `const test = require('node:test');
+test('${name} loads', () => require('../src/${name}.js'));
+test('${name} works', () => require('node:assert').equal(require('../src/${name}.js'), 1));
+`;
 }
 
 export const UNIT = 'node --test test/unit.test.js';
