@@ -28,17 +28,16 @@ export function source(name: string, expression: string): Files {
   return { [`src/${name}.js`]: `module.exports = ${expression};\n` };
 }
 
-/** One test always passes. WHOOSH rejects a run without any, and that would hide a lost exit code. */
 function testOf(name: string): string {
-  return `const test = require('node:test');
-test('${name} loads', () => require('../src/${name}.js'));
-test('${name} works', () => require('node:assert').equal(require('../src/${name}.js'), 1));
-`;
+  return `require('node:test')('${name} works', () => require('node:assert').equal(require('../src/${name}.js'), 1));\n`;
 }
 
 export const UNIT = 'node --test test/unit.test.js';
-/** The script `test` does not run these tests, so only the workflow leads to them. */
-export const API = 'node --test test/api.test.js';
+/**
+ * The script `test` does not run these tests, so only the workflow leads to them. They print nothing: WHOOSH also reads failures from the
+ * output of a runner, and that would hide a lost exit code.
+ */
+export const API = 'sh ./test-api.sh';
 export const BREAKS_API = source('api', '2');
 export const BREAKS_BUILD = source('page', "require('./missing.js')");
 
@@ -47,6 +46,7 @@ export const PROJECT: Files = {
   '.npmrc': 'offline=true\nupdate-notifier=false\n',
   '.gitignore': 'out*\npackage-lock.json\n',
   'build.js': "require('node:fs').writeFileSync('out.html', require('./src/page.js'));\n",
+  'test-api.sh': `node -e "process.exit(require('./src/api.js') - 1)"\n`,
   'test/unit.test.js': testOf('unit'),
   'test/api.test.js': testOf('api'),
   ...source('unit', '1'),
