@@ -20,7 +20,7 @@ test.each<[string, ChangedFile[], string[] | undefined, string[] | undefined]>([
   [
     'code between the tests',
     [file('a.test.js', `const n = 1;\n${js('a')}`, `const n = 2;\n${js('a')}`)],
-    ['a'],
+    undefined,
     ['a'],
   ],
   ['new data', [NEW_TEST, file('test/rows.json', undefined, '[]')], undefined, []],

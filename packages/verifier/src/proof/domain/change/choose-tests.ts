@@ -29,7 +29,9 @@ export function chooseTests(tests: readonly TestCode[]): Choice | undefined {
 
 /** The new and changed tests, and their neighbours when the code between them has changed. Undefined when any test can be affected. */
 export function chooseNewTests(change: Change): Choice | undefined {
-  const choice = isContained(change, 'helper') ? choose(change, 'after') : undefined;
+  // When no single test has changed, the new ones can only be such that no pattern finds.
+  const choice =
+    change.tests.length > 0 && isContained(change, 'helper') ? choose(change, 'after') : undefined;
   return choice?.tests.length ? choice : undefined;
 }
 
@@ -50,6 +52,8 @@ function isContained({ edits, testFiles, pairs, changedCommands }: Change, mayBe
       return before === undefined && (role === mayBeAdded || after === '');
     // The examples in documentation comments have no names.
     if (role === 'source' && hasNewExpectations(rest)) return false;
+    // Tests that a helper generates have no names either.
+    if (shared !== 'same' && callsOf(rest.before) !== callsOf(rest.after)) return false;
     if (!pairs.some((pair) => pair.before?.path === path || pair.after?.path === path))
       return shared === 'same' && after !== undefined;
     return shared !== 'changed' || findLanguage(path)?.hasIndependentTestFiles === true;
@@ -58,6 +62,10 @@ function isContained({ edits, testFiles, pairs, changedCommands }: Change, mayBe
     changedCommands.length === 0 &&
     edits.keys().every((path) => testFiles.some((file) => file.path === path && isLocal(file)))
   );
+}
+
+function callsOf({ assertions }: TestCode): string {
+  return assertions.flatMap(({ kind, key }) => (kind === 'helper' ? key : [])).join();
 }
 
 function choose({ testFiles, pairs }: Change, side: 'before' | 'after'): Choice | undefined {

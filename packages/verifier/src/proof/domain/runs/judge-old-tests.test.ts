@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type Outcome } from '../../../checks/domain/outcome.ts';
 import { divideChange } from '../change/change.ts';
 import { type ChangedFile } from '../change/changed-file.ts';
+import { chooseNewTests, chooseOldTests } from '../change/choose-tests.ts';
 import { groupEdits } from '../old-tests/quote-edits.ts';
 import { readFindings } from '../old-tests/weakened.ts';
 import { judgeOldTests } from './judge-old-tests.ts';
@@ -362,4 +363,16 @@ test.each([
 ])('a test before %s with the same name', (_, added, isShadowed) => {
   const old = 'class TestA:\n  def test_a(self):\n    assert a()\n';
   expect(judge([file('test_a.py', old, old + added)], 'passes').includes('is shadowed')).toBe(isShadowed);
+});
+
+test('a table from which a helper generates tests has cases, which no name chooses', () => {
+  const helper =
+    'function run(items) {\n  for (const [n, want] of items) {\n    it(titleOf(n), () => {\n      expect(fee(n)).toBe(want);\n    });\n  }\n}\n';
+  const text = (rows: string) => `run([${rows}]);\n${FORMS.js('assert.ok(fee);')}${helper}`;
+  const to = (rows: string) => [file('a.test.js', text('[1, 2], [3, 4]'), text(rows))];
+  expect(judge(to('[3, 4], [5, 6], [7, 8]'), 'passes')).toContain('has lost 1 case: `[1, 2]`');
+  const grown = to('[1, 2], [3, 4], [5, 6]');
+  expect(judge(grown, 'passes')).toBe('');
+  const change = divideChange(grown, { commands: '', areNew: false });
+  expect([chooseNewTests(change), chooseOldTests(change)]).toEqual([undefined, undefined]);
 });

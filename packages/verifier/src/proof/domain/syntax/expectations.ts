@@ -4,6 +4,7 @@ import { type Demand, EXPECTED_NAME, readAssertion, readCondition } from './asse
 import { flatten, isLiteral, type Nodes, print, splitAt, type Statement, statementsOf } from './tree.ts';
 
 const TABLE_NAME = /(?:cases|tests|table|examples|scenarios|^tcs|^(?:in)?valid)$/i;
+const CALL = /^(?:await |self\.)*(\w+)\(/;
 const BRANCH = /^(?:if|unless|elif|elsif|else)$/;
 /** Examples: `def check()`, `void assertEmpty() {}` and `const check = () => {}`. */
 const DEFINITION =
@@ -29,7 +30,7 @@ export interface Expectations {
   readonly values: (Expectation & { readonly name: string })[];
   /** Whether the test always ends before one of its assertions. */
   endsEarly: boolean;
-  /** What the other code of the file can use: tables that are looped over, and functions that assert. */
+  /** What the other code of the file can use: tables that are looped over with the functions that take one, and functions that assert. */
   readonly names: Readonly<Record<'tables' | 'helpers', Set<string>>>;
 }
 
@@ -134,6 +135,11 @@ class Reader {
     this.readBlock([...(inline ? statementsOf(nodes.slice(2)) : []), ...body], guards);
     const asserts = assertions.slice(length).some((each) => !isErrorCheck(each));
     if (defined && asserts && !tests.declarations.test(code)) names.helpers.add(defined);
+    const inside = nodes.find(({ text }) => text === '(')?.children ?? [];
+    if (defined && names.helpers.has(defined) && inside.some(({ text }) => names.tables.has(text)))
+      names.tables.add(defined);
+    if (demands.length > 0 && this.#known?.tables.has(CALL.exec(code)?.[1] ?? ''))
+      for (const item of splitAt(inside)) if (item.length === 1) this.#readTable(item);
     if (
       isLoop &&
       (asserts || code.includes(']struct') || tests.attributes.test(code) || tests.curriedCalls.test(code))
@@ -143,7 +149,7 @@ class Reader {
 
   #readDemands(nodes: Nodes, code: string): Demand[] {
     const { tests, hasCommands } = this.#syntax;
-    const isOwn = this.#known?.helpers.has(/^(?:await |self\.)*(\w+)\(/.exec(code)?.[1] ?? '');
+    const isOwn = this.#known?.helpers.has(CALL.exec(code)?.[1] ?? '');
     const whole = { isNegated: false, subject: nodes, expected: [], nodes };
     if (hasCommands && (tests.assertingCommands.test(code) || tests.assertions.test(code)))
       return [{ ...whole, kind: /\|\| *(?:true|:)/.test(code) ? 'either' : 'truth' }];
