@@ -49,10 +49,10 @@ function judgeTests(found: proof.Proof, checks: Verdict['state'], style: Style):
       ? say('pending', 'New code, behaviour not shown', 'no test shows the bug')
       : say('success', 'New code, behaviour not shown', 'its tests pass');
   }
-  if (cause === 'presentation') return say('success', 'Needs none', PROOF_CAUSES.presentation);
+  if (cause === 'presentation') return say('success', 'Needs no proof', PROOF_CAUSES.presentation);
   if (found.finding === undefined && kind !== 'fix') {
-    if (kind === 'documentation') return say('success', 'Needs none', 'only documentation changes');
-    if (kind === 'tests') return say('success', 'Needs none', 'only tests change');
+    if (kind === 'documentation') return say('success', 'Needs no proof', 'only documentation changes');
+    if (kind === 'tests') return say('success', 'Needs no proof', 'only tests change');
     if (cause === 'configuration')
       return say(checks === 'success' ? 'success' : 'pending', 'The checks decide', PROOF_CAUSES[cause]);
     if (kind === 'refactoring') return judgeRefactoring(found, checks, style);

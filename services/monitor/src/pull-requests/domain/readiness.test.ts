@@ -271,7 +271,7 @@ describe('a row and its status', () => {
     ],
     ["**Unknown:** the agent's host has not looked for proof", 'pending', undefined],
     [
-      '**Needs none:** only documentation changes',
+      '**Needs no proof:** only documentation changes',
       'success',
       { verdict: 'no_test', kind: 'documentation', is_kind_claimed: false },
     ],
@@ -280,7 +280,7 @@ describe('a row and its status', () => {
       'success',
       { verdict: 'no_test', kind: 'refactoring' },
     ],
-    ['**Needs none:** only tests change', 'success', { verdict: 'passes_without', kind: 'tests' }],
+    ['**Needs no proof:** only tests change', 'success', { verdict: 'passes_without', kind: 'tests' }],
   ])('the proof %s is %s', (text, state, found) => {
     const { row, status } = show({ rounds: [{ proof: found && { ...PROVEN, ...found } }] });
     expect([row('Proof'), status('proof')?.state]).toEqual([text, state]);

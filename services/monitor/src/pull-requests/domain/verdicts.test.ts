@@ -50,3 +50,11 @@ test.each([
     headRows({ proof: { ...found, tests: [], weakened: [] }, change: '', submitted: '' }, PLAIN).proof.state,
   ).toBe(state);
 });
+
+test.each([
+  ['feature', ', but the change has no proof'],
+  ['refactoring', ''],
+] as const)('the headline of a %s without a test ends with "%s"', (kind, caveat) => {
+  const proof = { verdict: 'no_test' as const, kind, is_kind_claimed: false, tests: [], weakened: [] };
+  expect(caveatOf({ proof, checks: [], ci: undefined })).toBe(caveat);
+});

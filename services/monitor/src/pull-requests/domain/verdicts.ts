@@ -84,6 +84,9 @@ export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 
     ...(found?.kind === 'fix' && found.verdict !== 'proven' && found.cause !== 'presentation'
       ? [found.finding === 'new_code' ? 'no test shows the bug' : 'the bug fix has no proof']
       : []),
+    ...(found?.kind !== 'fix' && evidenceRows({ proof: found, checks }).proof.state === 'failure'
+      ? ['the change has no proof']
+      : []),
     ...(lacksConsent(found) ? ['tests are removed or weakened'] : []),
   ];
   const changed = countExpectations(found).map((count) => `, with ${count}`);

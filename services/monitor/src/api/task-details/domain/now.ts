@@ -35,7 +35,7 @@ export function describeNow(
     return `${describeReason(task, teamWaitsFor)}${result.plan.is_too_large ? ' It is too large for one pull request.' : ''}\n\n${planText(result.plan)}`;
   if ((reason === 'completed' || reason === 'no_change') && result?.reproduction)
     return reproductionText(result.reproduction, result);
-  const caveat = lacksProof && reason === 'pull_request' ? ' **Its proof has not passed.**' : '';
+  const caveat = lacksProof && reason === 'pull_request' ? ' **It lacks proof, or weakens tests.**' : '';
   return describeReason(task, teamWaitsFor) + caveat;
 }
 
