@@ -13,7 +13,7 @@ const FLOORS: Floors = {
     'untested',
     'coverage',
     'preview',
-    'choice',
+    'repair',
     'proof',
     'checks',
   ],
