@@ -87,6 +87,7 @@ services:
       WHOOSH_BACKBEAT_AGENT_ID:
       BACKBEAT_CLUSTER:
       BACKBEAT_BAR_LENGTH:
+      WHOOSH_DATABASE_KEEP_IDLE_REPORTS:
 
   monitor:
     environment:

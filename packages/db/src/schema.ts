@@ -100,6 +100,7 @@ export interface BarReports {
   from_beat: Int8;
   help_promises_fulfilled: number;
   issues: Generated<Json>;
+  may_expire_early: Generated<boolean>;
   on_time_reviews: number;
   open_promises: Generated<Json>;
   recorded_at: Timestamp;

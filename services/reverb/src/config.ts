@@ -7,6 +7,7 @@ import {
   databaseEnv,
   integer,
   natsEnv,
+  requiredInteger,
   trustEnv,
 } from '@whoosh/lifecycle/config';
 import * as z from 'zod';
@@ -25,6 +26,11 @@ export const Env = z.object({
   /** @see services/pulse/src/config.ts */
   BACKBEAT_NODE: z.string().min(1).max(128).default(hostname()),
   BACKBEAT_BAR_LENGTH: integer(BAR_LENGTH_DEFAULT, { min: 1, max: 10_000 }),
+  /**
+   * The BarReport of an idle window is deleted when this many reports are newer, and every report after 90 days. Without this setting,
+   * the number is 20000, and the reports that were stored before schema 092 stay for all 90 days.
+   */
+  WHOOSH_DATABASE_KEEP_IDLE_REPORTS: requiredInteger({ min: 1 }).optional(),
 });
 export type Env = z.infer<typeof Env>;
 

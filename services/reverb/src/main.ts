@@ -35,7 +35,10 @@ await runService({
       const config = databaseConfig(env);
       const db = openDatabase(config, { service: 'reverb', log, registry });
       resources.defer(() => db.destroy());
-      store = { reports: new ReportStore(db), prepare: (signal) => migrateOnStart(config, { log, signal }) };
+      store = {
+        reports: new ReportStore(db, env.WHOOSH_DATABASE_KEEP_IDLE_REPORTS),
+        prepare: (signal) => migrateOnStart(config, { log, signal }),
+      };
     }
 
     const barLength = env.BACKBEAT_BAR_LENGTH;

@@ -3,6 +3,7 @@ import { backbeat } from '@whoosh/contracts';
 import { migrateOnStart, openDatabase } from '@whoosh/db';
 import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, until } from '@whoosh/testkit';
+import { sql } from 'kysely';
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { NO_PROMISES } from '../src/domain/promise-list.ts';
@@ -248,6 +249,22 @@ describe('bar_reports', () => {
       ids.push(await record(store, { epoch: 1, from: 10 + at, recordedAt: new Date(at) }, content));
     await store.deleteOlderThan(new Date(0), 100, idle.length);
     expect(await target.rows()).toEqual(ids.slice(idle.length));
+  });
+
+  test('of an earlier release stay for 90 days, unless the operator has chosen a limit for idle windows', async () => {
+    await using target = await openStore();
+    const store = target.store.reports;
+    // These are the columns that an earlier release knows.
+    await sql`insert into bar_reports
+      select 'earlier-' || beat, ${CLUSTER}, 1, beat, beat, 0, 0, 0, true, 0, '[]', '[]', beat, to_timestamp(beat)
+      from generate_series(1, 3) as beat`.execute(target.db);
+    const ids = [];
+    for (const from of [10, 11, 12])
+      ids.push(await record(store, { epoch: 1, from, recordedAt: new Date(from * 1_000) }));
+    await store.deleteOlderThan(new Date(1_500), 100, 2);
+    expect(await target.rows()).toEqual(['earlier-2', 'earlier-3', ...ids.slice(1)]);
+    await new ReportStore(target.db, 3).deleteOlderThan(new Date(1_500), 100);
+    expect(await target.rows()).toEqual(['earlier-3', ...ids.slice(1)]);
   });
 
   test('are deleted by several replicas without waiting for each other', async () => {

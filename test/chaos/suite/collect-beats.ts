@@ -36,7 +36,7 @@ export async function collectBeats(
 
 async function readRows({ database }: RunningWhoosh): Promise<readonly ReportNumbers[]> {
   const { rows } = await database.query<{ report: object }>(
-    `select to_jsonb(bar_reports) - '{cluster_id,epoch,open_promises,stream_sequence,recorded_at}'::text[] as report
+    `select to_jsonb(bar_reports) - '{cluster_id,epoch,open_promises,stream_sequence,recorded_at,may_expire_early}'::text[] as report
      from bar_reports`,
   );
   return rows.map(({ report }) =>

@@ -34,9 +34,12 @@ export interface ProjectedReport {
 /** The table `bar_reports`, a copy of the report stream. Only reverb writes it. */
 export class ReportStore {
   readonly #db: Kysely<Database>;
+  readonly #chosenNewerMax: number | undefined;
 
-  constructor(db: Kysely<Database>) {
+  /** @param chosenNewerMax the operator's limit for reports of idle windows. Only this one applies to those of earlier releases. */
+  constructor(db: Kysely<Database>, chosenNewerMax?: number) {
     this.#db = db;
+    this.#chosenNewerMax = chosenNewerMax;
   }
 
   /** A window has one report. A repeated message changes nothing. */
@@ -77,7 +80,13 @@ export class ReportStore {
   }
 
   /** Deletes the oldest reports before this time and old idle ones, at most this many. Returns their number. */
-  async deleteOlderThan(before: Date, rowsMax: number, newerMax = NEWER_THAN_IDLE_MAX): Promise<number> {
+  async deleteOlderThan(
+    before: Date,
+    rowsMax: number,
+    newerMax = this.#chosenNewerMax ?? NEWER_THAN_IDLE_MAX,
+  ): Promise<number> {
+    const expiresEarly =
+      this.#chosenNewerMax === undefined ? sql<boolean>`(may_expire_early and ${IS_IDLE})` : IS_IDLE;
     const idleBefore = sql`(select recorded_at from bar_reports order by recorded_at desc offset ${newerMax - 1} limit 1)`;
     const { numDeletedRows } = await this.#db
       // Selected once. As a part of the condition, PostgreSQL could select again for each row and delete
@@ -89,7 +98,7 @@ export class ReportStore {
             .selectFrom('bar_reports')
             .select('window_id')
             .where('recorded_at', '<', sql<Date>`greatest(${before}, ${idleBefore})`)
-            .where((eb) => eb.or([eb('recorded_at', '<', before), IS_IDLE]))
+            .where((eb) => eb.or([eb('recorded_at', '<', before), expiresEarly]))
             .orderBy('recorded_at')
             .limit(rowsMax)
             // Another replica that deletes at the same time takes other rows.
@@ -122,6 +131,7 @@ function toRow({ clusterId, epoch, report, openPromises, streamSequence, recorde
     open_promises: JSON.stringify(openPromises),
     stream_sequence: streamSequence,
     recorded_at: recordedAt,
+    may_expire_early: true,
   };
 }
 

@@ -1,0 +1,1 @@
+ALTER TABLE bar_reports DROP COLUMN may_expire_early;
