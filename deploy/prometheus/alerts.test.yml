@@ -218,3 +218,28 @@ tests:
             exp_annotations:
               summary: agents failed 15 times in 15 minutes
               runbook: docs/ALERTS.md#agentsnotstarting
+
+  - name: a further failed or held task is reported for an hour, and an old or a waiting one is not
+    interval: 1m
+    input_series:
+      - { series: 'whoosh_monitor_tasks{state="failed",instance="1"}', values: '3x9 4x80' }
+      - { series: 'whoosh_monitor_tasks{state="failed",instance="2"}', values: '3x10 4x79' }
+      - { series: 'whoosh_monitor_tasks{state="needs_you",instance="1"}', values: '0 1 1 0x76 2x10' }
+      - { series: 'whoosh_monitor_tasks{state="waiting",instance="1"}', values: '0+1x90' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: TasksNeedAttention }
+      - eval_time: 15m
+        alertname: TasksNeedAttention
+        exp_alerts:
+          - exp_labels: { severity: warning, state: failed }
+            exp_annotations:
+              summary: tasks in the state failed have risen by 1 within an hour
+              runbook: docs/ALERTS.md#tasksneedattention
+      - { eval_time: 75m, alertname: TasksNeedAttention }
+      - eval_time: 85m
+        alertname: TasksNeedAttention
+        exp_alerts:
+          - exp_labels: { severity: warning, state: needs_you }
+            exp_annotations:
+              summary: tasks in the state needs_you have risen by 2 within an hour
+              runbook: docs/ALERTS.md#tasksneedattention

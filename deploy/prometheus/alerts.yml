@@ -105,6 +105,16 @@ groups:
         annotations:
           summary: '{{ $value }} teams wait for a suitable agent'
           runbook: docs/ALERTS.md#teamswaitforagents
+      # A task can stay failed for ever, so only a rise counts. Waiting for another issue or a free slot is normal.
+      - alert: TasksNeedAttention
+        expr: >-
+          max by (state) (whoosh_monitor_tasks{state=~"failed|needs_you"})
+          - min by (state) (min_over_time(whoosh_monitor_tasks[1h])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'tasks in the state {{ $labels.state }} have risen by {{ $value }} within an hour'
+          runbook: docs/ALERTS.md#tasksneedattention
       - alert: AgentsNotStarting
         expr: sum(increase(whoosh_agent_deployments_total{result="failed"}[15m])) > 5
         labels: { severity: warning }

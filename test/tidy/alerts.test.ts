@@ -42,7 +42,7 @@ test('each alert uses metrics that a service exports', () => {
     .filter((name) => /^(?:packages|services)\/[^/]+\/src\/.*\.ts$/.test(name) && !name.endsWith('.test.ts'))
     .map(read)
     .join('\n');
-  const metrics = rules.flatMap(({ expr }) => expr.match(/\b[a-z]+(?:_[a-z]+)+\b/g) ?? []);
+  const metrics = rules.flatMap(({ expr }) => expr.match(/\b[a-z]+(?:_[a-z]+)+\b(?!\()/g) ?? []);
   expect(metrics.length).toBeGreaterThan(0);
   expect(metrics.filter((name) => !code.includes(`'${name}'`))).toEqual([]);
 });

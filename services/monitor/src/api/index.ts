@@ -18,7 +18,7 @@ import { serveTokens } from './sign-in/tokens.ts';
 import { attachScreenshot, listScreenshots } from './screenshots/attach-screenshot.ts';
 import { wireSignIn } from './sign-in/wiring.ts';
 import { getSubmodule } from './submodules/get-submodule.ts';
-import { serveTasks, type TaskCallDeps } from './tasks/wiring.ts';
+import { countTasks, serveTasks, type TaskCallDeps } from './tasks/wiring.ts';
 
 export { wireInsights } from './insights/wiring.ts';
 import { getPicture } from './screenshots/get-picture.ts';
@@ -46,5 +46,6 @@ export async function wireApi(deps: Deps): Promise<void> {
     history.listMonitorHistory,
     listHistory({ db, service: 'monitor', findEntities: findEntities(db) }),
   );
+  countTasks(deps);
   await serveTasks(deps);
 }

@@ -54,6 +54,11 @@ export class MonitorMetrics extends MetricGroup {
     'Design Briefs by stage. Each replica counts all of them, once a minute.',
     ['stage'],
   );
+  readonly tasks = this.gauge(
+    'whoosh_monitor_tasks',
+    'Tasks by state: waiting, working, needs_you, in_review, failed, stopped or done. Each replica counts all of them, once a minute.',
+    ['state'],
+  );
 
   constructor(registry: Registry) {
     super(registry);

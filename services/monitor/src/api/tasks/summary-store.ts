@@ -21,3 +21,12 @@ export async function readSummary(db: Connection): Promise<contract.TaskSummary>
     ${newest('failed', contract.PROBLEMS_NAMED_MAX)}`.execute(db);
   return contract.TaskSummary.parse(rows[0]);
 }
+
+export async function countByState(db: Connection): Promise<Map<string | null, number>> {
+  const rows = await db
+    .selectFrom('tasks')
+    .select(({ fn }) => ['state', fn.countAll().as('total')])
+    .groupBy('state')
+    .execute();
+  return new Map(rows.map(({ state, total }) => [state, Number(total)]));
+}

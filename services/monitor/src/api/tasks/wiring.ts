@@ -9,6 +9,7 @@ import {
   work as workContract,
 } from '@whoosh/contracts';
 import { type Inbox } from '@whoosh/outbox';
+import { type Service } from '../../base/service.ts';
 import { ignoresProgress } from '../../tasks/domain/ignored-events.ts';
 import { listOverlaps } from '../../tasks/rounds/list-overlaps.ts';
 import { retryTask } from '../retries/retry-task.ts';
@@ -24,8 +25,10 @@ import { ingestTask } from './ingest-task.ts';
 import { listTasks } from './list-tasks.ts';
 import { type ProgressDeps, onProgress } from './progress-consumer.ts';
 import { submitCandidate, submitResult, submitReview } from './submit-work.ts';
-import { readSummary } from './summary-store.ts';
+import { countByState, readSummary } from './summary-store.ts';
 import { runCommand } from '../commands/run-command.ts';
+
+const COUNT_INTERVAL_MS = 60_000;
 
 export interface TaskCallDeps extends ProgressDeps {
   readonly inbox: Inbox;
@@ -52,4 +55,11 @@ export async function serveTasks(deps: TaskCallDeps): Promise<void> {
   bus.serve(workContract.submitResult, submitResult(deps));
   bus.serve(workContract.submitReview, submitReview(deps));
   await inbox.consume(CONSUMERS['monitor-milestones'], onProgress(deps), { ignores: ignoresProgress });
+}
+
+export function countTasks({ db, metrics, every }: Service): void {
+  every('tasks by state', COUNT_INTERVAL_MS, async () => {
+    const counts = await countByState(db);
+    for (const state of contract.TASK_STATES) metrics.tasks.set({ state }, counts.get(state) ?? 0);
+  });
 }
