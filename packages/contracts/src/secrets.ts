@@ -4,7 +4,7 @@ import { ById, Id, Timestamp } from './common.ts';
 import { call } from './define.ts';
 
 /** With these limits, all secrets of a repository fit into one NATS message. */
-export const SECRETS_MAX = 30;
+export const SECRETS_MAX = 50;
 export const SECRET_BYTES_MAX = 16_384;
 
 export const SecretName = z

@@ -113,7 +113,7 @@ test('bad names and values are rejected, and the number of secrets has a limit',
   await Promise.allSettled(names.map((name) => set(name)));
   const { items } = await list();
   expect(items).toHaveLength(contract.SECRETS_MAX);
-  await expect(set('MORE')).rejects.toThrow('A repository can have 30 secrets.');
+  await expect(set('MORE')).rejects.toThrow('A repository can have 50 secrets.');
   await set(items[0]?.name ?? '', 'replacing works at the limit');
 });
 

@@ -1,3 +1,4 @@
+import { secrets } from '@whoosh/contracts';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { misnamedRulesFiles } from './misnamed-files.ts';
@@ -111,6 +112,7 @@ test.each([
   ['env: {HOME: /}', '`env.HOME` in line 1: WHOOSH sets this variable itself'],
   ['env: {A: [b]}', '`env.A` in line 1: expected a text'],
   ['secrets: [WHOOSH_AGENT_TOKEN]', 'WHOOSH sets this variable itself'],
+  [`secrets: [${Array.from({ length: secrets.SECRETS_MAX + 1 }, (_, at) => `S${at}`).join()}]`, '50'],
   ['secrets: [A=b]', 'a name has letters'],
   ['secrets: [A]\nenv: {A: b}', '`env` sets `A` too'],
   [

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { previews, text, untested, work } from '@whoosh/contracts';
+import { previews, secrets, text, untested, work } from '@whoosh/contracts';
 import { chooseServer, SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { UpkeepRules } from '../upkeep/upkeep-rules.ts';
 
@@ -9,7 +9,6 @@ const PATTERNS_MAX = 200;
 const TOOLS_MAX = 50;
 const SERVICES_MAX = 10;
 const VARIABLES_MAX = 200;
-const SECRETS_MAX = 50;
 const FOLDERS_MAX = 50;
 const BRANCH_PREFIX_CHARACTERS_MAX = 60;
 
@@ -199,7 +198,7 @@ export const RulesFile = z
       .describe('Folders of the checkout for the beginning of PATH'),
     secrets: z
       .array(VariableName)
-      .max(SECRETS_MAX)
+      .max(secrets.SECRETS_MAX)
       .default([])
       .describe(
         'Names of variables for the install on the default branch. An administrator stores the values',
