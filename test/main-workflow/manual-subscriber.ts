@@ -21,6 +21,8 @@ const INTERPRETERS = { 'reports.mts': process.execPath, 'reports.py': 'python3' 
 export interface ManualSubscriber extends AsyncDisposable {
   /** What it has printed. Throws when the program has ended by itself. */
   reports(): backbeat.BarReport[];
+  /** The lines that are no reports. */
+  otherLines(): string[];
 }
 
 /** Writes both programs with their libraries into a new folder. */
@@ -51,6 +53,7 @@ export async function startSubscriber(
       if (program.isOver && !isStopped) throw new Error(`${name} has ended: ${output}`);
       return Array.from(output.matchAll(/^\{.*\n/gm), ([line]) => backbeat.BarReport.parse(JSON.parse(line)));
     },
+    otherLines: () => output.match(/^[^{\n].*/gm) ?? [],
     async [Symbol.asyncDispose]() {
       isStopped = true;
       await program.stop();
