@@ -150,7 +150,7 @@ restore: ## Replace the data with a backup (FROM=folder, TRIAL=true only tries i
 page: ## Build the web page alone
 	$(DEVKIT)/page.ts
 
-gen: ## Write the generated files: message schemas, API documents, the schema of .whoosh.yaml, the types of the tables, the lists of settings and hosts, and docs/reference
+gen: ## Write the generated files: message schemas, API documents, the schema of .whoosh.yaml, the types of the tables, the lists of settings and hosts, the stack of one machine, and docs/reference
 	$(NODE) packages/contracts/scripts/generate.ts
 	$(NODE) packages/repository-rules/scripts/generate-schema.ts
 	$(NODE) packages/ecosystems/scripts/generate-host-lists.ts

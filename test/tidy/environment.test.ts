@@ -2,14 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { settingFiles, settingsOfServices } from '@whoosh/devkit';
+import { settingFiles, singleStackFile, settingsOfServices } from '@whoosh/devkit';
 import { ROOT } from './repository.ts';
 
 const read = (name: string) => readFileSync(join(ROOT, name), 'utf8');
 
-test.each(Object.entries(await settingFiles()))('%s is what `make gen` writes', (name, content) => {
-  expect(read(name)).toBe(content);
-});
+test.each(Object.entries({ ...singleStackFile(), ...(await settingFiles()) }))(
+  '%s is what `make gen` writes',
+  (name, content) => {
+    expect(read(name)).toBe(content);
+  },
+);
 
 test('.env.example names everything that a service reads', async () => {
   const example = read('.env.example');
