@@ -4,8 +4,13 @@ import { C_COMPILER, CXX_COMPILER } from '../ecosystems/native/native.ts';
 
 /** The packages of conda-forge, the module of pkg-config or a header, the shared library, and a pattern for Debian's names. */
 const LIBRARIES: readonly (readonly [specs: string, module: string, library: string, names: string])[] = [
-  ['libpq', 'libpq', 'pq', 'libpq'],
-  ['mysql-devel', 'mysqlclient', 'mysqlclient', '(default-)?libmysqlclient|libmariadb-dev-compat'],
+  ['libpq', 'libpq', 'pq', String.raw`libpq|postgresql\d*-dev`],
+  [
+    'mysql-devel',
+    'mysqlclient',
+    'mysqlclient',
+    '(default-)?libmysqlclient|libmariadb-dev-compat|mariadb-dev',
+  ],
   ['mariadb-connector-c', 'libmariadb', 'mariadb', 'libmariadb(client)?'],
   ['libsqlite', 'sqlite3', 'sqlite3', 'libsqlite'],
   ['libspatialite', 'spatialite', 'spatialite', 'libspatialite|libsqlite3-mod-spatialite'],
@@ -85,7 +90,7 @@ const PROGRAMS: readonly (readonly [spec: string, program?: string, names?: stri
 
 /** Every machine of WHOOSH has these, or they come with the language, or they only serve apt. */
 const NOT_NEEDED =
-  /^(?:git|tar|gzip|coreutils|ca-certificates|tzdata|sudo|apt-(?:utils|transport-https)|software-properties-common|lsb-release|(?:lib)?python3[\d.]*-(?:dev|venv|pip|setuptools|wheel))$/;
+  /^(?:git|bash|tar|gzip|coreutils|ca-certificates|tzdata|sudo|apt-(?:utils|transport-https)|software-properties-common|lsb-release|(?:lib)?python3[\d.]*-(?:dev|venv|pip|setuptools|wheel))$/;
 
 const program = (spec: string, name = spec): ToolNeed => ({ spec, probe: `command -v ${name}` });
 
@@ -94,9 +99,10 @@ export function systemPackage(debianName: string): readonly ToolNeed[] | undefin
   const name = debianName.replace(/[=:].*/s, '');
   const matches = (pattern: string) => new RegExp(`^(?:${pattern})$`).test(name);
   if (NOT_NEEDED.test(name)) return [];
-  if (matches('gcc|libc6?-dev')) return [anyVersion(C_COMPILER)];
+  if (matches('gcc|(?:libc6?|musl)-dev')) return [anyVersion(C_COMPILER)];
   if (name === 'g++') return [anyVersion(CXX_COMPILER)];
-  if (name === 'build-essential') return [anyVersion(C_COMPILER), anyVersion(CXX_COMPILER), program('make')];
+  if (matches('build-(?:essential|base)'))
+    return [anyVersion(C_COMPILER), anyVersion(CXX_COMPILER), program('make')];
   const found = PROGRAMS.find(([spec, , names = spec]) => matches(names));
   if (found !== undefined) return [program(found[0], found[1])];
   const row = LIBRARIES.find(([, , , names]) => matches(String.raw`(?:${names})[\d.-]*(?:t64|-dev)?`));

@@ -1,5 +1,5 @@
 /** Finds the servers and variables that a repository describes outside of the jobs that run. */
-import { type Folder } from '@whoosh/ecosystems';
+import { type Folder, isMachineVariable } from '@whoosh/ecosystems';
 import { SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { VariableName } from '@whoosh/repository-rules';
 import { type LeftOut } from '../plan/plan.ts';
@@ -116,6 +116,7 @@ function usable(variables: readonly (readonly [string, string])[]): Texts {
         ([name, value]) =>
           VariableName.safeParse(name).success &&
           !findMissing(value) &&
+          !isMachineVariable(name, value) &&
           !OTHER_MODE.test(value) &&
           !/\$[{(]/.test(value),
       )

@@ -1,12 +1,13 @@
 /** Orders the versions that a CI tests with, the cheapest first. */
-import { packageName, programNamed, type ToolNeed } from '@whoosh/ecosystems';
+import { packageName, type ToolNeed } from '@whoosh/ecosystems';
 import { canonicalJson } from '@whoosh/stdx';
 import { type ChosenJob } from './ci/jobs/sort-lines.ts';
 import { type TranslatedJob } from './ci/translate/job-facts.ts';
+import { costOf } from './ci/translate/tools.ts';
 
 /** Most packages have prebuilt files for so many of the preferred release lines. */
 const WELL_SUPPORTED_LINES = 3;
-const COST = { unusualVersion: 10, gap: 1_000, unstable: 10_000, wanted: -100 };
+const COST = { gap: 1_000, unstable: 10_000, wanted: -100 };
 
 export interface Version extends ToolNeed {
   /** The other entries of its matrix that run the same steps. When the machine has one of them, nothing is installed. */
@@ -43,9 +44,4 @@ export function versionsOfJob({ tools, job, versions = [] }: ChosenJob): Version
 
 export function pinned(tools: readonly ToolNeed[]): ToolNeed[] {
   return tools.filter(({ reason }) => reason !== undefined);
-}
-
-export function costOf({ spec }: ToolNeed): number {
-  const index = programNamed(packageName(spec))?.preferred?.indexOf(spec.replace(/.*=/, '')) ?? 0;
-  return index < 0 ? COST.unusualVersion : index;
 }

@@ -1,4 +1,5 @@
-import { fetchesTools, packageName, type ToolNeed } from '@whoosh/ecosystems';
+import { fetchesTools, findLanguage, packageName, type ToolNeed } from '@whoosh/ecosystems';
+import { systemPackage } from '@whoosh/ecosystems/servers';
 import { type RulesFile } from '@whoosh/repository-rules';
 import { type Facts, hasTests } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
@@ -37,10 +38,12 @@ export function mergeTools(
       ...jobs.filter(hasTests).flatMap(versionsOfJob).map(ofCi),
       ...needsOf(projects.filter(({ isOnDemand }) => !isOnDemand)),
       ...jobs.filter(hasTests).flatMap(({ tools }) => tools),
-      ...[...jobs.flatMap(({ tools }) => tools), ...needsOf(projects)].map((need) => ({
-        ...need,
-        isOptional: true,
-      })),
+      ...[...jobs.flatMap(({ tools }) => tools), ...needsOf(projects), ...installed.flatMap(headersOf)].map(
+        (need) => ({
+          ...need,
+          isOptional: true,
+        }),
+      ),
     ],
     notices:
       file.tools === undefined
@@ -49,6 +52,17 @@ export function mergeTools(
             .slice(0, NOTICES_MAX)
         : [],
   };
+}
+
+/** A detected install compiles the same packages as that of a job. */
+function headersOf(project: FoundProject): ToolNeed[] {
+  const context = { folder: project.folder, findProject: () => project, installed: [] };
+  const needs = (project.install?.steps ?? [])
+    .flatMap((step) => findLanguage(step)?.translate?.(step, context)?.systemPackages ?? [])
+    .flatMap(({ name, file }) =>
+      (systemPackage(name) ?? []).map((need) => ({ ...need, ...(file && { file }) })),
+    );
+  return withFile(project, needs);
 }
 
 function ofCi(need: DraftTool): DraftTool {

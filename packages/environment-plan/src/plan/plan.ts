@@ -116,6 +116,8 @@ export interface LeftOut {
   readonly role?: 'tests' | 'build' | 'lint' | 'variant' | undefined;
   /** The `testSignature` of its command. Another step of the plan may run the same. */
   readonly signature?: string;
+  /** CI runs these tests only for changes of such files, so no other change waits for them. */
+  readonly paths?: readonly string[];
 }
 
 /** Another way to run one derived step. */

@@ -28,6 +28,9 @@ export function chooseServers(start: Draft, { facts, choices }: ChoiceContext): 
     const taken = new Set(draft.servers.map(portOf));
     const added = stack.servers.filter((it) => !taken.has(portOf(it)));
     const [names, { file }] = [added.map(({ entry }) => entry.server).join(', '), stack];
+    // A job without known tests can have started its servers for its other commands.
+    if (added.length === 0 && stack === likeliest && stack.origin === 'ci' && !facts.jobs.some(hasTests))
+      draft = withVariables(draft, stack);
     if (added.length === 0) continue;
     const isUsed =
       stack === likeliest

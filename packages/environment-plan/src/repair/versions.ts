@@ -1,6 +1,6 @@
 /** Offers the other versions that CI tests with, and then the one of the version files and manifests. */
 import { packageName } from '@whoosh/ecosystems';
-import { costOf } from '../facts/versions.ts';
+import { costOf } from '../facts/ci/translate/tools.ts';
 import { distinct, type Draft, type DraftTool } from '../merge/draft.ts';
 import { type ChoiceContext } from './choices.ts';
 

@@ -12,7 +12,7 @@ const NEEDS_NO_CHECK =
   /\.(?:mdx?|markdown|rst|adoc)$|(?:^|\/)(?:docs?\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf)|(?:README|CHANGELOG|LICEN[CS]E|COPYING|NOTICE|AUTHORS|CODEOWNERS)(?:\.txt)?|\.(?:gitignore|editorconfig|mailmap))$/;
 
 /** Without a change, and with other rules or versions of tools, every check is needed. */
-export function concerns({ paths }: Check, changed: readonly string[]): boolean {
+export function concerns({ paths }: Pick<Check, 'paths'>, changed: readonly string[]): boolean {
   return (
     paths === undefined ||
     changed.length === 0 ||

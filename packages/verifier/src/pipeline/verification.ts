@@ -6,7 +6,7 @@ import {
   type work,
 } from '@whoosh/contracts';
 import { type OpenAnswer } from '@whoosh/contracts/verification';
-import { type Check } from '@whoosh/environment-plan';
+import { type Check, concerns } from '@whoosh/environment-plan';
 import { hasNoCode } from '@whoosh/workspace/domain';
 import { repairNotices, withLeftOut } from '../checks/domain/left-out.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
@@ -91,6 +91,7 @@ export class Verification {
   #coverage: proofs.Proof['coverage'];
   #isFirst = false;
   #needed: readonly Check[] = [];
+  #changed: readonly string[] = [];
   #loop: RunLoop | undefined;
   #answers: Answers = {};
   /** The files of a reproduction whose test the change has weakened. */
@@ -136,7 +137,8 @@ export class Verification {
       options: { plan, hasCoverage },
     } = this.verifier;
     const { base, head, order, guards = [], proof } = this.request;
-    const isPartial = plan.projects !== undefined || plan.checks.some(({ paths }) => paths);
+    const isPartial =
+      plan.projects !== undefined || [...plan.checks, ...plan.leftOut].some(({ paths }) => paths);
     const changed = isPartial ? (await repository.changes(base, head)).map(({ path }) => path) : [];
     const concerned = await findNeeded(repository, plan.checks, head, changed);
     // A repair needs the check that has failed, whatever files it changes.
@@ -144,6 +146,7 @@ export class Verification {
       (check) => concerned.includes(check) || check.name === proof?.failing?.check,
     );
     this.#needed = needed;
+    this.#changed = changed;
     const code = (hasCoverage && this.#code) || [];
     const paths = code.some(({ after }) => after === undefined) ? await repository.paths(head) : [];
     this.#loop = this.#openLoop(base, listMeasured(code, paths));
@@ -207,8 +210,10 @@ export class Verification {
    */
   evidence(final?: ProofRequest): Evidence {
     const { checked, guarded } = this;
+    const { plan } = this.verifier.options;
+    const leftOut = plan.leftOut.filter((part) => concerns(part, this.#changed));
     const results = checked
-      ? withLeftOut(checked.results, this.verifier.options.plan, this.request.repairs?.maySkip === true)
+      ? withLeftOut(checked.results, { ...plan, leftOut }, this.request.repairs?.maySkip === true)
       : this.#needed.map((check) => resultSoFar(check, this.#outcomes.get(check)));
     const [change, wanted] = [this.#change, final ?? this.request.proof];
     const answers = final && !this.#answers.weakened ? {} : this.#answers;

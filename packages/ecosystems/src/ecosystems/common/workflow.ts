@@ -25,6 +25,10 @@ export interface WorkflowFacts {
   readonly publishes?: RegExp;
   /** Matches a program and its options before the command that it runs, such as `coverage run --branch`. */
   readonly wrapper?: RegExp;
+  /** Matches `NAME=value` for a cache or mirror of the machine of CI, which does not exist here. */
+  readonly machineVariable?: RegExp;
+  /** Matches the beginning of a command that checks the dependencies with a server that is no package registry. */
+  readonly audits?: RegExp;
   /** Matches an option that changes the working folder, such as ` -C web`. Its first group is the folder. */
   readonly folderOption?: RegExp;
   /** Whether a test command does all that another one does, and more. */
@@ -81,6 +85,7 @@ export interface CommandContext {
   readonly findProject: () => Project | undefined;
   /** The lines that the job has installed with so far. */
   readonly installed: readonly string[];
+  readonly env?: Texts;
 }
 
 export interface CommandTranslation {

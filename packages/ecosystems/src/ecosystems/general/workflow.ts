@@ -15,6 +15,8 @@ export const workflow: WorkflowFacts = {
       translate: ({ packages = '' }) => ({ run: `apt-get install ${packages.replaceAll(/\s+/g, ' ')}` }),
     },
   ],
+  machineVariable: /XDG_CACHE_HOME=\//,
+  audits: /snyk|trivy|osv-scanner/,
   skipsTests: / --(?:version|help)$/,
   wrapper:
     /xargs(?: (?:-[nPLIda] \S+|-\S+))*|(?:env|exec|time|timeout|nice|xvfb-run)(?: [-\d]\S*)*|(?:ba)?sh(?: -[euxv]+)*(?! -)|\w+=\S*/,

@@ -7,8 +7,13 @@ export const workflow: WorkflowFacts = {
   image: { name: /^golang$/, program: 'go' },
   tests: /(?:go (?:tool |run \S*))?gotestsum\S*|ginkgo/,
   skipsTests: /^go test .*-(?:fuzz|bench|c)\b/,
-  publishes: /goreleaser(?! (?:check|build)| .*--snapshot)|ko (?:publish|apply)/,
+  publishes:
+    /goreleaser(?! (?:check|build)| .*--snapshot)|ko (?:publish|apply|(?:build|resolve)(?!.* (?:-L|--local|--push=false)))/,
+  // go.sum decides what a module contains, so any proxy can serve it.
+  machineVariable: /GO(?:PATH|(?:MOD)?CACHE|BIN|ROOT|LANGCI_LINT_CACHE)=\/|GOPROXY=(?!off)/,
+  audits: /(?:go (?:tool |run \S*))?govulncheck\S*/,
   translate(command) {
+    if (/^go env -w GOPROXY=\S+$/.test(command)) return {};
     if (command.startsWith('go mod download')) return { install: [command], installsProject: true };
     return /^go install .*@/.test(command) ? { install: [command] } : undefined;
   },

@@ -1,8 +1,8 @@
 import { setupAction, type WorkflowFacts } from '../common/workflow.ts';
 import { gradleVersion, wrapperOr } from './project.ts';
 
-/** Maven runs all phases up to the named one. */
-const PHASES = ['test', 'package', 'verify', 'install'];
+/** Maven runs all phases up to the named one. The last two are Gradle's tasks, of which each depends on the one before it. */
+const PHASES = ['test', 'package', 'verify', 'install', 'check', 'build'];
 /** These goals and tasks upload their results. */
 const UPLOAD = / (?:\S*:sonar|sonar(?:qube)?|coveralls(?::report|Jacoco)?|--scan|-Dsonar\.[^\s"'$]+)(?= |$)/g;
 

@@ -11,9 +11,12 @@ import {
 import { fetchManager } from './package-manager.ts';
 
 /** Matches `npm ci --legacy-peer-deps` and a bare `yarn`, but not `npm install jest`. */
-const INSTALL = /^(?:(?:npm|pnpm|yarn|bun) (?:ci|i|install|clean-install)|yarn(?! -+v))(?: -\S+(?: \d+)?)*$/;
+const INSTALL =
+  /^(?:(?:npm|pnpm|yarn|bun) (?:ci|i|install|clean-install)|yarn(?! -+v))(?: --(?:cache|cache-folder|store-dir|loglevel|include|omit) \S+| -\S+(?: \d+)?)*$/;
+/** Such a folder belongs to the machine of CI. */
+const CACHE_OPTION = / --(?:cache|cache-folder|store-dir)[ =]\/\S*/;
 const MANIFESTS_MAX = 50;
-const GLOBAL_INSTALL = /^npm (?=.*\b(?:i|install)\b)(?=.*(?:-f?g|--global)\b)/;
+const GLOBAL_INSTALL = /^npm (?=.*\b(?:i|install)\b)(?=.*(?:-f?g|--(?:location=)?global)\b)/;
 
 /** The scripts of these packages fetch a desktop program or a browser from hosts that a checkout cannot reach. Such tests are left to CI. */
 const SKIPPED_DOWNLOADS = {
@@ -46,6 +49,9 @@ export const workflow: WorkflowFacts = {
     /^(?:npm|pnpm|yarn|bun|turbo|nx|lerna) (?:.* )?(?:-w|-F|--filter|--scope|-*workspace|affected)\b/,
   publishes:
     /(?:npm|pnpm|yarn|bun|lerna|changeset|vsce)(?: -\S+| npm)* publish|semantic-release|release-it|gh-pages/,
+  machineVariable:
+    /(?:npm_config_(?:cache|store_dir)|NPM_CONFIG_CACHE|YARN_CACHE_FOLDER|(?:PNPM|COREPACK)_HOME)=\//,
+  audits: /(?:npm|pnpm|yarn(?: npm)?|bun) audit|audit-ci/,
   wrapper: /(?:nyc|c8|cross-env|env-cmd)(?: (?:-[rf] \S+|-\S+))*|dotenvx? (?:\S+ )*?--/,
   folderOption:
     /(?<=^(?:npm|pnpm|yarn|bun)\b(?:(?! -- ).)*) (?:--prefix|--cwd|(?<=^pnpm )(?:--dir|-C))[ =]([\w./-]+)/,
@@ -105,9 +111,11 @@ function memberScript(manager: string, line: string, folder: Folder): string | u
 
 /** The scripts of packages can build the sources, so they run in each checkout, as after the guessed install. */
 function translate(
-  command: string,
+  written: string,
   { folder, findProject, installed }: CommandContext,
 ): CommandTranslation | undefined {
+  const command = written.replace(CACHE_OPTION, '');
+  if (/^\w+ config set (?:cache|cache-folder|store-dir) \//.test(command)) return {};
   // Corepack writes into the shared installation of Node.js. The install of the project fetches its manager.
   if (/^corepack (?:enable|prepare|install|use)|^yarn set version/.test(command)) return {};
   const hasPnpm = installed.some((line) => / pnpm@\d/.test(line));

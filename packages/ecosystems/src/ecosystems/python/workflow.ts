@@ -54,7 +54,9 @@ export const workflow: WorkflowFacts = {
     },
     { uses: /^pypa\/hatch@/, translate: () => ({ run: 'pip install hatch' }) },
   ],
-  image: { name: /^python$/, program: 'python' },
+  image: { name: /^(?:python|uv)$/, program: 'python', version: /(?<=python:?)\d[\d.]*/ },
+  machineVariable: /(?:PIP|UV|POETRY|PIPENV)_CACHE_DIR=\/|POETRY_HOME=\//,
+  audits: /pip[-_]audit|safety (?:check|scan)/,
   tests:
     /py\.test|nox|nose2|nosetests|(?:django(?:-admin)?|flask|hatch|setup\.py|inv(?:oke)?|poe) tests?|trial|stestr run/,
   skipsTests: / --(?:notest|collect-only)\b|^[tn]ox .*-[es] ?(?:docs?|build|package|migrations|check)\b/,
@@ -93,7 +95,11 @@ export const workflow: WorkflowFacts = {
   },
 };
 
-function translate(command: string, { folder }: CommandContext): CommandTranslation | undefined {
+function translate(command: string, { folder, env }: CommandContext): CommandTranslation | undefined {
+  // Only the name of the environment tells tests from linters and documentation.
+  const environment = /^(?!py(?:py|thon)?(?:\d|$))[\w-]+$/.exec(env?.['TOXENV'] ?? '')?.[0];
+  if (environment && /^(?:python[\d.]* -m )?tox$/.test(command))
+    return { run: [`${command} -e ${environment}`] };
   const version = /^uv python (?:install|pin)(?: ["']?([\d.]+))?/.exec(command);
   if (version) return { tools: [{ program: 'python', version: version[1] }] };
   if (command.startsWith('pipx install ')) return { install: [command.replace('pipx', 'pip')] };

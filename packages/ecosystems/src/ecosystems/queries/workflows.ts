@@ -21,6 +21,8 @@ const any = (
     | 'skipsTests'
     | 'choosesMembers'
     | 'publishes'
+    | 'machineVariable'
+    | 'audits'
     | 'wrapper',
 ): RegExp => anyPattern(ALL.map((it) => it[fact]));
 const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
@@ -35,6 +37,8 @@ const BUILDS = beginning(
 );
 const INSTALLS_AND_TESTS = beginning(any('installsAndTests'));
 const PUBLISHES = beginning(any('publishes'));
+const AUDITS = beginning(any('audits'));
+const MACHINE_VARIABLE = new RegExp(`^${any('machineVariable').source}`);
 const [SKIPS_TESTS, CHOOSES_MEMBERS] = [any('skipsTests'), any('choosesMembers')];
 const TASK_RUNNERS = collectFacts((it) => it.commands?.taskRunners);
 const LANGUAGES = ALL.map((facts) => ({ facts, program: beginning(anyPattern([facts.programs])) }));
@@ -71,6 +75,14 @@ export function skipsTests(bare: string): boolean {
 
 export function choosesMembers(bare: string): boolean {
   return CHOOSES_MEMBERS.test(bare);
+}
+
+export function auditsDependencies(bare: string): boolean {
+  return AUDITS.test(bare);
+}
+
+export function isMachineVariable(name: string, value: string): boolean {
+  return MACHINE_VARIABLE.test(`${name}=${value}`);
 }
 
 export function publishesPackage(bare: string): boolean {

@@ -110,13 +110,16 @@ function addEntry(
   const sorted = sortLines(entry, jobs, view, entry.isOtherVersion ? repeatsInOtherVersion : repeats);
   const { checks } = sorted.chosen;
   const siblings = jobs.filter((it) => it.job.file === job.file && it.job.name === job.name);
+  const leave = (parts: readonly LeftOut[]): number =>
+    leftOut.push(
+      ...parts.map((it) => (it.role === 'tests' && job.paths.length > 0 ? { ...it, paths: job.paths } : it)),
+    );
   // Two workflows can call the same job, which is then in use.
   if (checks.length === 0 && (!isFirst || siblings.length > 0)) {
     const parts = [...entry.leftOut, ...sorted.dropped].filter(({ role }) => role !== undefined);
-    leftOut.push(
-      ...parts.filter(
-        ({ text }) => !leftOut.some((it) => withoutVersions(it.text) === withoutVersions(text)),
-      ),
+    const named = leftOut.filter(({ paths = job.paths }) => paths.join() === job.paths.join());
+    leave(
+      parts.filter(({ text }) => !named.some((it) => withoutVersions(it.text) === withoutVersions(text))),
     );
     return false;
   }
@@ -136,15 +139,13 @@ function addEntry(
         ? entries.filter((it) => it !== entry && it.job.entry === job.entry && testsCode(it))
         : [],
     });
-    leftOut.push(...entry.leftOut, ...served.dropped);
+    leave([...entry.leftOut, ...served.dropped]);
     if (!testsCode(entry)) unused.push(entry);
   } else {
     const named = nameUnusedJob(entry, sorted, reason ?? (isFirst ? 'conflict' : 'matrix_entry'), jobs, view);
     const checksNothing = isMoot || (isDeployJob(job) && !testsCode(entry));
-    leftOut.push(
-      ...(checksNothing
-        ? [{ text: `job ${job.name}`, file: job.file, reason: reason ?? 'conflict' }]
-        : named),
+    leave(
+      checksNothing ? [{ text: `job ${job.name}`, file: job.file, reason: reason ?? 'conflict' }] : named,
     );
     if (isFirst && job.skip !== 'machine') unused.push(entry);
   }

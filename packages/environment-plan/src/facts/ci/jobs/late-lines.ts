@@ -3,12 +3,10 @@ import { rewritesSources } from '@whoosh/ecosystems';
 import { CHECK_WORD, roleOfTitle } from '../read/titles.ts';
 import { demandsCleanTree } from '../translate/format-checks.ts';
 import { type JobLine, type RepositoryView } from '../translate/job-facts.ts';
-import { isBuild } from '../translate/roles.ts';
+import { isBuild, isUtility } from '../translate/roles.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
 import { type ReachedCommand } from '../../../shell/reach.ts';
 
-const UTILITY =
-  /^(?:mkdir|cp|touch|ln|chmod|tar|(?:g|un)?zip|cat|echo|printf|sleep|cd|export|set|tee|ls|du|df|wc|head|tail|sort|tr|cut|awk|sed|jq|find|test|\[|grep|diff|cmp|exit|true|break|git|rm|mv|p?kill|trap|wait|(?:curl|wget) .*(?:localhost|127\.0\.0\.1)\S*)(?: |$)/;
 /** The checkout serves further checks. */
 const CLEANS_UP = /^(?:rm|mv|p?kill|trap|wait|sed -i|git (?!diff|status|grep|ls-files|--no-pager))/;
 const ASSERTS = /(?:^|\| *)(?:! )?(?:test|\[\[?|grep|diff|cmp|jq -e|curl|wget) |\bexit [1-9]/;
@@ -27,7 +25,7 @@ export function isInstall({ role, installs }: JobLine): boolean {
 }
 
 export function isPlainUtility({ reached }: JobLine): boolean {
-  return reached.every(({ bare, isFollowed }) => isFollowed || UTILITY.test(bare));
+  return reached.every(({ bare, isFollowed }) => isFollowed || isUtility(bare));
 }
 
 export function kindOfLateLine(line: JobLine, view: RepositoryView): LateKind {
@@ -47,7 +45,7 @@ export function kindOfLateLine(line: JobLine, view: RepositoryView): LateKind {
   if (CHECK_WORD.test(text)) return check;
   if (GENERATES.test(text) || rewritesSources(text)) return 'preparation';
   if (CONVERTS.test(text) && !asserts) return 'idle';
-  const isLocal = reached.every((it) => it.isFollowed || UTILITY.test(it.bare) || isOfflineScript(it, view));
+  const isLocal = reached.every((it) => it.isFollowed || isUtility(it.bare) || isOfflineScript(it, view));
   return isLocal || CHECK_WORD.test(title) || looksLikeTests(line) ? check : 'unknown';
 }
 
@@ -65,7 +63,7 @@ export function looksLikeTests(line: JobLine): boolean {
 /** Whether a command runs a file of the repository, or inline code, that shows no use of the network or of other programs. */
 function isOfflineScript({ bare, words, folder }: ReachedCommand, { folderAt }: RepositoryView): boolean {
   const path = /^(?:\S+ )??([\w./-]+\.\w{2,3})(?: |$)/.exec(bare)?.[1];
-  const source = /^-[ec]$/.test(words[1] ?? '')
+  const source = /^(?:node|bun|python[\d.]*|ruby|perl|(?:ba)?sh) -[ec]$/.test(words.slice(0, 2).join(' '))
     ? bare
     : path && folderAt('').text(pathInRepository(folder, path) ?? '');
   return Boolean(source) && !MAY_SEND.test(`${bare}\n${source}`);

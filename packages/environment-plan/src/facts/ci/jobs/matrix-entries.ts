@@ -4,7 +4,7 @@ import { type JobVariants } from '../read/jobs.ts';
 import { type JobLine, type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
 import { translateJob } from '../translate/job.ts';
 
-const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:docs?|documentation)(?![a-z])/i;
+const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:(?:mk)?docs?|documentation)(?![a-z])/i;
 
 export interface Entry extends TranslatedJob {
   /** Whether an earlier entry differs from it only in versions and systems. */

@@ -16,7 +16,7 @@ import { type LeftOut } from '../../../plan/plan.ts';
 import { isInstall, isPlainUtility, kindOfLateLine, looksLikeTests } from './late-lines.ts';
 import { identify, type Identity, repeats } from './same-checks.ts';
 
-const CHECKS_OF_JOB_MAX = 6;
+const CHECKS_OF_JOB_MAX = 12;
 const LATE_CHECKS_MAX = 4;
 
 export interface JobCheck {
@@ -112,7 +112,11 @@ function findFirstCheck(
   const { lines, job, leftOut } = translated;
   if (hasTestLine(translated)) return { lines, first: lines.findIndex(({ role }) => role === 'tests') };
   const last = lines.findLast(
-    (it) => it.role === 'setup' && !isPlainUtility(it) && /check|unknown/.test(kindOfLateLine(it, view)),
+    (it) =>
+      it.role === 'setup' &&
+      !isPlainUtility(it) &&
+      roleOfTitle(it.text) !== 'lint' &&
+      /check|unknown/.test(kindOfLateLine(it, view)),
   );
   if (last && roleOfTitle(job.name) === 'tests' && !leftOut.some(({ role }) => role === 'tests'))
     return {

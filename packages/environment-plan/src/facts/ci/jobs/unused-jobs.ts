@@ -1,10 +1,14 @@
 /** Names what CI checks in a job that does not run here. */
+import { chooseServer } from '@whoosh/ecosystems/servers';
+import { OTHER_SYSTEM } from '../read/jobs.ts';
 import { roleOfTitle } from '../read/titles.ts';
+import { type Server } from '../translate/servers.ts';
 import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
 import { CHECKS_NOTHING } from '../translate/job.ts';
 import { isBuild } from '../translate/roles.ts';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 import { testsCode } from './matrix-entries.ts';
 import { hasSameCommand } from './same-checks.ts';
 import { type ChosenJob, nameLine, type SortedJob } from './sort-lines.ts';
@@ -20,12 +24,24 @@ export function nameUnusedJob(
   const { job } = entry;
   const whole = { text: `job ${job.name}${job.entry ? ` (${job.entry})` : ''}`, file: job.file, reason };
   const known = used.flatMap(({ checks }) => checks.map(({ identity }) => identity));
+  const running = used.flatMap(({ checks }) =>
+    checks.flatMap(({ line }) => (line.role === 'tests' ? line.reached : [])),
+  );
+  const isElsewhere =
+    reason === 'machine' || (OTHER_SYSTEM.test(job.name) && !/linux|ubuntu/i.test(job.name));
   const ofChecks = chosen.checks.map(({ line, identity }): LeftOut => {
     if (line.role !== 'tests') return nameLine(line, reason, view);
     if (!testsCode(entry)) return { ...whole, role: 'lint' };
     if (known.some((it) => hasSameCommand(identity, it))) return { ...whole, role: 'variant' };
+    // Options differ from system to system, although the tests are the same.
+    if (isElsewhere && running.some((it) => beforeOptions(it) === beforeOptions(line.reached[0])))
+      return { ...whole, role: 'variant' };
+    const same = used.filter(({ checks }) =>
+      checks.some((it) => it.identity.signature === identity.signature),
+    );
+    if (same.some((it) => hasRelatedServers(entry, it))) return { ...whole, role: 'variant' };
     // With other variables, the same command runs other tests.
-    const isOtherMode = reason !== 'machine' && known.some((it) => it.signature === identity.signature);
+    const isOtherMode = reason !== 'machine' && same.length > 0;
     return { ...whole, role: 'tests', ...(!isOtherMode && { signature: identity.signature }) };
   });
   const builds = chosen.setup
@@ -33,6 +49,11 @@ export function nameUnusedJob(
     .map((it) => nameLine(it, reason, view));
   const parts = [...entry.leftOut, ...dropped]
     .filter((it) => it.role !== undefined || it.reason === 'invalid')
+    .map((it): LeftOut =>
+      isElsewhere && running.length > 0 && it.role === 'tests' && it.reason === 'action'
+        ? { ...it, role: 'variant' }
+        : it,
+    )
     .map((it) =>
       it.role === 'tests' && (it.reason === 'docker' || it.reason === 'browser')
         ? { ...it, text: whole.text }
@@ -46,6 +67,22 @@ export function nameUnusedJob(
       ? roleOfUnknown(entry)
       : undefined;
   return [...all, { ...whole, ...(role && { role }) }];
+}
+
+function beforeOptions(command: ReachedCommand | undefined): string {
+  return `${command?.folder}: ${command?.bare.replace(/ (?:-|\w+=).*/s, '')}`;
+}
+
+/** Whether a job has MariaDB where the other has MySQL, or Valkey for Redis. That counts like another version. */
+function hasRelatedServers({ servers }: TranslatedJob, other: ChosenJob): boolean {
+  const kindsOf = (some: readonly Server[]) =>
+    some.flatMap(({ entry }) => chooseServer(entry.server)?.kind ?? []);
+  const running = kindsOf(other.servers);
+  const own = kindsOf(servers);
+  return (
+    own.some((kind) => !running.includes(kind)) &&
+    own.every(({ port }) => running.some((it) => it.port === port))
+  );
 }
 
 function roleOfRepeat(

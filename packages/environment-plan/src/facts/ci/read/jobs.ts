@@ -37,6 +37,8 @@ export interface Job {
   readonly skip?: LeftOutReason | undefined;
   /** CI runs it only for pushes to certain branches, so nobody can wait for its result. */
   readonly isAfterMerge?: boolean;
+  /** It follows other jobs and has no checkout, so a step such as "All tests pass" only sums up their results. */
+  readonly isSummary?: boolean;
   /** The workflow runs only for changes of these files. */
   readonly paths: readonly string[];
   readonly image: string;
@@ -314,6 +316,9 @@ function readVariant(name: string, scope: Scope): Job {
     entry,
     skip,
     isAfterMerge,
+    isSummary:
+      textsAt(job, 'needs').length > 0 &&
+      !steps.some(({ uses, run }) => /checkout|download-artifact|\b(?:git|docker) /.test(uses + run)),
     paths,
     env,
     services,

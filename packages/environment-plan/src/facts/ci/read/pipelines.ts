@@ -1,5 +1,5 @@
 /** Reads the pipelines of Woodpecker and Drone as jobs. Woodpecker is a fork of Drone, so one reader serves both. */
-import { type Folder, keysAt, quote, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
+import { type Folder, isMachineVariable, keysAt, quote, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { readYaml } from '../../../repository/read-yaml.ts';
@@ -9,7 +9,7 @@ import { entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from '../../../repository/paths.ts';
 import { accepts, findRuns } from './pipeline-conditions.ts';
 import { type Step, STEPS_MAX } from './steps.ts';
-import { roleOfTitle } from './titles.ts';
+import { alsoChecks, roleOfTitle } from './titles.ts';
 
 /** The values describe a change on a branch of its own, and are the same for all commits. */
 const BUILT_IN = new Map(
@@ -78,7 +78,7 @@ function readPipeline(
   const whySkipped = (written: unknown): LeftOutReason | undefined => {
     const conditions = flatten(valueAt(written, 'when'));
     const met = conditions.filter((it) => runs.some((run) => accepts(it, run, matrix)));
-    if (conditions.length === 0 || met.some((it) => valueAt(it, 'evaluate') === undefined)) return undefined;
+    if (conditions.length === 0 || met.some(isDecided)) return undefined;
     return met.length === 0 ? 'condition' : 'expression';
   };
   const detached = all.filter(({ written }) => valueAt(written, 'detach') === true);
@@ -106,7 +106,7 @@ function readPipeline(
       shell: 'sh',
       image: text(written, 'image'),
       folder: text(written, 'directory'),
-      env: readEnvironment(written, matrix),
+      env: withoutVolumes(readEnvironment(written, matrix), written),
       mayFail: text(written, 'failure') === 'ignore',
       skip: whySkipped(written) ?? (run === '' ? 'plugin' : undefined),
     };
@@ -117,7 +117,7 @@ function readPipeline(
   return {
     name,
     file,
-    titles: name,
+    titles: alsoChecks(name) && !isAfterMerge ? '' : name,
     entry,
     environment: '',
     paths: [],
@@ -128,6 +128,13 @@ function readPipeline(
     isAfterMerge,
     skip: isElsewhere ? 'machine' : undefined,
   };
+}
+
+/** An expression about nothing but the changed files is a filter for paths, and so counts as met. */
+function isDecided(condition: unknown): boolean {
+  const expression = textAt(condition, 'evaluate');
+  const names = new Set(expression?.match(/\b[A-Z]+_[A-Z_]+\b/g));
+  return valueAt(condition, 'evaluate') === undefined || [...names].join() === 'CI_PIPELINE_FILES';
 }
 
 function flatten(list: unknown): unknown[] {
@@ -170,6 +177,20 @@ function readEnvironment(owner: unknown, matrix: Texts): Texts {
     MISSING.secret,
   ]);
   return Object.fromEntries([...pairs, ...secrets].map(([name = '', value = '']) => [name, value]));
+}
+
+/** The volumes of a step do not exist here, so its variables get the temporary folder in their place. */
+function withoutVolumes(env: Texts, step: unknown): Texts {
+  const volumes = flatten(valueAt(step, 'volumes')).flatMap(
+    (it) => (textAt(it, 'path') ?? textAt(it)?.split(':')[1])?.replace(/\/$/, '') || [],
+  );
+  const move = (name: string, value: string): string => {
+    const volume = volumes.find((it) => `${value}/`.startsWith(`${it}/`));
+    return volume === undefined || isMachineVariable(name, value)
+      ? value
+      : `\${RUNNER_TEMP}${value.slice(volume.length)}`;
+  };
+  return Object.fromEntries(Object.entries(env).map(([name, value]) => [name, move(name, value)]));
 }
 
 /** The server replaces `${NAME}` before a shell sees it, and knows no variable of a step. `$$` stands for `$`. */

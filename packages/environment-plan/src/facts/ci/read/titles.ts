@@ -22,6 +22,20 @@ export function isDeployTitle(title: string): boolean {
   return DEPLOYS.test(title);
 }
 
+export function onlyLints(title: string): boolean {
+  return (
+    roleOfTitle(title) === 'lint' &&
+    !TESTS.test(title) &&
+    !BUILDS.test(title) &&
+    !/doc|bench|fuzz|types/i.test(title)
+  );
+}
+
+/** A pipeline such as `test-and-release` has steps for both, and each step has a name and a condition. */
+export function alsoChecks(title: string): boolean {
+  return TESTS.test(title) || BUILDS.test(title);
+}
+
 export function roleOfTitle(title: string): LeftOut['role'] {
   if (ASSISTS.test(title) || DEPLOYS.test(title)) return undefined;
   if (LINTS.test(title)) return 'lint';

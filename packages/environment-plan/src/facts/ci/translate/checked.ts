@@ -1,10 +1,10 @@
 /** Says what CI checks with a command or an action that WHOOSH leaves out. */
-import { buildsProject, isLintAction, quote } from '@whoosh/ecosystems';
+import { auditsDependencies, buildsProject, isLintAction, quote } from '@whoosh/ecosystems';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { type ReachedCommand, reachLine } from '../../../shell/reach.ts';
 import { roleOfTitle } from '../read/titles.ts';
 import { type RepositoryView } from './job-facts.ts';
-import { BROWSER, CONTAINER_COMMAND, roleOf, testSignature } from './roles.ts';
+import { BROWSER, CONTAINER_COMMAND, HOOKS, roleOf, testSignature } from './roles.ts';
 
 const CONTAINER_WORDS_MAX = 40;
 const TESTS_IN_CONTAINER =
@@ -27,7 +27,7 @@ export function checkedBy(reached: readonly ReachedCommand[], view: RepositoryVi
   const has = (isWanted: (bare: string) => boolean): boolean => reached.some(({ bare }) => isWanted(bare));
   if (has((it) => buildsProject(it.replace(/ --release| (?:buildx|compose|image)\b/, ''))))
     return { role: 'build', signature };
-  return has((it) => /^(?:pre-commit|prek) run/.test(it)) ? { role: 'lint' } : {};
+  return has((it) => HOOKS.test(it) || auditsDependencies(it)) ? { role: 'lint' } : {};
 }
 
 export function testsInContainer({ bare }: ReachedCommand): boolean {

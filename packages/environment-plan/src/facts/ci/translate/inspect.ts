@@ -8,6 +8,9 @@ import { type Line } from '../../../shell/lines.ts';
 import { publishes } from './publishing.ts';
 import { findObstacle, roleOf } from './roles.ts';
 
+/** Matches the file that a command unpacks or makes a program of. */
+const HANDLED_FILE = /^(?:gunzip|unxz|bunzip2|chmod \S*x) (?:\.\/)?([\w.-]{3,})$/;
+
 export interface Inspection {
   readonly reached: readonly ReachedCommand[];
   readonly obstacle: LeftOutReason | undefined;
@@ -36,9 +39,12 @@ export function inspect(
   const reached = [...direct, ...inFunctions, ...(hidesTests ? substituted : [])];
   if ([...reached, ...substituted, ...trapped.flatMap(reach)].some(publishes))
     return { reached, obstacle: 'publishes' };
-  const archives = text.match(/[\w.-]+\.(?:tar\.\w+|tgz|zip)\b/g) ?? [];
+  const files = [
+    ...(text.match(/[\w.-]+\.(?:tar\.\w+|tgz|zip)\b/g) ?? []),
+    ...own.flatMap(({ bare }) => HANDLED_FILE.exec(bare)?.[1] ?? []),
+  ].filter((name) => !view.folderAt(folder ?? '').has(name));
   const lacksArchive = leftOut.some(
-    (it) => it.reason === 'download' && archives.some((name) => it.text.includes(name)),
+    (it) => it.reason === 'download' && files.some((name) => it.text.includes(name)),
   );
   return {
     reached,

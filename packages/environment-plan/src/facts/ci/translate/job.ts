@@ -22,6 +22,9 @@ export const CHECKS_NOTHING: readonly LeftOutReason[] = [
   'publishes',
   'package',
 ];
+/** Such a script starts no container, so it runs no tests whatever its step is called. */
+const ONLY_LOOKS =
+  /^(?:\s*docker (?:image |compose )?(?:ls|images|inspect|history|config|ps)\b[^\n;&|]*(?:\n|$))+\s*$/;
 const UNKNOWN: readonly LeftOutReason[] = ['unreadable', 'limit', 'expression', 'action'];
 
 export function translateJob(job: Job, view: RepositoryView): TranslatedJob {
@@ -73,7 +76,11 @@ function settleRoles(draft: JobDraft, step: Step, start: number, isWhole: boolea
   const last = parts.findLast(({ reason }) => !CHECKS_NOTHING.includes(reason));
   const isOptional = step.mayFail && !step.isCheckedLater;
   const isOpen =
-    isWhole && !isDeployStep(step) && !parts.some(({ role, reason }) => role || reason === 'publishes');
+    isWhole &&
+    !isDeployStep(step) &&
+    !draft.job.isSummary &&
+    !ONLY_LOOKS.test(step.run) &&
+    !parts.some(({ role, reason }) => role || reason === 'publishes');
   for (const part of parts) {
     const isLate = hasTestLine(draft) && UNKNOWN.includes(part.reason);
     const role =

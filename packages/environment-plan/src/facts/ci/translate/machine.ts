@@ -9,16 +9,26 @@ import { type JobDraft, leave } from './job-facts.ts';
 import { type Line } from '../../../shell/lines.ts';
 import { CONTAINER_COMMAND } from './roles.ts';
 import { serverOf, serverOfService } from './servers.ts';
-import { findTool, listSystemPackages } from './tools.ts';
+import { costOf, findTool, listSystemPackages } from './tools.ts';
 
 export function addTools(draft: JobDraft, wishes: readonly ToolWish[], file: string): void {
   draft.tools.push(...wishes.flatMap((wish) => findTool(wish, file, draft.view.today) ?? []));
 }
 
-/** The steps of a pipeline can use several versions of one program. */
+/** The steps of a pipeline can use several versions of one program. The cheapest one of its tests counts. */
 export function addImages(draft: JobDraft): void {
   const { job } = draft;
-  const images = [job, ...job.steps.filter(({ skip }) => !skip)].flatMap(({ image }) => image || []);
+  const steps = job.steps.filter(({ skip }) => !skip);
+  const cost = (image: string): number => {
+    const tool = toolOfImage(image);
+    const need = tool && findTool(tool, job.file, draft.view.today);
+    return need?.reason === undefined ? 0 : costOf(need);
+  };
+  const ofTests = steps.flatMap(({ image, run }) => (image && /test(?<!latest)/.test(run) ? image : []));
+  const images = [
+    ...ofTests.toSorted((one, other) => cost(one) - cost(other)),
+    ...[job, ...steps].flatMap(({ image }) => image || []),
+  ];
   const versions = new Map<string, string>();
   for (const image of new Set(images)) {
     const [tool, named] = [toolOfImage(image), { text: `container ${image}`, file: job.file }];

@@ -55,6 +55,7 @@ export function publishes({ bare, isFollowed }: ReachedCommand): boolean {
     !bare.includes('--dry-run') &&
     ([DEPLOY_COMMAND, REPORT_UPLOAD, SENDS_FILE].some((it) => it.test(bare)) ||
       (SENDS_DATA.test(bare) && !OWN_HOST.test(bare)) ||
+      / --push(?:=true)?(?: |$)/.test(bare) ||
       publishesPackage(bare) ||
       names.some(
         (it) => DEPLOY_NAME.test(it) && !LOCAL_NAME.test(it) && !(isFollowed && RELEASE_CHECK_NAME.test(it)),

@@ -1,5 +1,12 @@
 /** Decides what a statement is good for, by the commands that it reaches. */
-import { buildsProject, LINT_RULES, runnerCommand, skipsTests, taskNames } from '@whoosh/ecosystems';
+import {
+  auditsDependencies,
+  buildsProject,
+  LINT_RULES,
+  runnerCommand,
+  skipsTests,
+  taskNames,
+} from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 
 import { type ReachedCommand } from '../../../shell/reach.ts';
@@ -15,8 +22,9 @@ export const BROWSER =
   /^(?:\S*\/)?(?:(?:playwright|cypress) (?:install|test|run)|(?:karma|wdio|testcafe|nightwatch|chromedriver|test-storybook)\b|ng (?:test|e2e)\b)|^\S*rails (?!.*\btest )(?:.* )?test:system/;
 /** Installers that are piped into a shell come from hosts that a checkout cannot reach. */
 const MACHINE =
-  /^(?:sudo|systemctl|service|apt(?:-\w+)?|add-apt-repository|apk|dnf|yum|dpkg|snap|brew|choco|gh|kind|minikube)(?: |$)|^(?:ba)?sh(?: -s?(?: .*)?)?$|^git (?:fetch|pull|submodule|lfs)\b/;
+  /^(?:sudo|systemctl|service|apt(?:-\w+)?|add-apt-repository|apk|dnf|yum|dpkg|snap|brew|choco|pacman|zypper|gh|kind|minikube|(?:user|group)add|add(?:user|group)|update-ca-certificates|locale-gen)(?: |$)|^(?:rm|mv|cp|ln|install) .* \/(?:usr|etc|var\/(?:lib|cache))\/\S*$|^(?:ba)?sh(?: -s?(?: .*)?)?$|^git (?:fetch|pull|submodule|lfs)\b/;
 const DOWNLOAD = /^(?:curl|wget|git clone) .*https:\/\/(?!localhost|127\.)/;
+export const HOOKS = /^(?:pre-commit|prek) run/;
 /** A job can fetch its commit by hand, and WHOOSH has the checkout already. */
 const CHECKOUT =
   /^git (?:clone .* \.$|init(?: -q)?(?: \.)?$|remote add origin |(?:checkout|switch|reset) .*(?:0000000|\bchange$|FETCH_HEAD|\$\{?(?:GITHUB|GITEA|CI|DRONE)_))/;
@@ -25,6 +33,20 @@ const READS_HISTORY = /^commitlint/;
 /** Nobody reads what a setup prints. */
 const WITHOUT_EFFECT =
   /^(?:echo|printf|ls|pwd|printenv|cat|which|true|:)(?: |$)|^env$|^\S+ (?:--version|-[vV]|version)$/;
+
+const UTILITY =
+  /^(?:mkdir|cp|touch|ln|chmod|tar|(?:g|un)?zip|cat|echo|printf|sleep|cd|export|set|tee|ls|du|df|wc|head|tail|sort|tr|cut|awk|sed|jq|find|test|\[|grep|diff|cmp|exit|true|break|git|rm|mv|p?kill|trap|wait|(?:curl|wget) .*(?:localhost|127\.0\.0\.1)\S*)(?: |$)/;
+/** These options decide only about output, coverage, speed and the end after a failure. The first ones take a value. */
+const CHOOSES_NO_TESTS = new RegExp(
+  [
+    / --?(?:cov(?:-report|-config|ermode|erprofile|erpkg)?|junit-?xml|reporters?|tb) [^-\s]\S*| -[np] (?:auto|\d+)(?!\S)/,
+    / --?(?:v+|q|verbos|cov|race|report|junit|color|ci\b|timeout|count|parallel|tb=|durations|max(?:fail|Workers))\S*(?: \d\w*)?/,
+    / --?(?:[sx]v*|r[aA]|json|failfast|(?:no-)?bail|no-?input|runInBand|forceExit|silent|continue-on-collection-errors)(?!\S)/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'g',
+);
 
 export type Role = 'tests' | 'lint' | 'setup';
 
@@ -38,6 +60,10 @@ export function roleOf(reached: readonly ReachedCommand[]): Role {
   const builds = names.some((name) => /build|compile/.test(name));
   if (reached.slice(0, 1).some(lints) || (!builds && ends.length > 0 && ends.every(lints))) return 'lint';
   return names.some((name) => TEST_NAME.test(name) && !PREPARATION_NAME.test(name)) ? 'tests' : 'setup';
+}
+
+export function isUtility(bare: string): boolean {
+  return UTILITY.test(bare);
 }
 
 export function isBuild(reached: readonly ReachedCommand[]): boolean {
@@ -56,8 +82,10 @@ export function findObstacle(
   if (has(reached, BROWSER)) return 'browser';
   if (has(own, MACHINE)) return 'machine';
   if (roleOf(reached) === 'tests') return undefined;
-  if (has(own, CHECKOUT) && own.every(({ folder }) => folder === '')) return 'not_needed';
-  if (has(own, DOWNLOAD) || has(reached, /^(?:pre-commit|prek) run/)) return 'download';
+  if (has(own, CHECKOUT) && (text.includes('0000000') || own.every(({ folder }) => folder === '')))
+    return 'not_needed';
+  if (has(own, DOWNLOAD) || has(reached, HOOKS) || own.some(({ bare }) => auditsDependencies(bare)))
+    return 'download';
   const isIdle =
     own.length > 0 && !text.includes('>') && own.every(({ words }) => WITHOUT_EFFECT.test(words.join(' ')));
   return isIdle ||
@@ -72,8 +100,6 @@ export function findObstacle(
 
 /** Two commands with the same signature run the same tests, apart from coverage and output. */
 export function testSignature(reached: readonly ReachedCommand[]): string {
-  const options =
-    / --?(?:v+|q|verbos|cov|race|report|junit|color|ci\b|timeout|count|parallel)\S*(?: \d\w*)?/g;
   const [first] = reached;
   const runners = reached.flatMap(({ bare, folder }) =>
     runnerCommand(bare) ? `${folder}: ${runnerCommand(bare)}` : [],
@@ -83,5 +109,5 @@ export function testSignature(reached: readonly ReachedCommand[]): string {
     runners.length > 0 && !(first?.isFollowed && first.bare.replace(' run ', ' ').split(' ').length > 2);
   return (
     isPlain ? runners.join('\n') : `${first?.folder}: ${reached.map(({ bare }) => bare).join('\n')}`
-  ).replaceAll(options, '');
+  ).replaceAll(CHOOSES_NO_TESTS, '');
 }

@@ -1,5 +1,5 @@
 /** Splits the script of a step into the statements that can run apart, so that each one fails where the step would. */
-import { joinStatements, splitStatements, type Statement } from '@whoosh/ecosystems';
+import { isMachineVariable, joinStatements, splitStatements, type Statement } from '@whoosh/ecosystems';
 import { VariableName } from '@whoosh/repository-rules';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
@@ -45,7 +45,8 @@ export function addScript(draft: JobDraft, step: Step, handedOn: HandedOn): void
   const variables = Object.entries({ ...draft.job.env, ...handedOn.env, ...step.env });
   const lacking = new Map(
     variables.flatMap(([name, value]) => {
-      const reason = findMissing(value) ?? (VariableName.safeParse(name).success ? undefined : 'machine');
+      const isUsable = VariableName.safeParse(name).success && !isMachineVariable(name, value);
+      const reason = findMissing(value) ?? (isUsable ? undefined : 'machine');
       return reason === undefined ? [] : [[name, reason] as const];
     }),
   );
@@ -143,5 +144,7 @@ function canJoin(script: Script, statement: Statement): boolean {
 function findLack({ step, lacking }: Script, { text }: Statement): LeftOutReason | undefined {
   const used = [...text.matchAll(/\$\{?(\w+)\b(?!:?-)/g)].map(([, name = '']) => lacking.get(name));
   const missing = findMissing(text + step.folder) ?? used.find((it) => it && it !== 'machine');
+  const [, name = '', value = ''] = /^export (\w+)=["']?(\S*)$/.exec(text) ?? [];
+  if (isMachineVariable(name, value)) return 'machine';
   return missing ?? (CACHE_FOLDER.test(text) ? 'not_needed' : undefined);
 }

@@ -15,6 +15,7 @@ import { pathInRepository } from '../../../repository/paths.ts';
 import { unwrapLine } from '../../../shell/unwrap.ts';
 import { findMissing } from '../read/expressions.ts';
 import { type Step } from '../read/steps.ts';
+import { onlyLints } from '../read/titles.ts';
 import { checkedBy } from './checked.ts';
 import { withoutContainerWrapper } from './container-wrapper.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
@@ -24,10 +25,13 @@ import { type Line } from '../../../shell/lines.ts';
 import { addContainerCommand, addPrograms, addSystemPackages, addTools } from './machine.ts';
 
 import { publishes } from './publishing.ts';
-import { roleOf } from './roles.ts';
+import { isBuild, isUtility, roleOf } from './roles.ts';
 
 /** One entry of a matrix would run only a part of the tests. */
 const SHARD = / --(?:test-)?shard[= ]\d+\/\d+| --(?:splits|group|shard-id|num-shards)[= ]\d+/g;
+const OTHER_PLATFORM = /\bGOOS=(?!linux|js|wasip)\w|\bGOARCH=(?!amd64|wasm)\w/;
+const PREPARES =
+  /(?<![a-z])(?:install|i|ci|add|get|sync|vendor|download|gen\w*|setup|prepare|config)(?![a-z])|^yarn$/;
 const LEAVES_GAP: readonly LeftOutReason[] = ['container', 'docker', 'browser', 'download', 'publishes'];
 
 export function addStatement(draft: JobDraft, { form }: Statement, written: Line, step: Step): void {
@@ -40,7 +44,8 @@ export function addStatement(draft: JobDraft, { form }: Statement, written: Line
     .replaceAll(SHARD, '')
     .replace(/^sudo (?:-i )?-i?u postgres /, 'PGUSER=postgres ')
     .replace(/^sudo (?=mysql)/, '');
-  const translation = (form === 'command' || isKnown) && folder ? translate(draft, text, folder) : undefined;
+  const translation =
+    (form === 'command' || isKnown) && folder ? translate(draft, { ...line, text }, folder) : undefined;
   const {
     tools = [],
     env,
@@ -60,10 +65,15 @@ export function addStatement(draft: JobDraft, { form }: Statement, written: Line
     addLine(draft, { ...line, text: each, installs }, step, install.length > 0 ? 'setup' : undefined);
 }
 
-function translate({ lines }: JobDraft, command: string, folder: Folder): CommandTranslation | undefined {
+function translate(
+  { lines }: JobDraft,
+  { text: command, env }: Line,
+  folder: Folder,
+): CommandTranslation | undefined {
   const language = findLanguage(command);
   return language?.translate?.(command, {
     folder,
+    env,
     findProject: () =>
       RECOGNISED.values()
         .filter((it) => (it.basedOn ?? it).workflow === language)
@@ -80,7 +90,7 @@ function addLine(
   knownRole?: JobLine['role'],
 ): void {
   const { reached, obstacle: found } = inspect(draft, line);
-  const role = knownRole ?? roleOf(reached);
+  const role = knownRole ?? (isInLintStep(reached, step) ? 'lint' : roleOf(reached));
   const obstacle = knownRole ? undefined : found;
   const { isCheckedLater = false } = step;
   const mayFail = step.mayFail && !isCheckedLater;
@@ -91,6 +101,7 @@ function addLine(
   else if (obstacle === 'docker' && role !== 'tests') addContainerCommand(draft, line, reached);
   else if (obstacle !== undefined || waitsInVain)
     leave(draft, line, obstacle ?? 'not_needed', checkedBy(reached, draft.view));
+  else if (role === 'setup' && isCrossBuild(line, reached)) leave(draft, line, 'matrix', { role: 'variant' });
   else if (mayFail && (role === 'tests' || role === 'lint')) leave(draft, line, 'optional');
   else if (role === 'setup' && !mayFail && demandsCleanTree(line) && countFormatters(draft.lines, line) > 0)
     addFormatCheck(draft, line);
@@ -111,6 +122,24 @@ function addLine(
       mayLackSomething,
     });
   }
+}
+
+/** Each step of a pipeline has a container of its own. One that only lints prepares nothing for the tests, whatever its programs are. */
+function isInLintStep(reached: JobLine['reached'], { image, name }: Step): boolean {
+  return (
+    image !== undefined &&
+    onlyLints(name) &&
+    roleOf(reached) === 'setup' &&
+    !isBuild(reached) &&
+    reached.some(({ bare, isFollowed }) => !isFollowed && !isUtility(bare)) &&
+    !reached.some(({ bare }) => PREPARES.test(bare))
+  );
+}
+
+/** It compiles all dependencies again, and nothing here can run its result. */
+function isCrossBuild({ text, env }: Line, reached: JobLine['reached']): boolean {
+  const variables = Object.entries(env).map((pair) => pair.join('='));
+  return isBuild(reached) && [text, ...variables].some((it) => OTHER_PLATFORM.test(it));
 }
 
 /** Returns the commands inside of a script that cannot run as a whole. */

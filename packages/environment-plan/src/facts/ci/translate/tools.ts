@@ -1,11 +1,14 @@
 import {
   anyVersion,
+  packageName,
   pinnedVersion,
   programNamed,
   type ToolNeed,
   type ToolWish,
   versionInRange,
 } from '@whoosh/ecosystems';
+
+const COST_OF_UNUSUAL_VERSION = 10;
 
 /** Only a need with a version has a `reason`. An input can list several versions, of which the last one is the default. */
 export function findTool(
@@ -25,6 +28,11 @@ export function findTool(
         ? versionInRange(program, version, file)
         : undefined);
   return { ...(need ?? anyVersion(program)), file };
+}
+
+export function costOf({ spec }: ToolNeed): number {
+  const index = programNamed(packageName(spec))?.preferred?.indexOf(spec.replace(/.*=/, '')) ?? 0;
+  return index < 0 ? COST_OF_UNUSUAL_VERSION : index;
 }
 
 /** Returns the packages of a command such as `sudo apt-get -y install libpq-dev`. */

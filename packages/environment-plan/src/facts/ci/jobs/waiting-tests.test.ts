@@ -1,0 +1,116 @@
+import { expect, test } from 'vitest';
+import { concerns } from '../../../scope/check-paths.ts';
+import { type Files, NPM_PROJECT, planWith } from '../../../testing/plan-of.ts';
+import { job, workflow } from '../../../testing/translate.ts';
+
+const CHECKOUT = { uses: 'actions/checkout@v4' };
+const UNIT = job([CHECKOUT, 'npm ci', 'npm test']);
+const PYTHON = { 'requirements.txt': 'pytest', 'tests/test_cart.py': '' };
+
+const waiting = (files: Files) => planWith(files).leftOut.filter(({ role }) => role === 'tests');
+const variants = (files: Files) =>
+  planWith(files).leftOut.flatMap(({ role, text }) => (role === 'variant' ? text : []));
+
+test('left-out tests wait only for the changes for which their workflow runs', () => {
+  const browser = (paths: string[]) => ({
+    on: { pull_request: { paths } },
+    jobs: { pages: job([CHECKOUT, 'npx playwright test']) },
+  });
+  const parts = waiting({
+    ...NPM_PROJECT,
+    ...workflow({ unit: UNIT }),
+    '.github/workflows/shop.yml': browser(['shop/**']),
+    '.github/workflows/admin.yml': browser(['admin/**']),
+  });
+  const filesFor = (changed: string) => parts.filter((it) => concerns(it, [changed])).map(({ file }) => file);
+  expect(filesFor('lib/cart.js')).toEqual([]);
+  expect(filesFor('admin/page.js')).toEqual(['.github/workflows/admin.yml']);
+});
+
+test('tests on other systems are named, also with other options or through an action', () => {
+  const others = {
+    second: job([CHECKOUT, 'npx vitest run --exclude posix'], { 'runs-on': 'windows-latest' }),
+    freebsd: job([CHECKOUT, { name: 'Test', uses: 'someone/virtual-machine@v1' }]),
+  };
+  const files = { ...NPM_PROJECT, ...workflow({ unit: UNIT, ...others }) };
+  expect(waiting(files)).toEqual([]);
+  expect(variants(files)).toEqual(['job second', 'someone/virtual-machine']);
+  expect(waiting({ ...NPM_PROJECT, ...workflow({ second: others.second }) })).toHaveLength(1);
+});
+
+test('the same tests with a related server are named, and those with an unknown one wait', () => {
+  const on = (image: string, port: number, password: string) =>
+    job([CHECKOUT, 'npm ci', 'npm test'], {
+      env: { DB: image },
+      services: { db: { image, env: { MYSQL_ROOT_PASSWORD: password }, ports: [`${port}:${port}`] } },
+    });
+  const files = {
+    ...NPM_PROJECT,
+    ...workflow({ a: on('mysql', 3306, 'a'), b: on('mariadb', 3306, 'b'), c: on('firebird', 3050, 'c') }),
+  };
+  expect(variants(files)).toEqual(['job b']);
+  expect(waiting(files).map(({ text }) => text)).toEqual(['job c']);
+});
+
+test('the name of a step makes no tests of a summary, or of a look at an image', () => {
+  const gate = job([{ name: 'All tests pass', uses: 'someone/green@v1' }], { needs: ['unit'] });
+  const image = (run: string) => job([CHECKOUT, { name: 'Test the image', run }]);
+  const files = (jobs: object) => ({ ...NPM_PROJECT, ...workflow({ unit: UNIT, ...jobs }) });
+  expect(waiting(files({ gate, image: image('docker images\ndocker inspect shop\n') }))).toEqual([]);
+  expect(waiting(files({ image: image('docker run shop /probe') }))).toHaveLength(1);
+});
+
+test.each([
+  ['pytest -x --tb short --cov shop -n auto tests/', 0],
+  ['pytest tests/slow', 1],
+  ['pytest -m live', 1],
+])('`%s` in a container leaves %i parts waiting beside the detected check', (command, count) => {
+  const files = { ...PYTHON, ...workflow({ test: job([CHECKOUT, `docker run shop ${command}`]) }) };
+  expect(waiting(files)).toHaveLength(count);
+});
+
+test('tests that differ only in their output run once', () => {
+  const jobs = {
+    unit: job(['go test -json -p 1 ./...']),
+    coverage: job(['go test -covermode atomic -coverprofile out.txt ./...']),
+  };
+  expect(planWith({ 'go.mod': 'module shop', ...workflow(jobs) }).checks).toHaveLength(1);
+});
+
+test('a job with eight test commands runs them all', () => {
+  const steps = [...'abcdefgh'].map((name) => `go test ./${name}`);
+  expect(planWith({ 'go.mod': 'module shop', ...workflow({ test: job(steps) }) }).checks).toHaveLength(8);
+});
+
+test('TOXENV tells linters and documentation from tests', () => {
+  const step = { run: 'tox', env: { TOXENV: '${{ matrix.env }}' } };
+  const matrix = { env: ['py312', 'flake8', 'docs'] };
+  const plan = planWith({
+    ...PYTHON,
+    'tox.ini': '[testenv]\ncommands = pytest',
+    ...workflow({ test: job(['pip install tox', step], { strategy: { matrix } }) }),
+  });
+  expect(plan.checks.map(({ name }) => name)).toEqual(['pytest']);
+  expect(plan.leftOut.filter(({ role }) => role === 'tests')).toEqual([]);
+});
+
+test('a linter does not stand for the tests of a job without a known runner', () => {
+  const steps = ['npm install --location=global grunt-cli', 'npm ci', 'grunt lint'];
+  const plan = planWith({ ...NPM_PROJECT, ...workflow({ test: job(steps) }) });
+  expect(plan.checks.map(({ name }) => name)).toEqual(['npm test']);
+  expect(plan.install?.lines).toHaveLength(1);
+});
+
+test('the detected tests get the variables of a job whose servers run for an unknown command', () => {
+  const plan = planWith({
+    ...NPM_PROJECT,
+    ...workflow({
+      test: job(['npm ci', 'grunt all'], {
+        env: { CACHE_URL: 'redis://localhost' },
+        services: { cache: { image: 'redis', ports: ['6379:6379'] } },
+      }),
+    }),
+  });
+  expect(plan.services).toHaveLength(1);
+  expect(plan.env).toEqual({ CACHE_URL: 'redis://localhost' });
+});
