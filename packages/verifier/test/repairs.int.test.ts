@@ -67,6 +67,16 @@ async function open(lines: readonly string[], files: Files = {}, released?: plan
   };
 }
 
+test('left-out tests wait for CI only when their workflow runs for the change', async () => {
+  const pages = {
+    on: { pull_request: { paths: ['*.html'] } },
+    jobs: { pages: { 'runs-on': 'ubuntu-latest', steps: [{ run: 'npx playwright test' }] } },
+  };
+  const { verify } = await open(['mkdir data'], { '.gitea/workflows/pages.yml': JSON.stringify(pages) });
+  expect((await verify({ 'cart.sh': 'true' })).results).toEqual(['passed']);
+  expect((await verify({ 'cart.html': '' })).results).toEqual(['passed', 'left_out']);
+});
+
 test('a plan that works costs no run on the base, and a step that the change breaks is not repaired', async () => {
   const { verify } = await open(['mkdir data', 'sh seed.sh'], { 'seed.sh': 'true' });
   expect(await verify()).toEqual({ runs: [CHANGE], results: ['passed'] });

@@ -10,11 +10,18 @@ export interface YamlFile {
 
 const TEXT_MAPPING = /(?:^| )(?:env|environment|steps with) \S+$/;
 
-export function readYaml(text: string): YamlFile {
+/** @param uniqueKeys false lets the later of two equal keys count */
+export function readYaml(text: string, uniqueKeys: boolean = true): YamlFile {
   const lineCounter = new LineCounter();
   try {
     const documents = [
-      ...parseAllDocuments(text, { logLevel: 'error', merge: true, prettyErrors: false, lineCounter }),
+      ...parseAllDocuments(text, {
+        logLevel: 'error',
+        merge: true,
+        prettyErrors: false,
+        uniqueKeys,
+        lineCounter,
+      }),
     ];
     const [error] = documents.flatMap((it) => [...it.errors, ...findBadAliases(it)]);
     if (error === undefined) return { documents: documents.map(toValue) };

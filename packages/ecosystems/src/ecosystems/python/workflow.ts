@@ -83,8 +83,10 @@ export const workflow: WorkflowFacts = {
       : command,
   translate(command, context) {
     const translation = translate(command, context);
-    if (!translation?.installsProject) return translation;
-    const lists = ['pyproject.toml', 'Pipfile', ...(command.match(/[\w/-]+\.txt/g) ?? [])];
+    if (!translation?.installsProject && !translation?.install) return translation;
+    const lists = translation.installsProject
+      ? ['pyproject.toml', 'Pipfile', ...(command.match(/[\w/-]+\.txt/g) ?? [])]
+      : [];
     const { folder } = context;
     const systemPackages = Object.entries(HEADERS).flatMap(([wanted, name]) => {
       const names = (text: string): boolean => text.split(/[^\w-]+/).includes(wanted);

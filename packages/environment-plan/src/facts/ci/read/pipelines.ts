@@ -34,7 +34,8 @@ interface Named {
 }
 
 export function* readPipelines(root: Folder, file: string): Generator<JobVariants | LeftOut> {
-  const { documents, problem } = readYaml(root.text(file));
+  // Drone accepts a repeated key.
+  const { documents, problem } = readYaml(root.text(file), !file.startsWith('.drone'));
   if (problem !== undefined) yield { file, text: problem, reason: 'invalid' };
   for (const written of documents) {
     if (written === null || /^(?:secret|signature)$/.test(textAt(written, 'kind') ?? '')) continue;

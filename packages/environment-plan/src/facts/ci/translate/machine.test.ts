@@ -121,3 +121,34 @@ test('without CI, a package that has no wheels gets its headers', () => {
 test("Gradle's build includes its tests", () => {
   expect(names(ofSteps({ 'build.gradle': '' }, ['gradle test', 'gradle build']))).toEqual(['gradle build']);
 });
+
+test('a package without wheels gets its headers in an install of single packages too', () => {
+  expect(specs(ofSteps({}, ['pip install mysqlclient', 'python -m unittest']))).toContain('mysql-devel');
+});
+
+test('in a file of Drone, the later of two equal keys counts', () => {
+  const text = 'steps: []\nsteps:\n  - { name: test, image: golang, commands: [go test -short ./...] }';
+  expect(names(planWith({ ...GO, '.drone.yml': text }))).toEqual(['go test -short ./...']);
+  expect(planWith({ ...GO, '.woodpecker.yml': text }).leftOut).toMatchObject([{ reason: 'invalid' }]);
+});
+
+test('a second service on the same port is named', () => {
+  const services = { first: { image: 'redis' }, second: { image: 'redis' } };
+  const plan = planWith({ ...GO, '.woodpecker.yml': { services, steps: { test: GO_TESTS } } });
+  expect(plan.leftOut).toMatchObject([{ text: 'service second', reason: 'conflict' }]);
+});
+
+test('tests for the default branch give their variables, and a deployment does not', () => {
+  const when = { event: 'push', branch: 'main' };
+  const steps = {
+    test: { ...GO_TESTS, when, environment: { CACHE: 'redis://cache' } },
+    'deploy for testing': {
+      image: 'alpine',
+      commands: ['./ship'],
+      when,
+      environment: { CACHE: 'redis://real' },
+    },
+  };
+  const plan = planWith({ ...GO, '.woodpecker.yml': { services: { cache: { image: 'redis' } }, steps } });
+  expect(plan.env['CACHE']).toBe('redis://cache');
+});

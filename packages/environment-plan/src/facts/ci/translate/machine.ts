@@ -8,7 +8,7 @@ import { checkedBy, testsInContainer } from './checked.ts';
 import { type JobDraft, leave } from './job-facts.ts';
 import { type Line } from '../../../shell/lines.ts';
 import { CONTAINER_COMMAND } from './roles.ts';
-import { serverOf, serverOfService } from './servers.ts';
+import { portOf, serverOf, serverOfService } from './servers.ts';
 import { costOf, findTool, listSystemPackages } from './tools.ts';
 
 export function addTools(draft: JobDraft, wishes: readonly ToolWish[], file: string): void {
@@ -51,7 +51,9 @@ export function addContainers(draft: JobDraft, containers: readonly Container[])
     if (server === undefined) {
       leave(draft, { text: `service ${name}`, file }, 'container');
       draft.gap ??= 'docker';
-    } else draft.servers.push(server);
+    } else if (draft.servers.some((it) => it.name !== server.name && portOf(it) === portOf(server)))
+      leave(draft, { text: `service ${name}`, file }, 'conflict');
+    else draft.servers.push(server);
   }
 }
 
