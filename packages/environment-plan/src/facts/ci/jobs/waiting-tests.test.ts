@@ -78,7 +78,7 @@ test('tests that differ only in their output run once', () => {
 });
 
 test('a job with eight test commands runs them all', () => {
-  const steps = [...'abcdefgh'].map((name) => `go test ./${name}`);
+  const steps = Array.from({ length: 8 }, (_, index) => `go test ./part${index}`);
   expect(planWith({ 'go.mod': 'module shop', ...workflow({ test: job(steps) }) }).checks).toHaveLength(8);
 });
 
