@@ -29,6 +29,10 @@ export interface WorkflowFacts {
   readonly machineVariable?: RegExp;
   /** Matches the beginning of a command that checks the dependencies with a server that is no package registry. */
   readonly audits?: RegExp;
+  /** Matches a variable with which a build is for another system or processor. */
+  readonly otherPlatform?: RegExp;
+  /** Matches the path at the end of a command whose runner finds these tests without it too. */
+  readonly usualPath?: RegExp;
   /** Matches an option that changes the working folder, such as ` -C web`. Its first group is the folder. */
   readonly folderOption?: RegExp;
   /** Whether a test command does all that another one does, and more. */

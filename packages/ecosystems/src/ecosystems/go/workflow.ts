@@ -11,6 +11,7 @@ export const workflow: WorkflowFacts = {
     /goreleaser(?! (?:check|build)| .*--snapshot)|ko (?:publish|apply|(?:build|resolve)(?!.* (?:-L|--local|--push=false)))/,
   // go.sum decides what a module contains, so any proxy can serve it.
   machineVariable: /GO(?:PATH|(?:MOD)?CACHE|BIN|ROOT|LANGCI_LINT_CACHE)=\/|GOPROXY=(?!off)/,
+  otherPlatform: /\bGOOS=(?!linux|js|wasip)\w|\bGOARCH=(?!amd64|wasm)\w/,
   audits: /(?:go (?:tool |run \S*))?govulncheck\S*/,
   translate(command) {
     if (/^go env -w GOPROXY=\S+$/.test(command)) return {};

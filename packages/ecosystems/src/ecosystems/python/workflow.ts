@@ -56,6 +56,7 @@ export const workflow: WorkflowFacts = {
   ],
   image: { name: /^(?:python|uv)$/, program: 'python', version: /(?<=python:?)\d[\d.]*/ },
   machineVariable: /(?:PIP|UV|POETRY|PIPENV)_CACHE_DIR=\/|POETRY_HOME=\//,
+  usualPath: /(?<=\bpytest) (?:\.|(?:\.\/)?tests?)\/?$/,
   audits: /pip[-_]audit|safety (?:check|scan)/,
   tests:
     /py\.test|nox|nose2|nosetests|(?:django(?:-admin)?|flask|hatch|setup\.py|inv(?:oke)?|poe) tests?|trial|stestr run/,

@@ -23,6 +23,8 @@ const any = (
     | 'publishes'
     | 'machineVariable'
     | 'audits'
+    | 'otherPlatform'
+    | 'usualPath'
     | 'wrapper',
 ): RegExp => anyPattern(ALL.map((it) => it[fact]));
 const beginning = (pattern: RegExp): RegExp => new RegExp(String.raw`^(?:\S*/)?${pattern.source}(?: |$)`);
@@ -39,6 +41,7 @@ const INSTALLS_AND_TESTS = beginning(any('installsAndTests'));
 const PUBLISHES = beginning(any('publishes'));
 const AUDITS = beginning(any('audits'));
 const MACHINE_VARIABLE = new RegExp(`^${any('machineVariable').source}`);
+const [OTHER_PLATFORM, USUAL_PATH] = [any('otherPlatform'), any('usualPath')];
 const [SKIPS_TESTS, CHOOSES_MEMBERS] = [any('skipsTests'), any('choosesMembers')];
 const TASK_RUNNERS = collectFacts((it) => it.commands?.taskRunners);
 const LANGUAGES = ALL.map((facts) => ({ facts, program: beginning(anyPattern([facts.programs])) }));
@@ -83,6 +86,15 @@ export function auditsDependencies(bare: string): boolean {
 
 export function isMachineVariable(name: string, value: string): boolean {
   return MACHINE_VARIABLE.test(`${name}=${value}`);
+}
+
+export function choosesOtherPlatform(text: string): boolean {
+  return OTHER_PLATFORM.test(text);
+}
+
+/** Returns `pytest` for `pytest tests/`. The result runs at least the same tests. */
+export function withoutUsualPath(command: string): string {
+  return command.replace(USUAL_PATH, '');
 }
 
 export function publishesPackage(bare: string): boolean {

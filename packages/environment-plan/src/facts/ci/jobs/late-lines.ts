@@ -1,5 +1,5 @@
 /** Decides about the lines that no tests follow. Any of them can fail CI, but an unknown one could also upload something. */
-import { rewritesSources } from '@whoosh/ecosystems';
+import { installsAndTests, rewritesSources } from '@whoosh/ecosystems';
 import { CHECK_WORD, roleOfTitle } from '../read/titles.ts';
 import { demandsCleanTree } from '../translate/format-checks.ts';
 import { type JobLine, type RepositoryView } from '../translate/job-facts.ts';
@@ -63,8 +63,9 @@ export function looksLikeTests(line: JobLine): boolean {
 /** Whether a command runs a file of the repository, or inline code, that shows no use of the network or of other programs. */
 function isOfflineScript({ bare, words, folder }: ReachedCommand, { folderAt }: RepositoryView): boolean {
   const path = /^(?:\S+ )??([\w./-]+\.\w{2,3})(?: |$)/.exec(bare)?.[1];
-  const source = /^(?:node|bun|python[\d.]*|ruby|perl|(?:ba)?sh) -[ec]$/.test(words.slice(0, 2).join(' '))
-    ? bare
-    : path && folderAt('').text(pathInRepository(folder, path) ?? '');
+  const source =
+    /^-[ec]$/.test(words[1] ?? '') && !installsAndTests(bare)
+      ? bare
+      : path && folderAt('').text(pathInRepository(folder, path) ?? '');
   return Boolean(source) && !MAY_SEND.test(`${bare}\n${source}`);
 }

@@ -1,5 +1,6 @@
 /** Translates one statement with the knowledge of its ecosystem, and adds its lines to the job. */
 import {
+  choosesOtherPlatform,
   type CommandTranslation,
   findLanguage,
   type Folder,
@@ -29,9 +30,8 @@ import { isBuild, isUtility, roleOf } from './roles.ts';
 
 /** One entry of a matrix would run only a part of the tests. */
 const SHARD = / --(?:test-)?shard[= ]\d+\/\d+| --(?:splits|group|shard-id|num-shards)[= ]\d+/g;
-const OTHER_PLATFORM = /\bGOOS=(?!linux|js|wasip)\w|\bGOARCH=(?!amd64|wasm)\w/;
 const PREPARES =
-  /(?<![a-z])(?:install|i|ci|add|get|sync|vendor|download|gen\w*|setup|prepare|config)(?![a-z])|^yarn$/;
+  /(?<![a-z])(?:install|i|ci|add|get|sync|vendor|download|gen\w*|setup|prepare|config)(?![a-z])/;
 const LEAVES_GAP: readonly LeftOutReason[] = ['container', 'docker', 'browser', 'download', 'publishes'];
 
 export function addStatement(draft: JobDraft, { form }: Statement, written: Line, step: Step): void {
@@ -139,7 +139,7 @@ function isInLintStep(reached: JobLine['reached'], { image, name }: Step): boole
 /** It compiles all dependencies again, and nothing here can run its result. */
 function isCrossBuild({ text, env }: Line, reached: JobLine['reached']): boolean {
   const variables = Object.entries(env).map((pair) => pair.join('='));
-  return isBuild(reached) && [text, ...variables].some((it) => OTHER_PLATFORM.test(it));
+  return isBuild(reached) && [text, ...variables].some(choosesOtherPlatform);
 }
 
 /** Returns the commands inside of a script that cannot run as a whole. */
