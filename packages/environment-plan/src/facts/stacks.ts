@@ -1,11 +1,12 @@
 /** Finds the servers and variables that a repository describes outside of the jobs that run. */
-import { type Folder } from '@whoosh/ecosystems';
+import { type Folder, isMachineVariable } from '@whoosh/ecosystems';
 import { SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { VariableName } from '@whoosh/repository-rules';
 import { type LeftOut } from '../plan/plan.ts';
 import { parentFolder } from '../repository/repository-folder.ts';
 import { type Container, findContainers, readVariables } from './ci/read/containers.ts';
 import { findMissing, type Texts } from './ci/read/expressions.ts';
+import { roleOfTitle } from './ci/read/titles.ts';
 import { type TranslatedJob } from './ci/translate/job-facts.ts';
 import { type Server, serverOf, serverOfUrl } from './ci/translate/servers.ts';
 
@@ -32,7 +33,12 @@ export interface Stack {
 
 export function stackOfJob({ job, servers, leftOut }: TranslatedJob): Stack {
   const ofSteps = job.steps
-    .filter(({ skip }) => skip !== 'publishes' && skip !== 'condition')
+    // The tests of a pipeline can be reserved for pushes to the default branch.
+    .filter((step) =>
+      step.skip === 'condition'
+        ? step.image !== undefined && roleOfTitle(step.name) === 'tests'
+        : step.skip !== 'publishes',
+    )
     .flatMap(({ name, run, env }) =>
       /test|spec/i.test(name + run) || SERVER_KINDS.some(({ words }) => words.test(JSON.stringify(env)))
         ? Object.entries(env)
@@ -116,6 +122,7 @@ function usable(variables: readonly (readonly [string, string])[]): Texts {
         ([name, value]) =>
           VariableName.safeParse(name).success &&
           !findMissing(value) &&
+          !isMachineVariable(name, value) &&
           !OTHER_MODE.test(value) &&
           !/\$[{(]/.test(value),
       )

@@ -1,3 +1,4 @@
+import { withoutUsualPath } from '@whoosh/ecosystems';
 import { type RepositoryView } from '../facts/ci/translate/job-facts.ts';
 import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type LeftOut } from '../plan/plan.ts';
@@ -11,7 +12,8 @@ export function stillLeftOut({ leftOut, setup, checks }: Draft, { folderAt }: Re
     : [];
   const running = new Set(lines.map((line) => testSignature(reachLine(line, folderAt))));
   return leftOut.map(({ signature = '', role, ...part }): LeftOut => {
-    if (!running.has(signature)) return { ...part, ...(role && { role }) };
+    if (!running.has(signature) && !running.has(withoutUsualPath(signature)))
+      return { ...part, ...(role && { role }) };
     return role === 'tests' && part.reason !== 'publishes' ? { ...part, role: 'variant' } : part;
   });
 }

@@ -54,7 +54,10 @@ export const workflow: WorkflowFacts = {
     },
     { uses: /^pypa\/hatch@/, translate: () => ({ run: 'pip install hatch' }) },
   ],
-  image: { name: /^python$/, program: 'python' },
+  image: { name: /^(?:python|uv)$/, program: 'python', version: /(?<=python:?)\d[\d.]*/ },
+  machineVariable: /(?:PIP|UV|POETRY|PIPENV)_CACHE_DIR=\/|POETRY_HOME=\//,
+  usualPath: /(?<=\bpytest) (?:\.|(?:\.\/)?tests?)\/?$/,
+  audits: /pip[-_]audit|safety (?:check|scan)/,
   tests:
     /py\.test|nox|nose2|nosetests|(?:django(?:-admin)?|flask|hatch|setup\.py|inv(?:oke)?|poe) tests?|trial|stestr run/,
   skipsTests: / --(?:notest|collect-only)\b|^[tn]ox .*-[es] ?(?:docs?|build|package|migrations|check)\b/,
@@ -81,8 +84,10 @@ export const workflow: WorkflowFacts = {
       : command,
   translate(command, context) {
     const translation = translate(command, context);
-    if (!translation?.installsProject) return translation;
-    const lists = ['pyproject.toml', 'Pipfile', ...(command.match(/[\w/-]+\.txt/g) ?? [])];
+    if (!translation?.installsProject && !translation?.install) return translation;
+    const lists = translation.installsProject
+      ? ['pyproject.toml', 'Pipfile', ...(command.match(/[\w/-]+\.txt/g) ?? [])]
+      : [];
     const { folder } = context;
     const systemPackages = Object.entries(HEADERS).flatMap(([wanted, name]) => {
       const names = (text: string): boolean => text.split(/[^\w-]+/).includes(wanted);
@@ -93,7 +98,11 @@ export const workflow: WorkflowFacts = {
   },
 };
 
-function translate(command: string, { folder }: CommandContext): CommandTranslation | undefined {
+function translate(command: string, { folder, env }: CommandContext): CommandTranslation | undefined {
+  // Only the name of the environment tells tests from linters and documentation.
+  const environment = /^(?!py(?:py|thon)?(?:\d|$))[\w-]+$/.exec(env?.['TOXENV'] ?? '')?.[0];
+  if (environment && /^(?:python[\d.]* -m )?tox$/.test(command))
+    return { run: [`${command} -e ${environment}`] };
   const version = /^uv python (?:install|pin)(?: ["']?([\d.]+))?/.exec(command);
   if (version) return { tools: [{ program: 'python', version: version[1] }] };
   if (command.startsWith('pipx install ')) return { install: [command.replace('pipx', 'pip')] };

@@ -8,17 +8,27 @@ import { checkedBy, testsInContainer } from './checked.ts';
 import { type JobDraft, leave } from './job-facts.ts';
 import { type Line } from '../../../shell/lines.ts';
 import { CONTAINER_COMMAND } from './roles.ts';
-import { serverOf, serverOfService } from './servers.ts';
-import { findTool, listSystemPackages } from './tools.ts';
+import { portOf, serverOf, serverOfService } from './servers.ts';
+import { costOf, findTool, listSystemPackages } from './tools.ts';
 
 export function addTools(draft: JobDraft, wishes: readonly ToolWish[], file: string): void {
   draft.tools.push(...wishes.flatMap((wish) => findTool(wish, file, draft.view.today) ?? []));
 }
 
-/** The steps of a pipeline can use several versions of one program. */
+/** The steps of a pipeline can use several versions of one program. The cheapest one of its tests counts. */
 export function addImages(draft: JobDraft): void {
   const { job } = draft;
-  const images = [job, ...job.steps.filter(({ skip }) => !skip)].flatMap(({ image }) => image || []);
+  const steps = job.steps.filter(({ skip }) => !skip);
+  const cost = (image: string): number => {
+    const tool = toolOfImage(image);
+    const need = tool && findTool(tool, job.file, draft.view.today);
+    return need?.reason === undefined ? 0 : costOf(need);
+  };
+  const ofTests = steps.flatMap(({ image, run }) => (image && /test(?<!latest)/.test(run) ? image : []));
+  const images = [
+    ...ofTests.toSorted((one, other) => cost(one) - cost(other)),
+    ...[job, ...steps].flatMap(({ image }) => image || []),
+  ];
   const versions = new Map<string, string>();
   for (const image of new Set(images)) {
     const [tool, named] = [toolOfImage(image), { text: `container ${image}`, file: job.file }];
@@ -41,7 +51,9 @@ export function addContainers(draft: JobDraft, containers: readonly Container[])
     if (server === undefined) {
       leave(draft, { text: `service ${name}`, file }, 'container');
       draft.gap ??= 'docker';
-    } else draft.servers.push(server);
+    } else if (draft.servers.some((it) => it.name !== server.name && portOf(it) === portOf(server)))
+      leave(draft, { text: `service ${name}`, file }, 'conflict');
+    else draft.servers.push(server);
   }
 }
 
