@@ -6,7 +6,7 @@ const PARTS = 8;
 const LIMIT_SECONDS = 89 * 60;
 const COMMITS = ['1', '2', '3', '4', '5', '6', '7', '8'];
 
-test('a fast host runs all parts, in an order that depends only on the commit', async () => {
+test('without a base, a fast host runs all parts, in an order that depends only on the commit', async () => {
   const orders = () =>
     Promise.all(COMMITS.map(async (commit) => (await simulateCi({ commit, slowness: () => 0.7 })).started));
   const first = await orders();
@@ -55,4 +55,23 @@ test('--all runs every part on any host, and an unknown option runs none', async
   const { code, started } = await simulateCi({ args: ['--all'], slowness: () => 3 });
   expect([code, started.length]).toEqual([0, PARTS]);
   expect(await simulateCi({ args: ['--al'] })).toMatchObject({ code: 2, started: [] });
+});
+
+test('where only one long part of a row fits, it is the one whose files have changed', async () => {
+  const slowness = () => 1.16;
+  const changed = ['docs/tutorials/first-pull-request.md', 'deploy/prometheus/alerts.yml'];
+  for (const commit of COMMITS) {
+    const { code, started, summary } = await simulateCi({ commit, slowness, changed });
+    expect([code, started[ALWAYS.length]]).toEqual([0, 'test-observability']);
+    expect(summary).toMatch(/test-install: ok.*changed files: 1/);
+    expect(summary).toMatch(/test-bench: NOT RUN.*changed files: 0/);
+  }
+});
+
+test('the summary lists the flaky files of all parts, and they do not fail the run', async () => {
+  const flaky = { test: 'b.test.ts', 'test-k8s': 'FAILED.test.ts', 'test-install': 'c.test.ts' };
+  const { code, summary } = await simulateCi({ flaky, slowness: () => 0.5 });
+  expect(code).toBe(0);
+  expect(summary.match(/(?<=FLAKY ).*/g)?.toSorted()).toEqual(Object.values(flaky).toSorted());
+  expect((await simulateCi({})).summary).not.toContain('repeated');
 });

@@ -19,6 +19,10 @@ interface Host {
   /** How many times longer than usual a part takes. */
   readonly slowness?: (part: string) => number;
   readonly exitCodes?: Readonly<Record<string, number>>;
+  /** The changed files. Without them, the clone has no base. */
+  readonly changed?: readonly string[];
+  /** The file of a part that passes only when it is repeated. */
+  readonly flaky?: Readonly<Record<string, string>>;
 }
 
 interface SimulatedRun {
@@ -33,18 +37,28 @@ export function simulateCi({
   commit = 'a',
   slowness = () => 1,
   exitCodes = {},
+  changed,
+  flaky = {},
 }: Host): Promise<SimulatedRun> {
   const cases = Object.entries(SECONDS).map(
     ([part, seconds]) =>
-      `${part}) took=${Math.round(seconds * slowness(part))} code=${exitCodes[part] ?? 0} ;;`,
+      `${part}) took=${Math.round(seconds * slowness(part))} code=${exitCodes[part] ?? 0} flaky=${flaky[part] ?? ''} ;;`,
   );
   // After `unset`, SECONDS is an ordinary variable, which the real time does not change.
   const script = `unset SECONDS; SECONDS=0
-    git() { if [ "$1" = rev-parse ]; then echo ${commit}; else command git "$@"; fi; }
+    git() {
+      case $1 in
+        rev-parse) echo ${commit} ;;
+        merge-base) ${changed ? 'echo base' : 'return 128'} ;;
+        diff) printf '%s\\n' ${changed?.join(' ') ?? ''} ;;
+        *) command git "$@" ;;
+      esac
+    }
     timeout() {
-      local took code
+      local took code flaky
       case \${4%% *} in ${cases.join(' ')} esac
       if (($2 > 0 && took > $2)); then took=$2 code=124; fi
+      if [ -n "$flaky" ]; then bash -c 'echo "$0" >>"$TEST_FLAKY_FILE"' "$flaky"; fi
       echo "ran $4 until $((SECONDS += took))"
       return $code
     }

@@ -2,9 +2,9 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { runTests } from '../src/checks/run-tests.ts';
+import { reportResults, runTests } from '../src/checks/run-tests.ts';
 
-afterEach(() => void vi.restoreAllMocks());
+afterEach(() => void vi.restoreAllMocks().unstubAllEnvs());
 
 /** Each body can read `run`, the number of the run of its file. */
 async function runFiles(bodies: Record<string, string>) {
@@ -50,4 +50,14 @@ test('files that fail once are repeated alone and reported as flaky', async () =
 test('a file that fails twice fails the run', async () => {
   const result = await runFiles({ steady: `test('a', () => {});`, broken: `throw new Error('no import');` });
   expect(result).toEqual({ passed: false, note: '1 passed, 1 failed', flaky: [], runs: [1, 2] });
+});
+
+test('each report adds its flaky files to the list of .ci/run', async () => {
+  vi.spyOn(console, 'log').mockReturnValue();
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'whoosh devkit '));
+  const list = join(folder.path, 'flaky');
+  vi.stubEnv('TEST_FLAKY_FILE', list);
+  for (const flaky of [['a.test.ts', 'b.test.ts'], [], ['c.test.ts']])
+    expect(reportResults([{ name: 'unit', passed: true, seconds: 1, note: '3 passed', flaky }])).toBe(0);
+  expect(await readFile(list, 'utf8')).toBe('a.test.ts\nb.test.ts\nc.test.ts\n');
 });

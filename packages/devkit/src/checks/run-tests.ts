@@ -1,3 +1,4 @@
+import { appendFileSync } from 'node:fs';
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,13 +40,19 @@ export async function runTests(project: string, options: TestOptions = {}): Prom
   };
 }
 
-/** Prints the ten slowest files, or as many as `SLOWEST` says, and the summary. It returns the exit code. */
+/**
+ * Prints the ten slowest files, or as many as `SLOWEST` says, and the summary. It returns the exit code. Flaky files are also added to
+ * `TEST_FLAKY_FILE`, from which `.ci/run` lists those of all parts.
+ */
 export function reportResults(results: readonly StepResult[]): number {
   const files = results.flatMap((result) => result.files ?? []);
   const count = process.env['SLOWEST'] ? Number(process.env['SLOWEST']) : undefined;
   console.log([...describeTimes(files, count), summaryOf(results)].join('\n'));
   const total = totalOf(results);
   if (total !== undefined) console.log(total);
+  const { TEST_FLAKY_FILE: list } = process.env;
+  const flaky = results.flatMap((result) => result.flaky ?? []);
+  if (list && flaky.length > 0) appendFileSync(list, `${flaky.join('\n')}\n`);
   return results.every(({ passed }) => passed) ? 0 : 1;
 }
 
