@@ -1,7 +1,7 @@
 /** The pure part of the verifier: no I/O and no clock. */
 export { unmet } from './checks/acceptance/domain/results.ts';
 export { Outcome } from './checks/domain/outcome.ts';
-export { describeStep, findBlockingStep } from './checks/domain/preparation.ts';
+export { describeStep, findBlockingStep, nameMissingProgram } from './checks/domain/preparation.ts';
 export { judgeAlone } from './checks/domain/judge-alone.ts';
 export { storedName } from './reproduction/domain/failures.ts';
 export { type SetupVerdict } from './setup/domain/judge-setup.ts';

@@ -102,7 +102,7 @@ test('a line that the code of the base breaks runs for its fix, and again once t
 test('a repair without passing tests does not count, and the attempts are limited and not repeated', async () => {
   const { verify } = await open(Array.from({ length: ATTEMPTS_MAX + 1 }, (_, index) => `absent-${index}`));
   const attempts = Array.from({ length: ATTEMPTS_MAX }, () => ATTEMPT);
-  expect(await verify()).toEqual({ runs: [CHANGE, BASE, ...attempts], results: ['preparation'] });
+  expect(await verify()).toEqual({ runs: [CHANGE, BASE, ...attempts], results: ['program'] });
   expect((await verify()).runs).toEqual([CHANGE, BASE]);
 });
 

@@ -36,3 +36,13 @@ test('a declared step that fails on a base with code shows that the repository i
     checks: [{ cause: 'preparation' }],
   });
 });
+
+test('a declared step that lacks a program names it, and asks for no repair', async () => {
+  await using gateway = await TestGateway.start(TASK, {
+    '.whoosh.yaml': 'setup: no-such-tool',
+    'main.c': '',
+  });
+  expect((await playRound(gateway, [])).checks).toMatchObject([
+    { cause: 'program', note: 'The step `setup` needs `no-such-tool`, which is not installed.' },
+  ]);
+});

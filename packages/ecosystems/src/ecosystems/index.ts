@@ -29,6 +29,7 @@ export * from './queries/lint-commands.ts';
 export * from './queries/machine.ts';
 export * from './queries/network.ts';
 export * from './queries/output.ts';
+export * from './general/missing-program.ts';
 export * from './queries/programs.ts';
 export * from './queries/workflows.ts';
 export { type CommandTranslation, type InnerScripts, type ToolWish } from './common/workflow.ts';

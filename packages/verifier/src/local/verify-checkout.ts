@@ -18,7 +18,7 @@ import {
 import { type Repository } from '@whoosh/workspace/git';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
 import { withLeftOut } from '../checks/domain/left-out.ts';
-import { findBlockingStep } from '../checks/domain/preparation.ts';
+import { findBlockingStep, nameMissingProgram } from '../checks/domain/preparation.ts';
 import { type VerifierOptions } from '../checks/types.ts';
 import { listUncovered } from '../checks/uncovered-code.ts';
 import { unfinished } from '../pipeline/domain/evidence.ts';
@@ -227,14 +227,22 @@ async function checkAlone(pipeline: Pipeline): Promise<Found> {
   if (step !== undefined) {
     const { name, exitCode, output } = step;
     const note = `This step has failed, so no check has run. It runs: ${step.run}`;
+    const result = {
+      name,
+      status: 'could_not_run',
+      cause: 'preparation',
+      exit_code: exitCode,
+      output,
+      note,
+    } as const;
     return {
-      checks: [{ name, status: 'could_not_run', cause: 'preparation', exit_code: exitCode, output, note }],
+      checks: [nameMissingProgram(result, run.failedSteps)],
       proof: null,
       notices: [],
     };
   }
   const results = plan.checks.map((check) =>
-    judgeAlone(check, run.outcomes.get(check), run.missing, undefined),
+    nameMissingProgram(judgeAlone(check, run.outcomes.get(check), run.missing, undefined), run.failedSteps),
   );
   const uncovered = listUncovered(plan, await pipeline.options.repository.paths(commit), run).map(
     (name): work.CheckResult => ({

@@ -1,7 +1,16 @@
+import { type Step } from '@whoosh/workspace/domain';
+
 /** The round failed for a reason that the people at the issue must read. */
 export class RoundFailure extends Error {
   override readonly name: string = 'RoundFailure';
 }
 
 /** A step that `.whoosh.yaml` declares has failed on the base branch, so no agent was started. */
-export class SetupFailure extends RoundFailure {}
+export class SetupFailure extends RoundFailure {
+  readonly failedSteps: readonly Step[];
+
+  constructor(message: string, steps: readonly Step[]) {
+    super(message);
+    this.failedSteps = steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
+  }
+}

@@ -114,7 +114,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const failure = kind.environment === 'optional' ? undefined : stoppingFailure(binding);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
   if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
-    throw found.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure);
+    throw found.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure, binding);
   const publisher = new Publisher(parts, branch, left?.pushed ?? { known: pushed }, rules.limits.files);
   const [start, session] = [left?.start ?? head, left?.session];
   await folder.saveProgress({

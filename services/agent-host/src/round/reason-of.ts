@@ -1,5 +1,6 @@
 import { type tasks, type work } from '@whoosh/contracts';
 import { type Log } from '@whoosh/lifecycle/telemetry';
+import { nameMissingProgram } from '@whoosh/verifier/domain';
 import { WorkspaceError } from '@whoosh/workspace';
 import { GitError } from '@whoosh/workspace/git';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
@@ -36,5 +37,12 @@ export function failureOf(error: unknown, log: Log): FailedRound {
 /** This result tells the monitor that the repository is not set up. The summary of the round has the output. */
 export function checksOfFailure(error: unknown): work.CheckResult[] {
   if (!(error instanceof SetupFailure)) return [];
-  return [{ name: 'checks', status: 'could_not_run', cause: 'preparation', exit_code: null, output: '' }];
+  const result = {
+    name: 'checks',
+    status: 'could_not_run',
+    cause: 'preparation',
+    exit_code: null,
+    output: '',
+  } as const;
+  return [nameMissingProgram(result, error.failedSteps)];
 }

@@ -4,7 +4,13 @@ import { isPassed, isUndecided } from '@whoosh/contracts/check-verdicts';
 import { type Check } from '@whoosh/environment-plan';
 import { type Step } from '@whoosh/workspace/domain';
 import { type Outcome } from './outcome.ts';
-import { blockedResults, brokenSteps, describeStepWithOutput, findBlockingStep } from './preparation.ts';
+import {
+  blockedResults,
+  brokenSteps,
+  describeStepWithOutput,
+  findBlockingStep,
+  nameMissingProgram,
+} from './preparation.ts';
 import { isStaticCheck } from './static-checks.ts';
 import { checkResult, ignoredFailureNotices } from './verdict.ts';
 
@@ -31,7 +37,11 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
   const blocking = findBlockingStep(failedSteps);
   if (blocking !== undefined) {
     const results = [...broken, ...blockedResults(checks, blocking, isBroken(blocking))];
-    return { results, notices: [], namedSteps: [] };
+    return {
+      results: results.map((result) => nameMissingProgram(result, failedSteps)),
+      notices: [],
+      namedSteps: [],
+    };
   }
   const all = [...head.outcomes].map(([check, outcome]) => ({
     check,
@@ -65,7 +75,7 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
     );
   const guessed = failedSteps.filter((step) => !isBroken(step));
   return {
-    results: [...broken, ...results],
+    results: [...broken, ...results.map((result) => nameMissingProgram(result, failedSteps))],
     notices: [
       ...guessed.map(
         (step) =>

@@ -1,5 +1,6 @@
 /** What a failed step of the preparation means for the checks. */
 import { type work } from '@whoosh/contracts';
+import { findMissingProgram } from '@whoosh/ecosystems';
 import { type Check } from '@whoosh/environment-plan';
 import { endOfOutput, type Step } from '@whoosh/workspace/domain';
 
@@ -11,6 +12,19 @@ export function describeStep({ name, isGuessed }: Step): string {
 export function describeStepWithOutput(step: Step): string {
   const end = endOfOutput(step.output);
   return end === '' ? describeStep(step) : `${describeStep(step)} The end of its output: “${end}”`;
+}
+
+/** A step that lacks a program needs no repair, so its checks get that cause and the program's name. */
+export function nameMissingProgram(
+  result: work.CheckResult,
+  failedSteps: readonly Pick<Step, 'name' | 'exitCode' | 'output'>[],
+): work.CheckResult {
+  // A later step can lack a program only because an earlier one has failed to install it.
+  const [step] = failedSteps;
+  const program = result.cause === 'preparation' && step && findMissingProgram(step.exitCode, step.output);
+  if (!program) return result;
+  const note = `The step \`${step.name}\` needs \`${program}\`, which is not installed. ${result.note ?? ''}`;
+  return { ...result, cause: 'program', note: note.trim() };
 }
 
 /** A step that `.whoosh.yaml` declares ends the preparation, so no check starts. */

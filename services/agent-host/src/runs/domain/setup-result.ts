@@ -2,7 +2,13 @@
 import { type environments } from '@whoosh/contracts';
 import { type Check } from '@whoosh/environment-plan';
 import { type Step } from '@whoosh/workspace/domain';
-import { judgeAlone, describeStep, findBlockingStep, type Outcome } from '@whoosh/verifier/domain';
+import {
+  judgeAlone,
+  describeStep,
+  findBlockingStep,
+  nameMissingProgram,
+  type Outcome,
+} from '@whoosh/verifier/domain';
 import { type RunResult } from './run-result.ts';
 
 const PATHS_SHOWN_MAX = 5;
@@ -28,7 +34,10 @@ export function setupResult(
   const failedSteps = steps.filter(({ status }) => status === 'failed');
   const ofSteps = failedSteps.map(describeStep);
   const results = checks.map((check) =>
-    judgeAlone(check, outcomes.get(check), missing, findBlockingStep(failedSteps)),
+    nameMissingProgram(
+      judgeAlone(check, outcomes.get(check), missing, findBlockingStep(failedSteps)),
+      failedSteps.filter(({ isOptional }) => !isOptional),
+    ),
   );
   // Pull requests go on without a recognised linter or an extra check that cannot run, so it is no problem of the setup.
   if (checks.some(({ isLinter }) => !isLinter))

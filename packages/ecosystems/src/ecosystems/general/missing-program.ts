@@ -1,0 +1,31 @@
+/** A name without a folder. A missing `./build.sh` is a defect of the repository, and no tool. */
+const NAME = String.raw`(?<![\w./+-])(\w[\w.+-]{0,40})`;
+const patterns = (...sources: string[]): RegExp[] =>
+  sources.map((source) => new RegExp(source.replace('NAME', NAME), 'gm'));
+
+/** A build tool gives up with these words. */
+const OF_BUILD_TOOLS = patterns(
+  'Could not find any (Python) installation',
+  'gyp ERR! stack Error: not found: NAME',
+  'exec: "NAME": executable file not found',
+  'linker `NAME` not found',
+  "command 'NAME' failed: No such file",
+  'Error: NAME executable not found',
+  'Error: spawn(?:Sync)? NAME ENOENT',
+);
+const OF_SHELLS = patterns(
+  String.raw`: NAME: (?:command )?not found$`,
+  String.raw`\b(?:make(?:\[\d+\])?|env): ['‘]?NAME['’]?: No such file`,
+);
+const NOT_FOUND = 127;
+/** The program that has started the shell reports its exit code, as in `make: *** [all] Error 127`. */
+const REPORTED = /(?:Error|code|status):? 127\b/;
+
+/** Returns the program for whose lack a command has failed. Scripts also try optional programs, so the words of a shell alone show nothing. */
+export function findMissingProgram(exitCode: number | null, output: string): string | undefined {
+  const hasEnded = exitCode === NOT_FOUND || REPORTED.test(output);
+  const found = [...OF_BUILD_TOOLS, ...(hasEnded ? OF_SHELLS : [])].flatMap((pattern) => [
+    ...output.matchAll(pattern),
+  ]);
+  return found.toSorted((one, other) => one.index - other.index).at(-1)?.[1];
+}
