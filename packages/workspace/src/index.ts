@@ -36,4 +36,4 @@ export {
 } from './environment/types.ts';
 export { openLocalRepository } from './local/local-repository.ts';
 export { UserCheckout } from './local/user-checkout.ts';
-export { InvalidInput, WorkspaceError } from './workspace-error.ts';
+export { InvalidInput, Outage, WorkspaceError } from './workspace-error.ts';

@@ -32,7 +32,7 @@ const WITHOUT_ADDRESS = 'unknown';
 
 /**
  * A forward proxy for HTTP and, by CONNECT, for everything else. It connects to allowed hosts only. `GET /refused?within=SECONDS`
- * tells a client which connections it was refused.
+ * tells a client which connections it was refused, and for how long this process has listened.
  */
 export class EgressProxy implements AsyncDisposable {
   readonly #options: EgressProxyOptions;
@@ -40,6 +40,7 @@ export class EgressProxy implements AsyncDisposable {
   readonly #connections: OpenConnections;
   readonly #slots = new ConnectionSlots();
   readonly #refused = new RefusedHosts();
+  readonly #startedMs = performance.now();
   readonly #ofInstalls = new WeakSet<Socket>();
 
   constructor(options: EgressProxyOptions) {
@@ -127,7 +128,10 @@ export class EgressProxy implements AsyncDisposable {
     const refused = this.#refused.since(client, performance.now() - seconds * 1_000);
     response.writeHead(200, { 'content-type': 'application/json' });
     response.end(
-      JSON.stringify({ refused: refused.map(({ target, reason, count }) => ({ target, reason, count })) }),
+      JSON.stringify({
+        refused: refused.map(({ target, reason, count }) => ({ target, reason, count })),
+        uptime_seconds: (performance.now() - this.#startedMs) / 1_000,
+      }),
     );
   }
 

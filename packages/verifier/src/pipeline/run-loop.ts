@@ -1,5 +1,6 @@
 import { settleAll } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/environment-plan';
+import { Outage } from '@whoosh/workspace';
 import { hasPassed } from '../checks/domain/judge-run.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { needsBase } from '../checks/domain/verdict.ts';
@@ -97,6 +98,7 @@ export class RunLoop {
     const run = await (reason === 'checks' ? this.#runChecks(whole) : this.#verifier.run(whole)).catch(
       (err: unknown) => {
         const { options } = this.#verifier;
+        if (err instanceof Outage) throw err;
         if (side === 'change' || edits || options.signal.aborted || signal?.aborted) throw err;
         options.log.warn({ err, commit }, 'base commit not checked');
         return { ...NO_RUN, missing: ['It could not be checked out.'] };

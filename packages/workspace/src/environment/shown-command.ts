@@ -7,7 +7,7 @@ import { type CommandResult, type EnvironmentOptions, type Step } from './types.
 const TEXT_CHARACTERS_MAX = 4_000;
 
 export interface Display {
-  readonly isolation: Pick<Isolation, 'refusalsSince'>;
+  readonly isolation: Pick<Isolation, 'refusalsSince' | 'ruleOutOutage'>;
   readonly transcript: EnvironmentOptions['transcript'];
   /** Is added to each title. */
   readonly label: string | undefined;
@@ -22,7 +22,13 @@ export async function showCommand(
   const entry = { kind: 'check', id: transcript.newId(), title: label ? `${name} ${label}` : name } as const;
   transcript.add({ ...entry, status: 'running', text: shorten(`$ ${run}`, TEXT_CHARACTERS_MAX) });
   const startedMs = performance.now();
-  const ended = await execute().catch((cause: unknown) => {
+  const executeValid = async (): Promise<CommandResult> => {
+    const result = await execute();
+    if (result.exitCode !== 0)
+      await isolation.ruleOutOutage?.({ name, output: result.wholeOutput, startedMs });
+    return result;
+  };
+  const ended = await executeValid().catch((cause: unknown) => {
     const text = shorten(`$ ${run}\n\n[Stopped before its end.]`, TEXT_CHARACTERS_MAX);
     // Without a status, because it has neither passed nor failed.
     transcript.add({ ...entry, title: `${entry.title} (stopped)`, text });

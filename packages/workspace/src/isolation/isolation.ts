@@ -10,6 +10,13 @@ export interface OwnNetwork {
   addHosts(names: readonly string[]): void;
 }
 
+export interface FailedCommand {
+  readonly name: string;
+  readonly output: string;
+  /** On the clock of `performance.now()`. */
+  readonly startedMs: number;
+}
+
 /** Decides where the code of a repository runs. A path chooses the sandbox that runs a process or opens a file. Dispose ends all sandboxes. */
 export interface Isolation extends AsyncDisposable {
   /** Whether the sandboxes keep their processes from the machine. */
@@ -30,6 +37,8 @@ export interface Isolation extends AsyncDisposable {
   }): Disposable | undefined;
   /** Returns why connections were refused since this value of `performance.now()`, or undefined when the isolation has no proxy. */
   refusalsSince(sinceMs: number): string[] | undefined;
+  /** Rejects with an `Outage` when a part of WHOOSH may have made this command fail. */
+  readonly ruleOutOutage?: (failed: FailedCommand) => Promise<void>;
 }
 
 /** Runs everything on the machine, with the rights of this process. */

@@ -23,6 +23,7 @@ import { LOGIN_FILES, LOGIN_HOSTS } from '../coding-agent/domain/logins.ts';
 import { type StartEnv } from '../config.ts';
 import { RoundFailure } from '../results/round-failure.ts';
 import { type FolderLimit } from './folder-limit.ts';
+import { watchProxy } from './proxy-outage.ts';
 
 export interface SandboxRound {
   readonly env: Readonly<StartEnv>;
@@ -62,14 +63,22 @@ export async function openIsolation({
     log,
   );
   limit.include(temporary);
-  if (backend === undefined) return noSandbox(temporary);
+  // On a machine, the variable names a proxy of the operator, and each sandbox has its own in this process.
+  const proxy = isInContainer(env) ? process.env['HTTPS_PROXY'] : undefined;
+  const watched = proxy ? { ruleOutOutage: watchProxy(proxy) } : {};
+  if (backend === undefined) return { ...noSandbox(temporary), ...watched };
   const { WHOOSH_AGENT_PROFILE: profile } = env;
   const paths = isTrusted ? [...env.WHOOSH_SANDBOX_PATHS, ...(profile?.sandbox?.paths ?? [])] : [];
   const ports = isTrusted
     ? [...env.WHOOSH_SANDBOX_PORTS.map(Number), ...(profile?.sandbox?.ports ?? [])]
     : [];
   const readable = new Set(paths.map((path) => resolve(path)));
-  return sandboxIsolation({ backend, temporaryFolder, readable, ports: new Set(ports) }, temporary);
+  const shared = { backend, temporaryFolder, readable, ports: new Set(ports) };
+  return { ...sandboxIsolation(shared, temporary), ...watched };
+}
+
+function isInContainer({ WHOOSH_AGENT_RUNTIME: runtime }: Readonly<StartEnv>): boolean {
+  return runtime === 'swarm' || runtime === 'compose';
 }
 
 /** Adds what the coding agent needs: its programs, and with the operator's login, the hosts of its provider. */
@@ -94,7 +103,7 @@ function onMachine(env: Readonly<StartEnv>, log: Log): SandboxBackend {
 
 async function inContainer(env: Readonly<StartEnv>, log: Log): Promise<SandboxBackend | undefined> {
   const { WHOOSH_DOCKER_SANDBOX: mode, WHOOSH_WORK_DIR: work } = env;
-  if (!['swarm', 'compose'].includes(env.WHOOSH_AGENT_RUNTIME ?? '') || mode === 'off') return undefined;
+  if (!isInContainer(env) || mode === 'off') return undefined;
   const problem = await landlockProblem();
   if (problem === undefined) {
     await mkdir(work, { recursive: true, mode: 0o700 });
