@@ -295,7 +295,7 @@ test('`whoosh doctor` names a service that does not answer, and what to do', asy
     const { code, out } = await runCommand(whoosh, ['doctor']);
     return code === 1 && out.includes('no answer') && out;
   });
-  expect(found).toMatch(/^PROBLEM +services +no answer from composer\n +→ /m);
+  expect(found).toMatch(/^PROBLEM +services +no answer from composer\n +→ .*`whoosh logs composer`/m);
 });
 
 test('NATS has refused no request of a service or an agent', async () => {

@@ -15,7 +15,14 @@ export { recordOf as headersOfMessage } from './nats-headers.ts';
 export { type HealthReport } from './discovery.ts';
 export { PublishRejected } from './publish-to-stream.ts';
 export { readConsumer } from './read-consumer.ts';
-export { listMetricsTargets, MetricsTarget, NO_REPLICA, readReplicaMetrics } from './replica-metrics.ts';
+export {
+  findSilentRelayed,
+  listMetricsTargets,
+  type MetricsRelay,
+  MetricsTarget,
+  NO_REPLICA,
+  readReplicaMetrics,
+} from './replica-metrics.ts';
 export { ensureReportsCopy } from './reports-copy.ts';
 export { metricsRelay, serviceBusOptions } from './service-options.ts';
 export { type SharedWakeUps } from './shared-wake-ups.ts';

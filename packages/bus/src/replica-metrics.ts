@@ -85,6 +85,19 @@ async function listRelayed(relay: MetricsRelay, via: string): Promise<MetricsTar
   return (urls.size === 0 ? [NO_REPLICA] : [...urls.keys()]).map((replica) => ({ service, replica, via }));
 }
 
+/** Returns the name of the relayed service when none of its replicas answers. */
+export async function findSilentRelayed(relay: MetricsRelay): Promise<string | undefined> {
+  const { service, urls } = await resolveRelayed(relay);
+  const signal = AbortSignal.timeout(RELAY_TIMEOUT_MS);
+  const answers = urls.values().map(async (url) => {
+    await (await fetch(new URL('/health', url), { redirect: 'error', signal })).text();
+  });
+  return await Promise.any(answers).then(
+    () => undefined,
+    () => service,
+  );
+}
+
 /** The request only chooses among the addresses of the configured name. */
 async function readRelayed(relay: MetricsRelay, replica: string): Promise<z.infer<typeof MetricsReply>> {
   const { service, urls } = await resolveRelayed(relay);

@@ -181,9 +181,13 @@ export interface HealthDetails {
   readonly problems: readonly HealthProblem[];
   readonly services: readonly ReplicaHealth[];
   readonly missing_services: readonly string[];
+  /** The command that has started WHOOSH. Missing when the gateway does not know it. */
+  readonly started_by?: StartedBy;
   /** Only while agents run as processes. */
   readonly sandbox?: SandboxHealth;
 }
+
+export type StartedBy = 'up' | 'compose' | 'stack';
 
 /** In the details of an orchestrator: the Chromium of its machine, or the image of agents in containers. */
 export interface BrowserHealth {

@@ -86,6 +86,8 @@ export const Env = z.object({
   WHOOSH_SERVER_TRUSTED_PROXIES: proxies(),
   /** Requests per token, or per address without a valid token. A service token may send as many per second, at least 100. */
   WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: integer(100, { min: 1, max: 1_000_000 }),
+  /** The command that has started WHOOSH, for the advice of `whoosh doctor`: up, compose or stack. That command sets it. */
+  WHOOSH_STARTED_BY: z.enum(['up', 'compose', 'stack']).optional(),
   /** Where the gateway takes the webhooks of Gitea. */
   WHOOSH_GITEA_WEBHOOK_PATH: z
     .string()

@@ -11,7 +11,7 @@ import { exportBeatStatus } from './events/beat-metrics.ts';
 import { BeatSubscriber, type MessageKind } from './events/beat-subscriber.ts';
 import { EventFeed } from './events/event-feed.ts';
 import { PulseStatusCache } from './events/pulse-status-cache.ts';
-import { HealthReporter } from './health/health-reporter.ts';
+import { HealthReporter, type Installation } from './health/health-reporter.ts';
 import { ForgeCredentials } from './git/forge-credentials.ts';
 import { type Signer } from './git/signer.ts';
 import { readHistory } from './history/history-reader.ts';
@@ -58,7 +58,7 @@ import { secretMask } from './domain/secret-mask.ts';
 import { TranscriptStore } from './transcripts/transcript-store.ts';
 import { serveWebhook } from './webhook/serve-webhook.ts';
 
-export interface GatewayOptions {
+export interface GatewayOptions extends Installation {
   readonly bus: Bus;
   /** Undefined when BACKBEAT is disabled. */
   readonly listener: BeatListener | undefined;
@@ -230,7 +230,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
   const checks = [authenticate, limits.general];
   const archives = serveArchives({ bus, checks, ending: endOfRelays(options.stopping) });
   app.use(relays.router, archives, limitReadTime(config.readTimeoutMs));
-  const reporter = new HealthReporter({ bus, beats, version });
+  const reporter = new HealthReporter({ bus, beats, version }, options);
   app.use(serveHealth({ reporter, authenticate, limit: limits.general }));
   app.use(serveMetrics(bus, options.metricsTokens ?? [], limits.general));
   const finder = new RepositoryFinder(bus);

@@ -52,6 +52,9 @@ await runService({
           env.WHOOSH_METRICS_TOKEN_PREVIOUS,
           env.WHOOSH_SCRAPE_TOKEN,
         ),
+        egress: metricsRelay(env),
+        // Only the stack files set a relay, and the project that `whoosh compose` makes of them.
+        startedBy: env.WHOOSH_STARTED_BY ?? (metricsRelay(env) && 'stack'),
         receiverProblem: (name) => sent.problemOf(name),
         collector: tracing.collector,
         pageDirectory: fileURLToPath(new URL('../page-dist', import.meta.url)),

@@ -1,7 +1,8 @@
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { connectBus, type HealthReport } from '@whoosh/bus';
 import { newRegistry } from '@whoosh/lifecycle/telemetry';
-import { quietLog } from '@whoosh/testkit';
+import { freePort, quietLog, startServiceProcess } from '@whoosh/testkit';
 import { runGateway, token, type RunningGateway } from './running-gateway.ts';
 
 /** A process of this service on the bus of the gateway, with its health report. */
@@ -79,4 +80,32 @@ test('is read from the reports of the processes, with every problem by name', as
     'dependency gitea',
     'repository acme/orders',
   ]);
+});
+
+test('the details name the proxy of agents once it is stopped, and how WHOOSH was started', async () => {
+  const port = await freePort();
+  await using proxy = await startServiceProcess(
+    fileURLToPath(new URL('../../egress/src/main.ts', import.meta.url)),
+    {
+      WHOOSH_EGRESS_PORT: String(await freePort()),
+      WHOOSH_ADMIN_PORT: String(port),
+      LOG_LEVEL: 'error',
+    },
+  );
+  await using on = await runGateway({
+    installation: { egress: { address: `localhost:${port}` }, startedBy: 'compose' },
+  });
+  const details = async () => (await on.fetch('/admin/health/details', { token: await token('admin') })).body;
+  expect((await details()).missing_services).not.toContain('localhost');
+  await proxy[Symbol.asyncDispose]();
+  expect(await details()).toMatchObject({
+    started_by: 'compose',
+    missing_services: expect.arrayContaining(['localhost']),
+    problems: expect.arrayContaining([
+      expect.objectContaining({
+        name: 'localhost',
+        error: expect.stringContaining('The proxy does not answer'),
+      }),
+    ]),
+  });
 });

@@ -14,6 +14,7 @@ import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import { type GatewayConfig } from '../src/config.ts';
 import { limitClaims } from '../src/domain/identity.ts';
 import { buildGateway, type Gateway } from '../src/gateway.ts';
+import { type Installation } from '../src/health/health-reporter.ts';
 import { messageClasses } from '../src/http/message-classes.ts';
 import { type Signer } from '../src/git/signer.ts';
 
@@ -77,6 +78,7 @@ export async function runGateway(
     collector,
     signer,
     metricsTokens = [],
+    installation,
     ...change
   }: Partial<GatewayConfig> & {
     readonly backbeat?: boolean;
@@ -84,6 +86,7 @@ export async function runGateway(
     readonly collector?: string;
     readonly signer?: Signer;
     readonly metricsTokens?: readonly string[];
+    readonly installation?: Installation;
   } = {},
   builtPage?: string,
 ): Promise<RunningGateway> {
@@ -118,6 +121,7 @@ export async function runGateway(
       collector,
       signer,
       metricsTokens,
+      ...installation,
       pageDirectory,
       config: {
         cluster: CLUSTER,

@@ -211,7 +211,8 @@ test.each<[string, Partial<Observed>, string, string]>([
   ['dead letters', { deadLetters: 2 }, 'warning dead letters', '2 messages'],
 ])('finds %s', (_name, change, expected, text) => {
   const found = diagnose({ ...observed, ...change }).filter(({ state }) => state !== 'ok');
-  expect(found.map(({ state, check }) => `${state} ${check}`)).toEqual([expected]);
+  const follows = expected === 'problem Gitea' ? ['warning acme/orders'] : [];
+  expect(found.map(({ state, check }) => `${state} ${check}`)).toEqual([expected, ...follows]);
   expect(found[0]?.text).toContain(text);
 });
 
@@ -285,4 +286,62 @@ test('beside a rejected token, no repository is ok', () => {
     ({ check }) => check === observed.repositories[0]?.full_name,
   );
   expect(found).toMatchObject([{ state: 'warning', text: expect.stringContaining('rejects the token') }]);
+});
+
+test('beside a rejected token, a repository that cannot be read gets no advice about its rights', () => {
+  const rights = [{ ...right, problem: 'a problem', is_token_rejected: true }];
+  const repositories = [{ ...repository, sync_status: 'error', sync_error: 'HTTP 401' } as const];
+  expect(
+    diagnose({ ...observed, rights, repositories }).filter(({ check }) => check === 'acme/orders'),
+  ).toEqual([
+    { check: 'acme/orders', state: 'warning', text: 'not checked, because Gitea rejects the token' },
+  ]);
+});
+
+test('a stopped proxy is the only finding', () => {
+  const stopped = { ...health, missing_services: ['egress'], started_by: 'compose' } as const;
+  expect(diagnose({ ...observed, health: stopped }).filter(({ state }) => state !== 'ok')).toEqual([
+    {
+      check: 'services',
+      state: 'problem',
+      text: 'no answer from egress (the proxy for all downloads of agents)',
+      advice: expect.stringContaining('`whoosh compose logs egress`') as string,
+    },
+  ]);
+});
+
+test.each([
+  ['up', /kill -9|NATS_URL|whoosh migrate|AGENT_RUNTIME/, /whoosh (?:compose|stack)|docker s/],
+  ['compose', /whoosh compose up/, /kill|whoosh (?:ps|logs|stack)|docker s|make /],
+  ['stack', /whoosh stack deploy/, /kill|whoosh (?:ps|logs|compose)|make /],
+  [undefined, /./, /kill|whoosh (?:ps|logs|compose|stack)/],
+] as const)('after a start by %s, the advice names only commands that work there', (way, own, foreign) => {
+  const down = { status: 'unhealthy' } as const;
+  const broken = withComponents({
+    nats: down,
+    docker_swarm: down,
+    database: { ...components.database, ...down },
+  });
+  const started = { ...broken.health, missing_services: ['council'], ...(way && { started_by: way }) };
+  const all = diagnose({ ...observed, health: started }).flatMap(({ advice }) => advice ?? []);
+  expect(all).toEqual(Array.from({ length: 4 }, () => expect.stringMatching(own) as string));
+  expect(all.join()).not.toMatch(foreign);
+});
+
+test('what a stopped service would have said is not checked, and gets no advice', () => {
+  const unknown = { status: 'unknown' } as const;
+  const silent = withComponents({ gitea: { ...unknown, endpoint: null }, docker_swarm: unknown }).health;
+  const found = diagnose({
+    ...observed,
+    health: { ...silent, missing_services: ['monitor', 'orchestrator'] },
+    repositories: [],
+    profiles: [],
+  }).filter(({ state, check }) => state !== 'ok' && check !== 'services');
+  expect(found).toEqual(
+    ['Gitea', 'repositories', 'runtime', 'coding agent'].map((check) => ({
+      check,
+      state: 'warning',
+      text: expect.stringMatching(/^not checked, because the \w+ does not answer$/) as string,
+    })),
+  );
 });

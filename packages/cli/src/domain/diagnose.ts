@@ -3,6 +3,7 @@ import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contr
 import { browserFinding } from './browser-finding.ts';
 import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
+import { operatingAdvice } from './operating-advice.ts';
 import { sandboxFinding } from './sandbox-finding.ts';
 import { setupProblemText } from './setup-problem.ts';
 import { agentName, count, limitText } from './words.ts';
@@ -36,22 +37,28 @@ export interface Observed {
 export function diagnose(observed: Observed): Finding[] {
   const { health } = observed;
   const { components } = health;
+  const ofGitea = giteaFinding(components.gitea, observed);
   return [
     { check: 'gateway', state: 'ok', text: `version ${health.version} answers at ${observed.url}` },
     tokenFinding(observed.session),
     servicesFinding(health),
-    ofComponent('NATS', components.nats, 'connected', 'Check NATS_URL, and that a nats-server runs.'),
+    ofComponent('NATS', components.nats, 'connected', operatingAdvice(health).nats),
     databaseFinding(health),
     beatFinding(observed.beat),
-    giteaFinding(components.gitea, observed),
+    ...unlessMissing(health, 'monitor', 'Gitea', [ofGitea]),
     ...serverFinding(observed.connection?.server),
     ...accountFinding(observed.connection),
     signInFinding(observed.signIn),
-    ...repositoryFindings(observed.repositories, findGiteaOutage(observed)),
-    runtimeFinding(components.docker_swarm),
+    ...unlessMissing(
+      health,
+      'monitor',
+      'repositories',
+      repositoryFindings(observed.repositories, findGiteaOutage(ofGitea, observed)),
+    ),
+    ...unlessMissing(health, 'orchestrator', 'runtime', [runtimeFinding(health)]),
     ...sandboxFinding(health.sandbox),
     ...browserFinding(health.services),
-    agentFinding(observed.profiles),
+    ...unlessMissing(health, 'orchestrator', 'coding agent', [agentFinding(observed.profiles)]),
     ...modelFindings(observed.models),
     ...settingFindings(health),
     ...otherProblems(health),
@@ -131,16 +138,32 @@ function signInFinding(settings: Observed['signIn']): Finding {
   return { check, state: 'warning', text: 'people cannot sign in with Gitea', advice: settings.problem };
 }
 
-function servicesFinding({ services, missing_services: missing }: gateway.HealthDetails): Finding {
-  if (missing.length === 0)
+function servicesFinding(health: gateway.HealthDetails): Finding {
+  const { services, missing_services: missing } = health;
+  const [first] = missing;
+  if (first === undefined)
     return { check: 'services', state: 'ok', text: `${services.length} processes answer` };
+  const names = missing.map((name) =>
+    name === 'egress' ? 'egress (the proxy for all downloads of agents)' : name,
+  );
   return {
     check: 'services',
     state: 'problem',
-    text: `no answer from ${missing.join(', ')}`,
-    advice:
-      'Read their logs on the machine of WHOOSH: `whoosh logs NAME`, `whoosh compose logs NAME`, or `docker service logs`. When a process hangs, run `kill -9 PID`: it is started again. `whoosh ps` shows its pid. In a checkout, these are `make logs` and `make status`.',
+    text: `no answer from ${names.join(', ')}`,
+    advice: operatingAdvice(health).service(first),
   };
+}
+
+/** Without its service, a list is empty and a state is unknown, so advice about them would mislead. */
+function unlessMissing(
+  health: gateway.HealthDetails,
+  service: string,
+  check: string,
+  findings: Finding[],
+): Finding[] {
+  return health.missing_services.includes(service)
+    ? [{ check, state: 'warning', text: `not checked, because the ${service} does not answer` }]
+    : findings;
 }
 
 function ofComponent(
@@ -158,7 +181,8 @@ const FREE_CONNECTIONS_LOW = 0.1;
 /** What PostgreSQL answers when the server, the role or the database has reached its limit. */
 const NO_CONNECTION_LEFT = /too many (?:clients|connections)|connection slots/;
 
-function databaseFinding({ components: { database } }: gateway.HealthDetails): Finding {
+function databaseFinding(health: gateway.HealthDetails): Finding {
+  const { database } = health.components;
   const { max_conns: wanted, server_max_conns: allowed, server_free_conns: free } = database.statistics;
   const makeRoom =
     'Find the other clients in pg_stat_activity and close some, or raise max_connections of PostgreSQL, or the connection limit of the role.';
@@ -179,12 +203,7 @@ function databaseFinding({ components: { database } }: gateway.HealthDetails): F
   }
   const limit = allowed !== null ? ` of ${allowed}` : '';
   const works = `connected, the services may open ${wanted}${limit} connections`;
-  return ofComponent(
-    'database',
-    database,
-    works,
-    'Check WHOOSH_DATABASE_URL, and run `whoosh migrate` (in a checkout: `make migrate`).',
-  );
+  return ofComponent('database', database, works, operatingAdvice(health).database);
 }
 
 function giteaFinding(
@@ -251,10 +270,10 @@ function beatFinding({ enabled, connected, beat_index: beat, target_bpm: tempo, 
 }
 
 /** The stored state of a repository is that of its last reading, so it says nothing while no reading works. */
-function findGiteaOutage({ rights }: Observed): string | undefined {
-  return rights.some((right) => right.is_token_rejected === true)
-    ? 'not checked, because Gitea rejects the token'
-    : undefined;
+function findGiteaOutage({ state }: Finding, { rights }: Observed): string | undefined {
+  if (state !== 'problem') return undefined;
+  const isRejected = rights.some((right) => right.is_token_rejected === true);
+  return `not checked, because ${isRejected ? 'Gitea rejects the token' : 'the connection to Gitea does not work'}`;
 }
 
 function repositoryFindings(all: Observed['repositories'], outage?: string): Finding[] {
@@ -270,11 +289,11 @@ function repositoryFindings(all: Observed['repositories'], outage?: string): Fin
       webhook,
       webhook_error: refused,
     }): Finding => {
+      if (outage !== undefined) return { check, state: 'warning', text: outage };
       if (status === 'error') {
         const advice = 'The user of WHOOSH needs write access to it.';
         return { check, state: 'problem', text: error ?? 'cannot be read', advice };
       }
-      if (outage !== undefined) return { check, state: 'warning', text: outage };
       if (error !== null) return { check, state: 'warning', text: error };
       if (refused !== null) {
         const advice = 'Check WHOOSH_GITEA_WEBHOOK_URL. Until then, WHOOSH finds changes by polling.';
@@ -299,7 +318,8 @@ function repositoryFindings(all: Observed['repositories'], outage?: string): Fin
   return [...states.filter((state) => !isContradicted(state)), ...setups, ...warnings];
 }
 
-function runtimeFinding({ status, note }: gateway.ComponentHealth): Finding {
+function runtimeFinding(health: gateway.HealthDetails): Finding {
+  const { status, note } = health.components.docker_swarm;
   const check = 'runtime';
   if (status === 'healthy') return { check, state: 'ok', text: 'agents run in Docker Swarm' };
   if (status === 'disabled') return { check, state: 'ok', text: note ?? status };
@@ -307,9 +327,7 @@ function runtimeFinding({ status, note }: gateway.ComponentHealth): Finding {
     check,
     state: 'problem',
     text: note ?? status,
-    advice: note?.includes('no container of the service')
-      ? 'Read `whoosh compose logs agent install`, and run `whoosh compose up`.'
-      : 'Set WHOOSH_AGENT_RUNTIME, or start Docker.',
+    advice: operatingAdvice(health).runtime,
   };
 }
 

@@ -164,7 +164,7 @@ export class RestClient {
     const unanswered = (cause: unknown): never => {
       throw new CliError(
         EXIT.unavailable,
-        `${url} does not answer (${reasonOf(cause)}). Check the address, and that WHOOSH runs: on its machine, \`whoosh ps\` names the cause.`,
+        `${url} does not answer (${reasonOf(cause)}). Check the address, and that WHOOSH runs: on its machine, \`whoosh ps\` names the cause. For containers, use \`whoosh compose ps\` or \`docker stack ps STACK\`.`,
         { cause },
       );
     };

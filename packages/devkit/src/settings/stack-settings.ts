@@ -21,6 +21,7 @@ const DECIDED_BY_THE_STACK: readonly (readonly [RegExp, string])[] = [
   [/ WHOOSH_SERVER_SHUTDOWN_TIMEOUT$/, 'it must be shorter than stop_grace_period'],
   [/ WHOOSH_(?:METRICS|SCRAPE)_TOKEN$/, 'agents can reach only the gateway and egress, which have the token'],
   [/ WHOOSH_METRICS_RELAY$/, 'it follows from the networks of the stack'],
+  [/ WHOOSH_STARTED_BY$/, 'the gateway knows a stack by WHOOSH_METRICS_RELAY'],
   [/^(?:egress|docker-proxy): WHOOSH_OPENTELEMETRY_/, 'no network leads from there to the collector'],
   [
     / (?:BACKBEAT_KEYS|BACKBEAT_REQUIRE_SIGNATURES|BACKBEAT_SIGNING_\w+|WHOOSH_AGENT_VOUCHER_KEY)$/,

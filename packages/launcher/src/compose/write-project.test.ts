@@ -29,6 +29,13 @@ test('the file has no secret, no variable and no Docker socket, and agents meet 
   expect(Object.values(services).flatMap(({ ports = [] }) => ports)).toEqual(['127.0.0.1:8080:8080']);
 });
 
+test('the gateway knows that it runs in Compose, and where the proxy answers', async () => {
+  expect((await write(GITEA)).services['gateway']?.environment).toMatchObject({
+    WHOOSH_STARTED_BY: 'compose',
+    WHOOSH_METRICS_RELAY: 'egress:8096',
+  });
+});
+
 test('a changed secret changes only the services that have it, and they keep its old value', async () => {
   const before = await write(GITEA);
   await rm(join(folder, 'secrets', 'secret_key'));

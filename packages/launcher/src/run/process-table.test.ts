@@ -45,6 +45,7 @@ test('passes secrets as files, never as values', () => {
   for (const spec of Object.values(stages).flat()) {
     expect(JSON.stringify([spec.env, spec.args])).not.toContain('value of');
   }
+  expect(envOf('gateway')['WHOOSH_STARTED_BY']).toBe('up');
   expect(envOf('gateway')['WHOOSH_AUTH_JWT_SECRET_FILE']).toBe('/secrets/jwt_secret');
 });
 

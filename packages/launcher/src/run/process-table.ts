@@ -92,8 +92,7 @@ export function serviceStages(
       spec({
         ...plain('gateway'),
         values: { WHOOSH_SERVER_ALLOWED_ORIGINS: allowedOrigins(settings, gateway), ...gitea.values },
-        // This port differs from the configured one when another program uses that.
-        fixed: { WHOOSH_SERVER_LISTEN_ADDR: `${settings.gatewayHost}:${addresses.gatewayPort}` },
+        fixed: gatewayVariables(settings, addresses),
         secrets: {
           ...jwt,
           ...webhook,
@@ -136,6 +135,11 @@ export function serviceStages(
           ]),
     ],
   };
+}
+
+function gatewayVariables({ gatewayHost }: DevSettings, { gatewayPort }: Addresses): Record<string, string> {
+  // This port differs from the configured one when another program uses that.
+  return { WHOOSH_SERVER_LISTEN_ADDR: `${gatewayHost}:${gatewayPort}`, WHOOSH_STARTED_BY: 'up' };
 }
 
 /** The key for the permissions of agents, which nats-server trusts. */

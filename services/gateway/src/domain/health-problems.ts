@@ -44,6 +44,10 @@ export function healthProblems(
   return [...new Map(found.map((one) => [`${one.kind} ${one.service} ${one.name}`, one])).values()];
 }
 
+export function proxyProblem(service: string): gateway.HealthProblem {
+  return problem('service', service, service, 'The proxy does not answer, so agents can download nothing.');
+}
+
 function problemsOfReplica({
   service,
   dependencies,

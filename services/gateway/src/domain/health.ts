@@ -1,5 +1,5 @@
 import { type gateway } from '@whoosh/contracts';
-import { healthProblems, isWorking } from './health-problems.ts';
+import { healthProblems, isWorking, proxyProblem } from './health-problems.ts';
 
 export interface BeatHealth {
   readonly enabled: boolean;
@@ -74,8 +74,12 @@ export function detailsBody(given: {
   isBusConnected: boolean;
   beat: BeatHealth;
   replicas: readonly gateway.ReplicaHealth[];
+  /** The name of the proxy of agents, when it does not answer. */
+  silentProxy?: string | undefined;
+  startedBy?: gateway.StartedBy | undefined;
 }): gateway.HealthDetails {
-  const { version, nowMs, isBusConnected, beat, replicas } = given;
+  const { version, nowMs, isBusConnected, beat, replicas, silentProxy, startedBy } = given;
+  const proxies = silentProxy === undefined ? [] : [silentProxy];
   const missing = EXPECTED_SERVICES.filter((name) => !replicas.some(({ service }) => service === name));
   const components: gateway.HealthDetails['components'] = {
     database: {
@@ -94,7 +98,7 @@ export function detailsBody(given: {
   };
   const sandboxes = replicas.flatMap(({ details }) => (details['sandbox'] ?? []) as gateway.SandboxHealth[]);
   const sandbox = sandboxes.find(({ is_on: isOn }) => !isOn) ?? sandboxes[0];
-  const problems = healthProblems(replicas, missing);
+  const problems = [...healthProblems(replicas, missing), ...proxies.map(proxyProblem)];
   const isHealthy =
     problems.length === 0 &&
     replicas.every(({ status }) => status === 'ok') &&
@@ -107,7 +111,8 @@ export function detailsBody(given: {
     components,
     problems,
     services: replicas,
-    missing_services: missing,
+    missing_services: [...missing, ...proxies],
+    ...(startedBy && { started_by: startedBy }),
     ...(sandbox && { sandbox }),
   };
 }

@@ -1,4 +1,4 @@
-import { type Bus } from '@whoosh/bus';
+import { type Bus, findSilentRelayed, type MetricsRelay } from '@whoosh/bus';
 import { type gateway } from '@whoosh/contracts';
 import { type BeatHealth, detailsBody, healthBody, readinessBody } from '../domain/health.ts';
 import { type BeatSubscriber } from '../events/beat-subscriber.ts';
@@ -8,14 +8,25 @@ const DISCOVERY_MS = 400;
 /** Asks the services at most once in this time, because several probes can call often. */
 const KEPT_MS = 2_000;
 
+export interface Installation {
+  /** The proxy of agents in containers. It has no connection to NATS, so the gateway asks it over HTTP. */
+  readonly egress?: MetricsRelay | undefined;
+  readonly startedBy?: gateway.StartedBy | undefined;
+}
+
 /** Creates the three health responses from the reports of all processes in `$SRV.STATS`. */
 export class HealthReporter {
   readonly #bus: Bus;
   readonly #beats: BeatSubscriber;
   readonly #version: string;
+  readonly #installation: Installation;
   #found: { readonly atMs: number; readonly replicas: Promise<gateway.ReplicaHealth[]> } | undefined;
 
-  constructor({ bus, beats, version }: { bus: Bus; beats: BeatSubscriber; version: string }) {
+  constructor(
+    { bus, beats, version }: { bus: Bus; beats: BeatSubscriber; version: string },
+    { egress, startedBy }: Installation = {},
+  ) {
+    this.#installation = { egress, startedBy };
     this.#bus = bus;
     this.#beats = beats;
     this.#version = version;
@@ -32,8 +43,14 @@ export class HealthReporter {
 
   async details() {
     const isBusConnected = this.#bus.isConnected();
-    const replicas = isBusConnected ? await this.#replicas() : [];
+    const { egress, startedBy } = this.#installation;
+    const [replicas, silentProxy] = await Promise.all([
+      isBusConnected ? this.#replicas() : [],
+      egress && findSilentRelayed(egress),
+    ]);
     return detailsBody({
+      silentProxy,
+      startedBy,
       version: this.#version,
       nowMs: Date.now(),
       isBusConnected,

@@ -109,7 +109,10 @@ function convertService(name: string, { deploy, ...service }: Service, options: 
       labels: { 'whoosh.secrets': options.secretsVersion(secrets.map(sourceName)) },
     }),
     ...(REACH_THIS_MACHINE.has(name) && { extra_hosts: ['host.docker.internal:host-gateway'] }),
-    ...(name === 'gateway' && { ports: [`${options.listen}:8080`] }),
+    ...(name === 'gateway' && {
+      ports: [`${options.listen}:8080`],
+      environment: { ...service.environment, WHOOSH_STARTED_BY: 'compose' },
+    }),
     ...(name === 'nats' && options.natsListen && { ports: [`${options.natsListen}:4222`] }),
     ...(name === 'orchestrator' && orchestratorChanges(service, options)),
   };
