@@ -120,7 +120,8 @@ async function printPlan({ args: [commit], base }: Options, signal: AbortSignal)
     plainText(await proposeForCheckout(checkout, { ...machine, commit, base, signal })).trimEnd(),
   );
   printOnStderr(
-    '\nNothing has run, so these steps are untried. Read them, save them as .whoosh.yaml, and run `whoosh prove`.',
+    '\nNothing has run, so these steps are untried. In the sandbox, `whoosh prove` runs them without a file.\n' +
+      'To change them, save them as .whoosh.yaml. WHOOSH then runs its `checks`, and no longer follows your CI.',
   );
 }
 

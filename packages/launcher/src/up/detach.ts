@@ -39,7 +39,8 @@ export async function startInBackground(start: BackgroundStart, print: PrintLine
     resolve();
   };
   child.on('message', hear).on('error', reject);
-  child.once('close', () => reject(new Error('WHOOSH has stopped before it was ready. See `whoosh logs`.')));
+  const logs = start.home.isSample ? 'whoosh logs --sample' : 'whoosh logs';
+  child.once('close', () => reject(new Error(`WHOOSH has stopped before it was ready. See \`${logs}\`.`)));
   child.send(start);
   try {
     await promise;

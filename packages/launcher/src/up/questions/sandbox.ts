@@ -37,7 +37,10 @@ export async function askSandbox(
   const networks = (await findRegistryNetworks(addressesOf)).join(',');
   if (networks === '') return;
   const advice = `Add the line ${NETWORKS}=${networks} to ${home.settingsFile}, and start again.`;
-  say('warn', `The package registries have internal addresses here, so installs will fail. ${advice}`);
+  say(
+    'warn',
+    `The package registries have internal addresses here, so installs in the sandbox will fail. ${advice}`,
+  );
 }
 
 /** For `make demo`, which stores no answers. */
