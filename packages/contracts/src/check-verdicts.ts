@@ -66,7 +66,7 @@ export const CHECK_CAUSES = {
   tests_not_run: {
     scope: 'run',
     reason: 'the tests are skipped or not found',
-    nextStep: 'Set `checks` and `env` in `.whoosh.yaml` so that they run.',
+    nextStep: 'Remove what skips them, or set `checks` and `env` in `.whoosh.yaml` so that they run.',
   },
   broken_step: {
     scope: 'run',
