@@ -3,9 +3,9 @@ import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { openWorkEnvironment } from './running-work.ts';
 
-const NONE = { waiting: 0, working: 0, needs_you: 0, in_review: 0, failed: 0, stopped: 0, done: 0 };
+const NONE = { waiting: 0, working: 0, needs_you: 0, in_review: 0, failed: 0 };
 
-test('the gauge has every state, and follows a task that fails', async () => {
+test('the gauge has every unfinished state, and follows a task that fails', async () => {
   await using on = await openWorkEnvironment();
   await on.newTask();
   const registry = newRegistry('monitor');

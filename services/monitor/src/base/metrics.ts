@@ -56,7 +56,7 @@ export class MonitorMetrics extends MetricGroup {
   );
   readonly tasks = this.gauge(
     'whoosh_monitor_tasks',
-    'Tasks by state: waiting, working, needs_you, in_review, failed, stopped or done. Each replica counts all of them, once a minute.',
+    'Unfinished tasks by state: waiting, working, needs_you, in_review or failed. Each replica counts all of them, once a minute.',
     ['state'],
   );
 

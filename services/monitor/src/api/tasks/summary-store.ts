@@ -22,10 +22,14 @@ export async function readSummary(db: Connection): Promise<contract.TaskSummary>
   return contract.TaskSummary.parse(rows[0]);
 }
 
-export async function countByState(db: Connection): Promise<Map<string | null, number>> {
+export async function countByState(
+  db: Connection,
+  states: readonly string[],
+): Promise<Map<string | null, number>> {
   const rows = await db
     .selectFrom('tasks')
     .select(({ fn }) => ['state', fn.countAll().as('total')])
+    .where('state', 'in', states)
     .groupBy('state')
     .execute();
   return new Map(rows.map(({ state, total }) => [state, Number(total)]));

@@ -29,6 +29,8 @@ import { countByState, readSummary } from './summary-store.ts';
 import { runCommand } from '../commands/run-command.ts';
 
 const COUNT_INTERVAL_MS = 60_000;
+/** Counting the finished tasks would read their whole table each time. */
+const UNFINISHED_STATES = contract.TASK_STATES.filter((state) => state !== 'done' && state !== 'stopped');
 
 export interface TaskCallDeps extends ProgressDeps {
   readonly inbox: Inbox;
@@ -59,7 +61,7 @@ export async function serveTasks(deps: TaskCallDeps): Promise<void> {
 
 export function countTasks({ db, metrics, every }: Service): void {
   every('tasks by state', COUNT_INTERVAL_MS, async () => {
-    const counts = await countByState(db);
-    for (const state of contract.TASK_STATES) metrics.tasks.set({ state }, counts.get(state) ?? 0);
+    const counts = await countByState(db, UNFINISHED_STATES);
+    for (const state of UNFINISHED_STATES) metrics.tasks.set({ state }, counts.get(state) ?? 0);
   });
 }
