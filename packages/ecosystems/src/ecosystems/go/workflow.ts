@@ -1,5 +1,8 @@
 import { setupAction, type WorkflowFacts } from '../common/workflow.ts';
 
+/** These serve the same public modules as the default proxy. Any other proxy can have private ones, so it stays. */
+const PUBLIC_PROXY = /GOPROXY=["']?(?:direct|https:\/\/goproxy\.(?:cn|io))(?![\w.-])/;
+
 export const workflow: WorkflowFacts = {
   extension: '.go',
   programs: /go|gotestsum|ginkgo/,
@@ -9,12 +12,11 @@ export const workflow: WorkflowFacts = {
   skipsTests: /^go test .*-(?:fuzz|bench|c)\b/,
   publishes:
     /goreleaser(?! (?:check|build)| .*--snapshot)|ko (?:publish|apply|(?:build|resolve)(?!.* (?:-L|--local|--push=false)))/,
-  // go.sum decides what a module contains, so any proxy can serve it.
-  machineVariable: /GO(?:PATH|(?:MOD)?CACHE|BIN|ROOT|LANGCI_LINT_CACHE)=\/|GOPROXY=(?!off)/,
+  machineVariable: new RegExp(`GO(?:PATH|(?:MOD)?CACHE|BIN|ROOT|LANGCI_LINT_CACHE)=/|${PUBLIC_PROXY.source}`),
   otherPlatform: /\bGOOS=(?!linux|js|wasip)\w|\bGOARCH=(?!amd64|wasm)\w/,
   audits: /(?:go (?:tool |run \S*))?govulncheck\S*/,
   translate(command) {
-    if (/^go env -w GOPROXY=\S+$/.test(command)) return {};
+    if (/^go env -w \S+$/.test(command) && PUBLIC_PROXY.test(command)) return {};
     if (command.startsWith('go mod download')) return { install: [command], installsProject: true };
     return /^go install .*@/.test(command) ? { install: [command] } : undefined;
   },

@@ -13,17 +13,27 @@ const ofSteps = (project: Files, steps: readonly (string | object)[]): Environme
 const names = ({ checks }: EnvironmentPlan): string[] => checks.map(({ name }) => name);
 const specs = ({ tools }: EnvironmentPlan): string[] => tools.map(({ spec }) => spec);
 
-test('the caches and the module proxy of the machine of CI are left out', () => {
+test('the caches of the machine of CI and a public mirror are left out', () => {
   const plan = ofPipeline(GO, {
     test: {
       image: 'golang',
-      environment: { GOPROXY: 'https://proxy.example', GOMODCACHE: '/cache/mod', GOPATH: '.go', MODE: 'ci' },
+      environment: {
+        GOPROXY: 'https://goproxy.io,direct',
+        GOMODCACHE: '/cache/mod',
+        GOPATH: '.go',
+        MODE: 'ci',
+      },
       commands: ['export GOCACHE=/cache/go', 'go env -w GOPROXY=direct', 'go test ./...'],
     },
   });
   expect(plan.env).toEqual({ GOFLAGS: '-modcacherw', GOPATH: '.go', MODE: 'ci' });
   expect(plan.setup).toBeUndefined();
   expect(plan.checks[0]?.run).toBe('go test ./...');
+});
+
+test('a module proxy that can have private modules stays', () => {
+  const environment = { GOPROXY: 'https://modules.example' };
+  expect(ofPipeline(GO, { test: { ...GO_TESTS, environment } }).env).toMatchObject(environment);
 });
 
 test('a variable that leads into a volume of its step gets the temporary folder', () => {
