@@ -108,7 +108,9 @@ function expectRepeats({ runner, testName }: FoundSample, runs: readonly CommitR
   ]);
   for (const { inFiles, inOutput } of runner?.choice ? repeats : []) {
     const report = inFiles ?? inOutput;
-    const names = [...(report?.names ?? []), ...namedFailures(report)];
+    // From Node 22 on, node:test reports a file without a chosen test as passed, under the name of the file.
+    const tests = report?.names?.filter((name) => !/^\S+\.test\.js$/.test(name)) ?? [];
+    const names = [...tests, ...namedFailures(report)];
     expect(
       new Set(names.map((name) => (isReportedAs(name, testName) ? testName : name))),
       'the tests of a repeat',
