@@ -229,7 +229,10 @@ test('tries the setup with a secret, exits as its check does, and opens the pull
     Makefile: 'test:\n\ttest -f installed\n',
     '.whoosh.yaml': 'secrets: [PIN]\ninstall: echo "got $PIN" && test "$PIN" = 01234567 && touch installed\n',
   };
-  await new Gitea(gitea.url, await gitea.createToken()).send('POST', `/repos/${REPOSITORY}/contents`, {
+  const api = new Gitea(gitea.url, await gitea.createToken());
+  const countPulls = async () =>
+    (await api.send<unknown[]>('GET', `/repos/${REPOSITORY}/pulls?state=all`)).length;
+  await api.send('POST', `/repos/${REPOSITORY}/contents`, {
     files: Object.entries(files).map(([path, text]) => ({ operation: 'create', path, content: btoa(text) })),
   });
   const set = ['repos', 'secrets', 'set', REPOSITORY, 'PIN'];
@@ -239,13 +242,16 @@ test('tries the setup with a secret, exits as its check does, and opens the pull
   expect(failed.out + failed.errors).not.toContain('a-wrong-value');
 
   await whoosh(set, Buffer.from('\ufeff01234567\r\n', 'utf16le'));
+  const pullsBefore = await countPulls();
   const passed = await whoosh(['repos', 'setup', REPOSITORY, '--pull-request']);
+  // When Gitea is slow, the command repeats its request, and then finds the pull request of the first one.
   expect(passed).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/checks have passed\.\nPull request #\d+ proposes/),
+    out: expect.stringMatching(/checks have passed\.\nPull request #\d+ (?:already )?proposes/),
   });
   const again = await whoosh(['repos', 'setup', REPOSITORY, '--last', '--pull-request', '--json']);
   expect(JSON.parse(again.out)).toMatchObject({ status: 'passed', pull_request: { is_new: false } });
+  expect(await countPulls()).toBe(pullsBefore + 1);
   const cancelled = await whoosh(['repos', 'setup', REPOSITORY, '--cancel']);
   expect(cancelled).toMatchObject({ code: 1, errors: expect.stringContaining('has no open setup run') });
 }, 120_000);
