@@ -3,11 +3,12 @@
 # Without a pull request and a stored release, the files of this many commits count as changed.
 RECENT_COMMITS=20
 
-# part_paths NAME: prints a pattern for the beginning of the paths whose defects mostly only this part finds.
+# part_paths NAME: prints a pattern for the beginning of the paths whose defects the first parts can miss.
 part_paths() {
   local containers='deploy/(Dockerfile|stack|[^/]*\.(sh|conf))|services/egress/|packages/(setup|lifecycle/src/egress|launcher/src/(stack|backup)|workspace/src/isolation/landlock)/'
   case $1 in
     test-swarm) echo "$containers|test/swarm/|.*\.swarm\.test\.ts|services/(docker-proxy|orchestrator/src/(docker|runtime/swarm))/" ;;
+    test-compose) echo "$containers|test/compose/|docs/COMPOSE\.md|packages/launcher/src/(commands/)?compose|services/(agent-host/src/supervisor|orchestrator/src/runtime/compose)/" ;;
     test-observability) echo 'test/observability/|deploy/(prometheus|grafana)/|packages/lifecycle/src/telemetry/|.*metrics\.ts' ;;
     test-k8s) echo 'test/k8s/|deploy/k8s/|services/(pulse|reverb|agent-sim)/src/(config|main)\.ts' ;;
     test-install) echo 'test/install/|docs/tutorials/|package(-lock)?\.json|packages/devkit/(prepare|src/pack)|packages/launcher/([^/]*\.mjs|src/(compiled|home|servers|up)/)' ;;

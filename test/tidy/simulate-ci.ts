@@ -7,6 +7,7 @@ const SECONDS: Readonly<Record<string, number>> = {
   'test-slow': 2_315,
   'test-page': 285,
   'test-swarm': 1000,
+  'test-compose': 900,
   'test-observability': 350,
   'test-k8s': 150,
   'test-install': 620,
