@@ -86,6 +86,21 @@ async function restoreAfterLoss({ sh }: Site): Promise<void> {
   assert.match(await sh('whoosh status'), /1 of them in review/);
 }
 
+/** Repairs a failed migration, and undoes the newest one. The next start applies it again. */
+async function migrateBackAndForth({ sh, project }: Site): Promise<void> {
+  const current = await sh('whoosh migrate version');
+  const [, latest] = /^version (\d+) of \1, 0 pending$/.exec(current) ?? assert.fail(current);
+  await sh(`docker exec -e PGPASSWORD="$(cat compose/secrets/database_password)" ${project}-postgres-1 \\
+    psql -h 127.0.0.1 -U whoosh -c 'update schema_migrations set dirty = true'`);
+  assert.match(await sh('whoosh migrate --compose version'), /dirty/);
+  await sh(`whoosh migrate force ${latest}; whoosh migrate down`);
+  assert.equal(await sh(`docker ps -qf name=${project}-monitor`), '');
+  assert.match(await sh('whoosh migrate version'), /, 1 pending$/);
+  await sh('whoosh compose up');
+  assert.equal(await sh('whoosh migrate version'), current);
+  assert.match(await sh('whoosh status'), /1 of them in review/);
+}
+
 /** Changes the tag of the images, two secrets and three settings. The token of the old key stays valid. */
 async function update({ sh, project }: Site): Promise<void> {
   await sh(`rm compose/secrets/database_password compose/secrets/jwt_secret
@@ -123,6 +138,7 @@ await runWithResources(async (resources) => {
     proveWithoutSubscriber,
     leaveNothing,
     restoreAfterLoss,
+    migrateBackAndForth,
     update,
     confineForkWithoutLandlock,
     leaveNothing,

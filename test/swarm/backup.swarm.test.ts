@@ -1,13 +1,14 @@
-/** `make backup` and `make restore` with a stack in Docker Swarm. */
+/** `make backup`, `make restore` and `whoosh migrate` with a stack in Docker Swarm. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { repositoryRoot } from '@whoosh/devkit';
+import { dockerLines, repositoryRoot } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
 import { addRepository, openTask, pullRequestReady } from '../main-workflow/main-workflow.ts';
+import { deploy } from './deploy-again.ts';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
 import { scaledContainers, scaleUp } from './scale.ts';
 
@@ -22,10 +23,11 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-async function run(command: 'backup' | 'restore', env: Readonly<Record<string, string>>): Promise<string> {
+async function run(command: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
   const file = join(repositoryRoot, 'packages', 'launcher', 'src', 'main.ts');
   const options = { env: { ...process.env, STACK: stack.name, ...env } };
-  return (await promisify(execFile)(process.execPath, [file, '--checkout', command], options)).stdout;
+  return (await promisify(execFile)(process.execPath, [file, '--checkout', ...command.split(' ')], options))
+    .stdout;
 }
 
 test('a restore brings back a removed repository and stops a newer agent, and then a task becomes a pull request', async () => {
@@ -64,4 +66,22 @@ test('a restore brings back a removed repository and stops a newer agent, and th
     describe: 'the agent that the restored database does not know is stopped',
   });
   await pullRequestReady(stack, await openTask(stack, 'src/restored.ts'), 300_000);
+}, 900_000);
+
+test('migrate stops the services to undo a migration, and the next deployment starts them and applies it again', async () => {
+  const migrate = (action: string) => run(`migrate --stack ${stack.name} ${action}`);
+  const current = await migrate('version');
+  expect(current).toMatch(/^version (\d+) of \1, 0 pending$/m);
+  await stack[Symbol.asyncDispose]();
+  await migrate('down');
+  const monitors = () => dockerLines(stack.docker, ['ps', '-qf', `name=${stack.name}_monitor`]);
+  await expect.poll(monitors, { timeout: 60_000 }).toEqual([]);
+  expect(await migrate('version')).toContain(', 1 pending');
+  await deploy(process.env['VERSION'] ?? '');
+  await until(async () => (stack = await deployedStack()), {
+    timeoutMs: 120_000,
+    describe: 'the stack answers',
+  });
+  await expect.poll(() => migrate('version'), { timeout: 120_000 }).toBe(current);
+  expect(await monitors()).not.toEqual([]);
 }, 900_000);

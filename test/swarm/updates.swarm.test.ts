@@ -10,12 +10,11 @@ import {
   imageReference,
   IMAGES,
   readImageOptions,
-  rollOut,
   secretsDirectory,
-  stackOptions,
 } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
 import { addRepository } from '../main-workflow/main-workflow.ts';
+import { deploy } from './deploy-again.ts';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
 import { scaleDown, scaleUp } from './scale.ts';
 import { underLoad } from './under-load.ts';
@@ -24,7 +23,6 @@ const VERSION = process.env['VERSION'] ?? '';
 const GATEWAY = `http://127.0.0.1:${process.env['STACK_PORT']}`;
 const AGENTS = { role: 'update-tester', agents: 2 };
 const CHANGE_TIMEOUT_MS = 1_500_000;
-const print = (line: string) => console.log(line);
 
 let stack: DeployedStack;
 beforeAll(async () => {
@@ -37,24 +35,6 @@ afterAll(async () => {
   await scaleDown(stack, AGENTS.role);
   await stack[Symbol.asyncDispose]();
 });
-
-/** Deploys the stack again, as `make stack-deploy` does. */
-async function deploy(
-  version: string,
-  variables: Readonly<Record<string, string>> = {},
-  env = {},
-): Promise<void> {
-  const images = readImageOptions({}, version);
-  const options = stackOptions(process.env, images, { count: 1, withData: [] });
-  const agent = { WHOOSH_AGENT_IMAGE: process.env['WHOOSH_AGENT_IMAGE'] ?? '' };
-  await rollOut({
-    ...options,
-    variables: { ...options.variables, ...agent, ...variables },
-    env,
-    docker: stack.docker,
-    print,
-  });
-}
 
 /** Changes the stack under load. Its containers have new addresses afterwards. */
 async function changeUnderLoad(change: () => Promise<unknown>): Promise<void> {

@@ -6,16 +6,18 @@ import { composeName } from '../compose/settings.ts';
 import { withProgress } from '../progress.ts';
 import { dockerCommand } from '../stack/docker-command.ts';
 import { dockerProgram } from '../stack/docker-program.ts';
-import { type Installation } from './installation.ts';
 import { type LocalOptions } from './local-installation.ts';
-import { openContainers } from './stack-installation.ts';
+import { type Containers } from './stack-installation.ts';
 import { STOPPED_SERVICES } from './stop-services.ts';
 
 const STEP_TIMEOUT_MS = 300_000;
 
 const isRunning = ({ State }: Container): boolean => State.Status === 'running';
 
-export async function openComposeInstallation({ env, print }: LocalOptions): Promise<Installation> {
+export async function findComposeContainers({
+  env,
+  print,
+}: Pick<LocalOptions, 'env' | 'print'>): Promise<Containers> {
   const [docker, name] = [await dockerProgram(), composeName(env)];
   const containers = await listContainers(docker, name);
   const select = (...services: string[]) => containers.filter((one) => services.includes(serviceName(one)));
@@ -39,7 +41,10 @@ export async function openComposeInstallation({ env, print }: LocalOptions): Pro
   const secret = Mounts.find(({ Destination }) => Destination === '/run/secrets/call_secret');
   const secrets = dirname(secret?.Source ?? '');
   return {
-    ...(await openContainers({ docker, env, secrets, findContainer: async (service) => find(service).Id })),
+    docker,
+    env,
+    secrets,
+    findContainer: async (service) => find(service).Id,
     version: Config.Image.replace(/.*:/, ''),
     async stopServices() {
       await change('stopping the services', 'stop', stopped);

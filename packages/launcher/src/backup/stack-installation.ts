@@ -16,21 +16,27 @@ import { connectionVariables, localPostgresClient } from './local-postgres-clien
 import { PostgresClient } from './postgres-client.ts';
 import { stopServices } from './stop-services.ts';
 
-/** As the containers of the stack know it. */
+/** As the containers of the stack know them. */
 const NATS = { host: 'nats', port: 4222 };
+const POSTGRES = { host: 'postgres', port: 5432 };
 
-export async function openStackInstallation({ env, print }: LocalOptions): Promise<Installation> {
+export async function findStackContainers({
+  env,
+  print,
+}: Pick<LocalOptions, 'env' | 'print'>): Promise<Containers> {
   const [docker, name] = [await dockerProgram(), stackName(env)];
   const sizesFile = join(stateDirectory, `stopped-${name}.json`);
-  const findContainer = (service: string) => containerOf(docker, `${name}_${service}`);
   return {
+    docker,
+    env,
+    secrets: secretsDirectory,
+    findContainer: (service) => containerOf(docker, `${name}_${service}`),
     version: await deployedVersion(docker, name),
     stopServices: async () => await stopServices({ docker, stack: name, sizesFile, print }),
-    ...(await openContainers({ docker, env, secrets: secretsDirectory, findContainer })),
   };
 }
 
-export interface ContainerOptions {
+export interface Containers extends Required<Pick<Installation, 'version' | 'stopServices'>> {
   readonly docker: string;
   readonly env: Env;
   /** The folder with the secrets. */
@@ -38,9 +44,9 @@ export interface ContainerOptions {
   readonly findContainer: (service: string) => Promise<string>;
 }
 
-export async function openContainers(options: ContainerOptions): Promise<Installation> {
+export async function openContainers(options: Containers): Promise<Installation> {
   await using resources = new AsyncDisposableStack();
-  const { docker, secrets, findContainer } = options;
+  const { docker, secrets, findContainer, version, stopServices: stop } = options;
   // It runs during a restore.
   const pulse = await findContainer('pulse');
   const postgres = await postgresOf(options);
@@ -50,7 +56,29 @@ export async function openContainers(options: ContainerOptions): Promise<Install
   resources.defer(() => nats.close());
   const installation = { postgres, nats, secrets, secretKey: await secret(secrets, 'secret_key') };
   const owned = resources.move();
-  return { ...installation, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return { ...installation, version, stopServices: stop, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+/** The environment in which a program of this machine reaches the database, until the resources are disposed. */
+export async function reachDatabase(
+  { docker, env, secrets, findContainer }: Containers,
+  resources: AsyncDisposableStack,
+): Promise<Env> {
+  const password = await secret(secrets, 'database_password');
+  if (env['WHOOSH_DATABASE_HOST']) return withPassword(env, password);
+  // Pulse uses no database, so it also runs after a failed migration.
+  const tunnel = resources.use(await openTunnel(docker, await findContainer('pulse'), POSTGRES));
+  // The settings can describe the database of `whoosh up`.
+  const others = Object.entries(env).filter(([name]) => !name.startsWith('WHOOSH_DATABASE_'));
+  return { ...Object.fromEntries(others), WHOOSH_DATABASE_URL: ownDatabaseUrl(password, tunnel.port) };
+}
+
+function withPassword(env: Env, password: string): Env {
+  return { ...env, WHOOSH_DATABASE_PASSWORD: password, WHOOSH_DATABASE_PASSWORD_FILE: '' };
+}
+
+function ownDatabaseUrl(password: string, port: number): string {
+  return `postgres://whoosh:${encodeURIComponent(password)}@127.0.0.1:${port}/whoosh`;
 }
 
 /** The tag of the monitor's image. After a rollback, Docker names the older image again. */
@@ -60,26 +88,15 @@ async function deployedVersion(docker: string, stack: string): Promise<string> {
   return image.replace(/@.*/, '').replace(/.*:/, '');
 }
 
-async function postgresOf({
-  docker,
-  env,
-  secrets,
-  findContainer,
-}: ContainerOptions): Promise<PostgresClient> {
+async function postgresOf({ docker, env, secrets, findContainer }: Containers): Promise<PostgresClient> {
   const password = await secret(secrets, 'database_password');
   if (env['WHOOSH_DATABASE_HOST']) {
-    const { sessionUrl } = databaseConfig(
-      readEnv(envSchema(databaseEnv), {
-        ...env,
-        WHOOSH_DATABASE_PASSWORD: password,
-        WHOOSH_DATABASE_PASSWORD_FILE: '',
-      }),
-    );
+    const { sessionUrl } = databaseConfig(readEnv(envSchema(databaseEnv), withPassword(env, password)));
     return await localPostgresClient(sessionUrl.reveal(), { env });
   }
   const container = await findContainer('postgres');
   // The container has the programs of the right version. Docker passes these variables on, so no command line has the password.
-  const variables = connectionVariables(`postgres://whoosh:${encodeURIComponent(password)}@127.0.0.1/whoosh`);
+  const variables = connectionVariables(ownDatabaseUrl(password, POSTGRES.port));
   const names = Object.keys(variables).flatMap((variable) => ['-e', variable]);
   return new PostgresClient((program) => ({
     file: docker,

@@ -6,6 +6,10 @@ import { messageOf } from '../run/print-error.ts';
 const SAMPLE = 'use the data of `whoosh up --sample`';
 const STACK = 'the name of the stack in Docker Swarm; also STACK';
 
+const MIGRATE_HELP = `
+Without --compose or --stack, the database in the settings comes first, and then that of \`whoosh up\`.
+In Compose or a stack, \`down\` first stops the services, because they would migrate again. The next deployment starts them.`;
+
 const UP_HELP = `
 The first start asks for what the flags leave open. Without a terminal, it needs --gitea, --gitea-token-file, an agent, and its key.
 WHOOSH remembers answers and flags. When it runs in the background, \`whoosh up\` restarts it with what has changed.
@@ -243,7 +247,10 @@ function addDataCommands(program: Command): void {
   run(
     add('migrate', 'show or repair the version of the database; each start migrates it by itself')
       .argument('[action]', 'up (the default), down, version or force')
-      .argument('[version]', 'the number of a migration'),
+      .argument('[version]', 'the number of a migration')
+      .option('--stack <name>', STACK)
+      .addOption(composeOption())
+      .addHelpText('after', MIGRATE_HELP),
     async () => (await import('./migrate.ts')).migrate,
   );
 }
