@@ -272,3 +272,10 @@ test.runIf(bubblewrap).each([true, false])(
     expect(globSync(`${repository.folder}/cache/install-*/*.tar`)).toHaveLength(isLayer ? 0 : 2);
   },
 );
+
+test('untrusted code gets no cached install, also with the files of the default branch', async () => {
+  await using repository = await TestRepository.create(installing('mkdir modules'), { lock: '1\n' });
+  await repository.open();
+  expect(statuses(await repository.open())).toEqual(['install: cached']);
+  expect(statuses(await repository.open({ defaultBranch: undefined }))).toEqual(['install: passed']);
+});

@@ -53,8 +53,9 @@ export class DefaultInstall implements Disposable {
     }
   }
 
-  /** Any entry comes from the default branch, perhaps from an earlier commit. */
+  /** Any entry comes from the default branch, perhaps from an earlier commit. Secrets may have made it, so untrusted code gets none. */
   async findCached(key: string): Promise<Entry | undefined> {
+    if (this.#options.defaultBranch === undefined) return undefined;
     const entry = await this.#cached.getOrInsertComputed(key, async () =>
       readEntry(await this.#folder(key), this.#options.signal),
     );
@@ -79,7 +80,11 @@ export class DefaultInstall implements Disposable {
     const result = await this.#build(key, branch, archive);
     if (result.state !== 'cached') return { ...result, key };
     if (archive !== undefined) {
-      await unpackEntry(archive, await this.#folder(key), signal);
+      // Another container of this node may have stored the entry meanwhile, and may be reading it.
+      using slot = await useSlot(this.#options.cache, key);
+      await using _lock = await slot.lock(signal);
+      if ((await readEntry(slot.folder, signal)) === undefined)
+        await unpackEntry(archive, slot.folder, signal);
       await rm(archive);
     }
     const entry = await this.findCached(key);
