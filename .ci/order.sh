@@ -5,7 +5,7 @@ RECENT_COMMITS=20
 
 # part_paths NAME: prints a pattern for the beginning of the paths whose defects the first parts can miss.
 part_paths() {
-  local containers='deploy/(Dockerfile|stack|[^/]*\.(sh|conf))|services/egress/|packages/(setup|lifecycle/src/egress|launcher/src/(stack|backup)|workspace/src/isolation/landlock)/'
+  local containers='deploy/(Dockerfile|stack|[^/]*\.(sh|conf))|services/egress/|packages/(setup|lifecycle/src/egress|launcher/src/(stack|backup)|workspace/src/isolation/container)/'
   case $1 in
     test-swarm) echo "$containers|test/swarm/|.*\.swarm\.test\.ts|services/(docker-proxy|orchestrator/src/(docker|runtime/swarm))/" ;;
     test-compose) echo "$containers|test/compose/|docs/COMPOSE\.md|packages/launcher/src/(commands/)?compose|services/(agent-host/src/supervisor|orchestrator/src/runtime/compose)/" ;;

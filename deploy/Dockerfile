@@ -1,5 +1,5 @@
 # All images of WHOOSH. `make docker` builds them: packages/launcher/src/stack/images.ts lists their names, targets and arguments.
-# They share their layers. The services differ only in their settings, and the agent image adds its programs.
+# The services share their layers, and differ only in their settings.
 ARG NODE_IMAGE=node:26-bookworm-slim
 # The form of the code in the build context. The copy of this file in the npm package says `compiled`.
 ARG CODE=sources
@@ -74,11 +74,6 @@ ARG PROGRAM
 WORKDIR /app/${PROGRAM}
 ENTRYPOINT ["node", "src/main.ts"]
 
-FROM app AS with-git
-USER root
-RUN command -v git >/dev/null && [ -s /etc/ssl/certs/ca-certificates.crt ] \
- || { apt-get update && apt-get install -y --no-install-recommends git ca-certificates && rm -rf /var/lib/apt/lists/*; }
-
 # The programs that an image of a repository may lack. Each one finds the libraries that are not in every image beside itself.
 FROM ${NODE_IMAGE} AS portable
 RUN apt-get update && apt-get install -y --no-install-recommends git-lfs patchelf
@@ -90,9 +85,22 @@ RUN set -e; \
     for program in node/bin/*; do patchelf --set-rpath /opt/whoosh/node/lib "$program"; done; \
     node/bin/node -e 0
 
+# What ordinary dependencies build with, and what coding agents expect. It lies below the code, so an update does not install it again.
+FROM ${NODE_IMAGE} AS build-tools
+RUN apt-get update && apt-get install -y --no-install-recommends git ca-certificates \
+      gcc g++ libc6-dev make pkg-config python3 python3-dev python3-pip python3-venv \
+      bzip2 curl jq patch procps unzip xz-utils \
+ && rm -rf /var/lib/apt/lists/*
+# Below Landlock's ABI 6, each sandbox has a user of its own. PostgreSQL starts only for one with a name.
+RUN for id in $(seq 60601 60632); do \
+      echo "sandbox$id:x:$id:$id::/nonexistent:/bin/sh" >>/etc/passwd && echo "sandbox$id:x:$id:" >>/etc/group; \
+    done
+
 # /opt/whoosh has all that an agent needs, so another image gets it with one COPY: see docs/REPOSITORIES.md.
-FROM with-git AS agent
+FROM build-tools AS agent
 COPY --from=portable /opt/whoosh /opt/whoosh
+COPY --from=app /opt/whoosh /opt/whoosh
+ENV NODE_ENV=production WHOOSH_ADMIN_HOST=0.0.0.0 WHOOSH_STATE_DIR=/data NODE_COMPILE_CACHE=/opt/whoosh/compiled
 # The npm packages of coding agents, for example "@agentclientprotocol/claude-agent-acp". docs/AGENTS.md lists them.
 ARG AGENT_PACKAGES=""
 # Their scripts name the Node of WHOOSH, because the `node` on the PATH belongs to the repository.
@@ -104,7 +112,10 @@ RUN --mount=type=cache,target=/root/.npm \
         sed -i --follow-symlinks '1s|node|/opt/whoosh/node/bin/node|' "$program"; \
       fi; \
     done; }
-RUN install -d -o node -g node /work && install -d -m 1777 /opt/whoosh/work && ln -s app/deploy/agent.sh /opt/whoosh/agent.sh
+# Node keeps compiled code by user, and a host can be root.
+RUN install -d -o node -g node /work /data && install -d -m 1777 /opt/whoosh/work && install -d /opt/whoosh/cache \
+ && ln -s /opt/whoosh/app /app && ln -s app/deploy/agent.sh /opt/whoosh/agent.sh \
+ && for folder in /opt/whoosh/compiled/*-1000; do ln -s "$folder" "${folder%-1000}-0"; done
 USER node
 ENV ADMIN_PORT=8080 BACKBEAT_ADMIN_PORT=8080 WHOOSH_ADMIN_PORT=8080 WHOOSH_WORK_DIR=/work PATH=$PATH:/opt/whoosh/bin
 WORKDIR /work
@@ -119,7 +130,10 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/*
 USER node
 
-FROM with-git AS sample
+FROM app AS sample
+USER root
+RUN command -v git >/dev/null && [ -s /etc/ssl/certs/ca-certificates.crt ] \
+ || { apt-get update && apt-get install -y --no-install-recommends git ca-certificates && rm -rf /var/lib/apt/lists/*; }
 USER node
 WORKDIR /app/packages/sample-gitea
 ENTRYPOINT ["node", "src/main.ts"]

@@ -191,6 +191,7 @@ services:
       WHOOSH_AGENT_CPUS_RESERVED: ${WHOOSH_AGENT_CPUS_RESERVED:-0.1}
       WHOOSH_AGENT_MEMORY_RESERVED_MIB: ${WHOOSH_AGENT_MEMORY_RESERVED_MIB:-256}
       WHOOSH_AGENT_IMAGE: ${WHOOSH_AGENT_IMAGE:?the image of agents is not set}
+      WHOOSH_DOCKER_TRUSTED_IMAGES: ${REGISTRY:-}whoosh-agent:${VERSION},${REGISTRY:-}whoosh-agent-browser:${VERSION},${WHOOSH_DOCKER_TRUSTED_IMAGES:-}
       WHOOSH_AGENT_ENDPOINT: http://whoosh:8080
       WHOOSH_AGENT_PROXY: http://egress:3128
       # The agents of a CHORUS stack have a network of their own.

@@ -185,6 +185,16 @@ export interface HealthDetails {
   readonly started_by?: StartedBy;
   /** Only while agents run as processes. */
   readonly sandbox?: SandboxHealth;
+  /** Only while agents run in containers. */
+  readonly inner_sandbox?: InnerSandboxHealth;
+}
+
+/** What keeps the programs in an agent's container from its host. */
+export interface InnerSandboxHealth {
+  /** Whether they run as other users. Only then do agents get the cache of their node. */
+  readonly has_users: boolean;
+  /** 0 without Landlock. Missing in a swarm, whose nodes can differ. */
+  readonly landlock_abi?: number;
 }
 
 export type StartedBy = 'up' | 'compose' | 'stack';
@@ -205,6 +215,7 @@ export interface SandboxHealth {
   readonly added?: readonly string[];
   /** With `whoosh compose`: how many containers agents have. The limits are those of one. */
   readonly containers?: number;
+  /** Whether Landlock or other users keep the programs in a container from its host. */
   readonly has_landlock?: boolean;
   /** Agents run in the container of the orchestrator, where no sandbox can start. */
   readonly shares_container?: boolean;

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { type Writable } from 'node:stream';
 import { json } from 'node:stream/consumers';
+import { LANDLOCK_ABI } from './container-host.ts';
 
 /** What the orchestrator sends to the supervisor of a waiting container in Docker Compose. */
 export interface ContainerStart {
@@ -23,6 +24,14 @@ export interface ContainerAgent extends Pick<ContainerStart, 'deployment_id' | '
   readonly ended?: string;
 }
 
+/** What the sandboxes of such a container can use. The supervisor of an earlier release sends only `problem`. */
+export interface ContainerSandbox {
+  /** Why it can start none. */
+  readonly problem?: string | undefined;
+  readonly abi?: number;
+  readonly has_users?: boolean;
+}
+
 const LOG_CHARACTERS_MAX = 64 * 1024;
 const START_BYTES_MAX = 1024 * 1024;
 /** An agent ends its child processes within 3 s. */
@@ -36,7 +45,9 @@ export interface SupervisorOptions {
   readonly launcher: string;
   readonly environment: NodeJS.ProcessEnv;
   readonly user?: { readonly uid: number; readonly gid: number };
-  readonly landlockProblem: () => Promise<string | undefined>;
+  /** With it, an agent host keeps the user of this process, and runs its sandboxes as other users. */
+  readonly nodeCache?: string | undefined;
+  readonly landlockAbi: () => Promise<number>;
   readonly output: Writable;
   readonly signal: AbortSignal;
 }
@@ -60,8 +71,11 @@ export async function superviseAgent(options: SupervisorOptions): Promise<void> 
       case `DELETE /agent/${id}.${generation}`:
         await agent.stop();
         return removed.resolve();
-      case 'GET /landlock':
-        return { problem: await options.landlockProblem() };
+      case 'GET /landlock': {
+        const [abi, hasUsers] = [await options.landlockAbi(), options.nodeCache !== undefined];
+        const problem = hasUsers || abi >= LANDLOCK_ABI.signals ? undefined : 'Landlock is too old.';
+        return { problem, abi, has_users: hasUsers } satisfies ContainerSandbox;
+      }
       default:
         return undefined;
     }
@@ -93,16 +107,22 @@ class SupervisedAgent {
   start({ program, environment, secrets, ...identity }: ContainerStart): boolean {
     if (this.state !== undefined) return false;
     this.state = identity;
-    const { secretsFolder, launcher, user, output } = this.#options;
+    const { secretsFolder, launcher, user, nodeCache, output } = this.#options;
+    const hasUsers =
+      nodeCache !== undefined && program === 'agent-host' && environment['WHOOSH_DOCKER_SANDBOX'] !== 'off';
     const end = (ended: string) => {
       this.state = { ...identity, ended };
       this.#ended.resolve();
     };
     for (const [name, value] of Object.entries(secrets))
-      writeFileSync(join(secretsFolder, name), value, { mode: 0o444, flag: 'wx' });
+      writeFileSync(join(secretsFolder, name), value, { mode: hasUsers ? 0o400 : 0o444, flag: 'wx' });
     const child = spawn(launcher, [program], {
-      ...user,
-      env: { ...this.#options.environment, ...environment },
+      ...(!hasUsers && user),
+      env: {
+        ...this.#options.environment,
+        ...environment,
+        WHOOSH_NODE_CACHE_DIR: hasUsers ? nodeCache : undefined,
+      },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#child = child

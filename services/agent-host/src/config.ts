@@ -48,7 +48,7 @@ export const StartEnv = z.object({
   WHOOSH_ROUND: integer(1, { min: 1, max: ROUNDS_MAX }),
   /** An agent whose files need more space is ended, with the reason in a comment. The orchestrator passes it on. */
   WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }),
-  /** Agents that run as processes share a cache of repositories, tools and installs. The least recently used entries are deleted, also when their disk has less than 2 GiB free. */
+  /** The agents of a machine share a cache of tools, installs and builds, and as processes also of repositories. The least recently used entries are deleted, also when their disk has less than 2 GiB free. */
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }),
   /**
    * Runs of checks that agents on one machine may start beside other work, in the sandbox. By default, one for each core.
@@ -60,6 +60,8 @@ export const StartEnv = z.object({
   WHOOSH_AGENT_CACHE_SHARED: flag(true),
   /** The orchestrator sets it in a container that serves one round. Code from forks runs only there, or in a sandbox. Do not set it here. */
   WHOOSH_AGENT_ISOLATED: flag(false),
+  /** The cache of the node, in a container whose host is root and runs its sandboxes as other users. WHOOSH sets it. */
+  WHOOSH_NODE_CACHE_DIR: z.string().startsWith('/', 'must be an absolute path').optional(),
   /** The orchestrator sets it in a container whose image the repository has named. */
   WHOOSH_REPOSITORY_IMAGE: z.string().optional(),
   /** The attempt of the task. The orchestrator sets it. */

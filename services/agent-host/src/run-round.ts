@@ -56,7 +56,8 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
   const folderName = options.run === undefined ? role : `${role}-${run}`;
   const folder = join(env.WHOOSH_WORK_DIR, `${taskId}.${task.attempt}`, folderName);
   await options.onFolder?.(folder);
-  const cache = openCache(env, log);
+  const isTrusted = hasTrustedCode(task.request);
+  const cache = openCache(env, log, isTrusted);
   const slots = openRunSlots(env, cache);
   const mibMax = env.WHOOSH_AGENT_DISK_MAX_MIB;
   await using limit = new FolderLimit({ folder, mibMax, log, makeRoom: () => slots.close() });
@@ -68,7 +69,7 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
     const answeredFeedback = task.candidate?.feedback ?? result?.feedback ?? 0;
     const readTask = () => withRetry(() => rest.work(taskId), signal, log);
     const parts = { session, readTask, timer, cache, slots, transcript, signal, folderFull, log };
-    const known = { task, answeredFeedback, isTrusted: hasTrustedCode(task.request), ...parts };
+    const known = { task, answeredFeedback, isTrusted, ...parts };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
     const open = () => openRound({ ...options, run, path: folder, limit }, known, resources);
     const { submit, hasFailed } = await workInRole(open, role, known);

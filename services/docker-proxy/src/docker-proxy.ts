@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream/promises';
+import { HOST_CAPABILITIES, NODE_CACHE, nodeCacheVolume } from '@whoosh/lifecycle/container-host';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type AgentSpec, checkAgent, checkSecret, isAgentNetwork, isManaged } from './domain/agent-spec.ts';
 import { withoutEnvironment } from './domain/clean-answer.ts';
@@ -136,7 +137,9 @@ export class DockerProxy implements AsyncDisposable {
       if ('problem' in secret) throw new Rejection(secret.problem);
       return { text: JSON.stringify(secret.value) };
     }
-    const agent = checkAgent(body, this.#options);
+    const { allowsSocket, network } = this.#options;
+    const cache = { volume: nodeCacheVolume(network), folder: NODE_CACHE };
+    const agent = checkAgent(body, { allowsSocket, capabilities: Object.keys(HOST_CAPABILITIES), cache });
     if ('problem' in agent) throw new Rejection(agent.problem);
     return { text: JSON.stringify(agent.value), agent: agent.value };
   }

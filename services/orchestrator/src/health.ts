@@ -6,11 +6,20 @@ import { type deployments, type gateway } from '@whoosh/contracts';
 import { type Database, databaseHealth } from '@whoosh/db';
 import { diskProblem, findBrowser, isInstalled } from '@whoosh/lifecycle';
 import { sandboxMemoryMib } from '@whoosh/lifecycle/config';
+import { type ContainerSandbox } from '@whoosh/lifecycle/supervise-agent';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { type ChosenRuntime } from './choose-runtime.ts';
 import { type Env, stateDirectory, workDirectory } from './config.ts';
+import { imagesWithUsers } from './docker/docker-env.ts';
 import { ComposeRuntime } from './runtime/compose/compose-runtime.ts';
+
+interface InnerSettings {
+  readonly isOff: boolean;
+  readonly abiMax: number;
+  /** Whether the hosts of a swarm run their sandboxes as other users. */
+  readonly hasUsers: boolean;
+}
 
 export interface HealthOptions {
   readonly bus: Pick<Bus, 'isConnected'>;
@@ -20,6 +29,7 @@ export interface HealthOptions {
   readonly runtime: ChosenRuntime;
   readonly profiles: () => readonly Pick<AgentProfile, 'id' | 'command'>[];
   readonly sandbox?: gateway.SandboxHealth;
+  readonly innerSandbox?: InnerSettings;
   /** The image of agents in containers. */
   readonly image?: string;
   /** The data folder and the folder in which agents work. The report says when their disk is nearly full. */
@@ -27,7 +37,12 @@ export interface HealthOptions {
 }
 
 /** What the report has when agents run on this machine. */
-export function localState(env: Env): Pick<HealthOptions, 'sandbox' | 'folders'> {
+export function localState(env: Env): Pick<HealthOptions, 'sandbox' | 'innerSandbox' | 'folders'> {
+  const innerSandbox = {
+    isOff: env.WHOOSH_DOCKER_SANDBOX === 'off',
+    abiMax: env.WHOOSH_DOCKER_LANDLOCK_ABI_MAX ?? Infinity,
+    hasUsers: imagesWithUsers(env).includes(env.WHOOSH_AGENT_IMAGE ?? ''),
+  };
   const egress = env.WHOOSH_AGENT_EGRESS ?? 'packages';
   if (env.WHOOSH_AGENT_RUNTIME === 'compose') {
     const limits = {
@@ -35,6 +50,7 @@ export function localState(env: Env): Pick<HealthOptions, 'sandbox' | 'folders'>
       processes_max: env.WHOOSH_AGENT_PROCESSES_MAX,
     };
     return {
+      innerSandbox,
       sandbox: {
         is_on: true,
         ...limits,
@@ -53,7 +69,7 @@ export function localState(env: Env): Pick<HealthOptions, 'sandbox' | 'folders'>
     }),
     added: [...env.WHOOSH_SANDBOX_PATHS, ...env.WHOOSH_SANDBOX_PORTS.map((port) => `port ${port}`)],
   };
-  return { sandbox, folders: [stateDirectory(env), workDirectory(env)] };
+  return { sandbox, innerSandbox, folders: [stateDirectory(env), workDirectory(env)] };
 }
 
 /** Reports the database, the connection to NATS, the runtime, and events that could not be handled. */
@@ -65,13 +81,17 @@ export function healthReporter({
   runtime,
   profiles,
   sandbox,
+  innerSandbox,
   folders = [],
   image,
 }: HealthOptions): () => Promise<HealthReport> {
   return async () => {
     const runtimeState = await stateOf(runtime);
     const compose = runtime.runtime instanceof ComposeRuntime ? runtime.runtime : undefined;
-    const containers = compose && { containers: compose.containers.agent, has_landlock: compose.hasLandlock };
+    const hasLandlock = compose?.sandbox && compose.sandbox.problem === undefined;
+    const containers = compose && { containers: compose.containers.agent, has_landlock: hasLandlock };
+    const inner =
+      innerSandbox && describeInnerSandbox(innerSandbox, runtimeState === 'swarm', compose?.sandbox);
     const runsHere = runtimeState === 'process' && compose === undefined;
     // In containers, the image of the agents has the programs.
     const programs = runsHere ? missingPrograms(profiles) : {};
@@ -96,9 +116,23 @@ export function healthReporter({
           browser: runtime.runtime.kind === 'process' && !compose ? { program: findBrowser() } : { image },
         }),
         ...(runtimeState === 'process' && { sandbox: sandbox && { ...containers, ...sandbox } }),
+        ...(inner && { inner_sandbox: inner }),
       },
     };
   };
+}
+
+/** A swarm does not tell the kernels of its nodes. */
+function describeInnerSandbox(
+  { isOff, abiMax, hasUsers }: InnerSettings,
+  isSwarm: boolean,
+  found: ContainerSandbox | undefined,
+): gateway.InnerSandboxHealth | undefined {
+  if (!isSwarm && found?.abi === undefined) return undefined;
+  if (isOff) return { has_users: false, landlock_abi: 0 };
+  return found?.abi === undefined
+    ? { has_users: hasUsers }
+    : { has_users: found.has_users === true, landlock_abi: Math.min(found.abi, abiMax) };
 }
 
 /** The runtime, with the reason while agents cannot run. An operator can choose `none`. */

@@ -18,7 +18,7 @@ async function startSupervisor(resources: AsyncDisposableStack, script: string) 
     socket: join(sockets, 'agent-1'),
     secretsFolder: path,
     launcher,
-    landlockProblem: async () => undefined,
+    landlockAbi: async () => 6,
     environment: process.env,
     output: new PassThrough().resume(),
     signal: stop.signal,

@@ -4,7 +4,7 @@ import { browserFinding } from './browser-finding.ts';
 import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
 import { operatingAdvice } from './operating-advice.ts';
-import { sandboxFinding } from './sandbox-finding.ts';
+import { innerSandboxFinding, sandboxFinding } from './sandbox-finding.ts';
 import { setupProblemText } from './setup-problem.ts';
 import { agentName, count, limitText } from './words.ts';
 
@@ -57,6 +57,7 @@ export function diagnose(observed: Observed): Finding[] {
     ),
     ...unlessMissing(health, 'orchestrator', 'runtime', [runtimeFinding(health)]),
     ...sandboxFinding(health.sandbox),
+    ...innerSandboxFinding(health),
     ...browserFinding(health.services),
     ...unlessMissing(health, 'orchestrator', 'coding agent', [agentFinding(observed.profiles)]),
     ...modelFindings(observed.models),

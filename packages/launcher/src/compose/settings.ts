@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { envSchema, integer, number, readEnv } from '@whoosh/lifecycle/config';
+import { HOST_CAPABILITIES, NODE_CACHE } from '@whoosh/lifecycle/container-host';
 import { packagesOf } from '../agents/install-agent.ts';
 import { type Home } from '../home/home.ts';
 import { type Env } from '../run/dev-settings.ts';
@@ -54,6 +55,8 @@ export function readComposeSettings(env: Env, version: string): ComposeSettings 
       memoryMib: limits.WHOOSH_AGENT_MEMORY_MAX_MIB,
       cpus: limits.WHOOSH_AGENT_CPUS_MAX,
       processes: limits.WHOOSH_AGENT_PROCESSES_MAX,
+      capabilities: Object.keys(HOST_CAPABILITIES),
+      cacheFolder: NODE_CACHE,
     },
   };
 }

@@ -1,4 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { nodeCacheVolume } from '@whoosh/lifecycle/container-host';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { dockerCommand, dockerLines } from './docker-command.ts';
 import { forgetDeployedSecrets } from './roll-out.ts';
@@ -65,6 +66,8 @@ export async function removeStack({ docker, name, deletesData, print }: RemoveOp
   if (!deletesData) return;
   const volumes = await lines('volume', 'ls', '-q', ...ofStack);
   if (volumes.length > 0) await dockerCommand(docker, ['volume', 'rm', ...volumes]);
+  // The stack does not list the cache of agents. A container that has just ended can still use it.
+  await dockerCommand(docker, ['volume', 'rm', nodeCacheVolume(`${name}_chorus_net`)]).catch(() => undefined);
   await forgetDeployedSecrets(name);
 }
 

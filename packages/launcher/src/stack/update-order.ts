@@ -1,7 +1,7 @@
 /** In which order the services of a stack get a new version. */
 
-/** Others need them, or wait for them. */
-const FIRST = ['nats', 'postgres', 'gitea', 'sample', 'setup'];
+/** Others need them, or wait for them. An older docker-proxy can refuse the agents of a newer orchestrator. */
+const FIRST = ['nats', 'postgres', 'gitea', 'sample', 'setup', 'docker-proxy'];
 /** On one machine, they are away for some seconds during their update. */
 const LAST = ['pulse', 'gateway'];
 

@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os';
 import * as z from 'zod';
-import { integer, list, PORT_MAX } from './variable-types.ts';
+import { integer, list, PORT_MAX, requiredInteger } from './variable-types.ts';
 
 export const sandboxEnv = {
   /** on: agents that run as processes, and the code of repositories, run only in a sandbox. It needs Linux and bubblewrap. */
@@ -25,10 +25,17 @@ export const sandboxEnv = {
 
 export const containerSandboxEnv = {
   /**
-   * Keeps the programs in an agent's container from the token and the files of its host. It needs Linux 6.12 with Landlock. On another
-   * node, auto goes on with a warning in the agent's log, and on fails the task.
+   * Keeps the programs in an agent's container from the token and the files of its host, with other users and Landlock. auto uses what the
+   * node has. on fails the task unless the node has Landlock, from Linux 5.19, or 6.12 for an image without the second user. off also turns
+   * off the cache of the node.
    */
   WHOOSH_DOCKER_SANDBOX: z.enum(['auto', 'on', 'off']).default('auto'),
+  /**
+   * Uses no newer ABI of Landlock, to try what holds on an older kernel. 0 uses none.
+   *
+   * @example 2
+   */
+  WHOOSH_DOCKER_LANDLOCK_ABI_MAX: requiredInteger({ min: 0 }).optional(),
 };
 
 export function sandboxMemoryMib(setting: number): number {

@@ -104,7 +104,7 @@ export class Verifier implements AsyncDisposable {
     const checks = among.filter((check) => !isStaticCheck(check));
     const fill = async (): Promise<void> => {
       if (
-        !cache.isShared ||
+        !cache.keepsBuilds ||
         commit !== defaultBranch?.commit ||
         checks.length === 0 ||
         this.#filled.has(commit)

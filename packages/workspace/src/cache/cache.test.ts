@@ -10,11 +10,11 @@ import { Cache, type CacheKind } from './cache.ts';
 
 const { signal } = new AbortController();
 
-async function openCache(mibMax: number, freeMibMin = 0) {
+async function openCache(mibMax: number, freeMibMin = 0, hasNode = false) {
   const folder = await mkdtemp(join(tmpdir(), 'whoosh-cache-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   return new Cache({
-    folder,
+    ...(hasNode ? { folder: join(folder, 'own'), nodeFolder: join(folder, 'node') } : { folder }),
     isShared: true,
     mibMax,
     freeMibMin,
@@ -75,4 +75,26 @@ test('a lock keeps others waiting, unless its process has ended', async () => {
   await expect(entry.lock(AbortSignal.timeout(200))).rejects.toThrow(/abort/);
   await first[Symbol.asyncDispose]();
   await using _second = await entry.lock(signal);
+});
+
+test('a node keeps tools apart from installs and builds, has no repositories, and one limit', async () => {
+  const cache = await openCache(1.5, 0, true);
+  const kinds = ['tools', 'install', 'build', 'repository'] as const;
+  const folders = await Array.fromAsync(kinds, (kind, index) => fill(cache, 'a', 4 - index, kind));
+  expect(
+    folders.map(
+      (folder) => /(?:own|node).*(?=-)/.exec(folder.split('whoosh-cache-')[1]?.slice(6) ?? '')?.[0],
+    ),
+  ).toEqual(['node/tools/tools', 'node/private/install', 'node/private/build', 'own/repository']);
+  await cache.trim(signal);
+  expect(folders.map((folder) => existsSync(folder))).toEqual([false, false, true, true]);
+});
+
+test('the lock of another container holds although its pid means nothing here, until it expires', async () => {
+  using entry = await (await openCache(1)).use('tools', 'a');
+  await writeFile(`${entry.folder}.lock`, `${spawnSync('true').pid} another-container`);
+  expect(await entry.tryLock()).toBeUndefined();
+  await utimes(`${entry.folder}.lock`, 0, 0);
+  await using lock = await entry.tryLock();
+  expect(lock).toBeDefined();
 });

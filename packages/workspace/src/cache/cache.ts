@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
@@ -11,6 +12,9 @@ export interface CacheOptions {
   readonly folder: string;
   /** Whether other verifiers use the same folder. */
   readonly isShared: boolean;
+  /** The containers of a node keep their tools, installs and builds together in this folder. Only root may write it. */
+  readonly nodeFolder?: string | undefined;
+  /** The limit of each of the two folders. */
   readonly mibMax: number;
   /** The cache shrinks until its disk has this much room. The default is 2 GiB. */
   readonly freeMibMin?: number;
@@ -39,6 +43,8 @@ const UNPACKED_UNUSED_MS = 24 * 3_600_000;
 /** The database and NATS often share the disk, and the next checkout needs room too. */
 const FREE_MIB_MIN = 2_048;
 const KEY_CHARACTERS = 24;
+/** Sandboxes read tools themselves. They never open the other folder, because the verifier passes them its archives. */
+const ON_NODE: Partial<Record<CacheKind, string>> = { tools: 'tools', install: 'private', build: 'private' };
 const ENTRY = /^[a-z]+-[0-9a-f]+$/;
 
 /** Folders that outlive a verifier. Beside each entry are the time of its last use, its size and its lock. */
@@ -53,9 +59,17 @@ export class Cache {
     return this.#options.isShared;
   }
 
+  /** Whether later verifiers get the builds of this one. */
+  get keepsBuilds(): boolean {
+    return this.#options.isShared || this.#options.nodeFolder !== undefined;
+  }
+
   async use(kind: CacheKind, key: string): Promise<CacheEntry> {
-    const folder = join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}`);
-    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    const { folder: own, nodeFolder } = this.#options;
+    const part = ON_NODE[kind];
+    const parent = nodeFolder === undefined || part === undefined ? own : join(nodeFolder, part);
+    const folder = join(parent, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}`);
+    await mkdir(parent, { recursive: true, mode: 0o700 });
     await writeFile(`${folder}.used`, kind);
     const touching = keepFresh(`${folder}.used`);
     return {
@@ -79,13 +93,19 @@ export class Cache {
 
   /** Deletes the least recently used entries until the others fit into the limit, and the disk has room. Entries in use stay. Never rejects. */
   async trim(signal: AbortSignal): Promise<void> {
-    const { folder, freeMibMin = FREE_MIB_MIN, log } = this.#options;
+    const { folder, nodeFolder } = this.#options;
+    if (nodeFolder !== undefined) await this.#trim(nodeFolder, '*/*', signal);
+    await this.#trim(folder, '*', signal);
+  }
+
+  async #trim(folder: string, pattern: string, signal: AbortSignal): Promise<void> {
+    const { freeMibMin = FREE_MIB_MIN, log } = this.#options;
     try {
       const entries = [];
-      for (const name of await readdir(folder)) {
+      for (const name of await Array.fromAsync(glob(pattern, { cwd: folder }))) {
         const path = join(folder, name);
         if (name.endsWith('.deleted')) await deleteFolder(path);
-        if (!ENTRY.test(name)) continue;
+        if (!ENTRY.test(basename(name))) continue;
         entries.push({ path, mib: await sizeOf(path, signal), ageMs: await ageOf(`${path}.used`) });
       }
       let total = entries.reduce((sum, { mib }) => sum + mib, 0);
@@ -126,7 +146,7 @@ async function lock(path: string, signal: AbortSignal): Promise<AsyncDisposable>
 async function tryLock(path: string): Promise<AsyncDisposable | undefined> {
   for (;;) {
     try {
-      await writeFile(path, String(process.pid), { flag: 'wx' });
+      await writeFile(path, `${process.pid} ${hostname()}`, { flag: 'wx' });
       break;
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
@@ -143,11 +163,11 @@ async function tryLock(path: string): Promise<AsyncDisposable | undefined> {
   };
 }
 
-/** The pid of a killed process can belong to another process now. Then the age decides. */
+/** The pid of a killed process can belong to another process now, and that of another container means nothing here. Then the age decides. */
 async function isAbandoned(path: string): Promise<boolean> {
-  const pid = Number(await readFile(path, 'utf8').catch(() => ''));
+  const [pid, host = hostname()] = (await readFile(path, 'utf8').catch(() => '')).split(' ');
   try {
-    if (pid > 0) process.kill(pid, 0);
+    if (Number(pid) > 0 && host === hostname()) process.kill(Number(pid), 0);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ESRCH') return true;
   }

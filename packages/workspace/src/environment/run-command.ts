@@ -54,9 +54,12 @@ export class Command implements AsyncDisposable {
     // One pipe for both outputs keeps their order.
     const [program, ...args] = [...launcher, '/bin/sh', '-c', 'exec /bin/sh -c "$0" sh 2>&1', line];
     const env = { CI: 'true', ...environment, WHOOSH_RUN: run, [MARK]: this.#id };
-    const child = isolation
-      .sandboxOf(folder)
-      .spawn({ program, args, cwd: folder, env, hasInput: input !== undefined }, { isLeader: true });
+    const sandbox = isolation.sandboxOf(folder);
+    sandbox.takeTurn();
+    const child = sandbox.spawn(
+      { program, args, cwd: folder, env, hasInput: input !== undefined },
+      { isLeader: true },
+    );
     this.#child = child;
     this.#signal = signal;
     this.#output = new CommandOutput(mask);

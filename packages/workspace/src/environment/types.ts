@@ -91,7 +91,7 @@ export interface Workspace extends AsyncDisposable {
    * the servers. Returns undefined when a service cannot be restored exactly, and rejects when one does not start again.
    */
   saveData(): Promise<(() => Promise<boolean>) | undefined>;
-  /** Where workspaces share a port such as 5432, new connections reach the servers of this one again. */
+  /** Where workspaces share a port such as 5432, new connections reach the servers of this one again. Its sandbox takes its turn. */
   resume(): void;
 }
 

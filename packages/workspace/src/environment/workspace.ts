@@ -108,6 +108,7 @@ export class PreparedWorkspace implements Workspace {
 
   resume(): void {
     this.#parts.services.resume();
+    this.isolation.sandboxOf(this.checkout).takeTurn();
   }
 
   async countBackground(): Promise<number> {

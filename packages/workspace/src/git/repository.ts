@@ -44,8 +44,9 @@ export class Repository {
 
   /** @param config further lines for the repository's configuration */
   static async init(folder: string, source: Pick<ObjectSource, 'objects'>, config: string): Promise<void> {
-    for (const part of ['objects/info', 'refs'])
-      await mkdir(join(folder, part), { recursive: true, mode: 0o700 });
+    // Only the top folder is private, so a sandbox with another user needs no more than that one opened.
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    for (const part of ['objects/info', 'refs']) await mkdir(join(folder, part), { recursive: true });
     await writeFile(join(folder, 'HEAD'), 'ref: refs/heads/none\n');
     await writeFile(join(folder, 'config'), `[core]\n\tbare = true\n${config}`);
     await writeFile(join(folder, 'objects/info/alternates'), `${source.objects}\n`);

@@ -4,7 +4,7 @@ import { type EgressProxy } from '@whoosh/lifecycle/egress';
 
 export const FIRST_PROCESS = fileURLToPath(new URL('./inside/first-process.ts', import.meta.url));
 
-/** What keeps the processes of a sandbox from everything else: bubblewrap on a machine, Landlock in a container. */
+/** What keeps the processes of a sandbox from everything else: bubblewrap on a machine, Landlock and users in a container. */
 export interface SandboxBackend {
   /** With it, each sandbox has a network of its own, and this is the way out. */
   readonly proxy?: EgressProxy;
@@ -12,15 +12,28 @@ export interface SandboxBackend {
   readonly socketFolder: string;
   /** With it, the first writable folder of each sandbox is at this path too. Compilers reuse their results only for the same paths. */
   readonly fixedPath?: string;
+  /** Where nothing can be mounted, this link takes the place of `fixedPath`. It leads to the sandbox whose turn it is. */
+  readonly link?: string | undefined;
+  /** Is called before the first start of each sandbox, when its writable folders exist. */
+  addUser?(own: OwnFiles): Promise<SandboxUser | undefined>;
   /** Whether sandboxes can have layers on the file system of this folder. */
   canMountLayers?(folder: string): Promise<boolean>;
   start(files: SandboxFiles): ProcessTree;
+}
+
+/** The user of one sandbox. Dispose takes its folders away from it, so call that after the last process has ended. */
+export interface SandboxUser extends AsyncDisposable {
+  readonly id: number;
+  /** See `Sandbox.takeTurn`. */
+  takeTurn(): void;
 }
 
 export interface OwnFiles {
   readonly writable: readonly string[];
   /** The sandbox only installs the default branch, so the proxy also lets it reach general storage. */
   readonly isInstall?: boolean;
+  /** The sandbox installs tools, which the sandboxes of all repositories read afterwards. */
+  readonly isForTools?: boolean;
   /** Its programs know the first writable folder by the backend's `fixedPath`. That folder must be given by its real path. */
   readonly usesFixedPath?: boolean;
   /** Files of the operator's home folder. With them, the sandbox has an otherwise empty folder at its path. */
@@ -28,6 +41,7 @@ export interface OwnFiles {
 }
 
 export interface SandboxFiles extends OwnFiles {
+  readonly userId?: number | undefined;
   readonly readable: readonly string[];
   /** The files of these folders appear in the first writable one, which gets all changes. Its own files hide them, as do later layers. */
   readonly layers: readonly string[];

@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { deleteAbandonedSockets, SOCKET_NAME, SOCKET_PREFIX } from './abandoned-sockets.ts';
-import { isInside, type SandboxBackend, type OwnFiles } from './backend.ts';
+import { isInside, type OwnFiles, type SandboxBackend, type SandboxUser } from './backend.ts';
 import { delegateOperations } from './files.ts';
 import { type Operations } from './inside/protocol.ts';
 import { joinSockets } from './inside/sockets.ts';
@@ -46,21 +46,29 @@ export class ConfinedSandbox implements Sandbox {
   readonly #ports = new Set<number>();
   /** The writable folders, as they are given and as they really are. */
   readonly #folders: readonly string[];
+  readonly #user: SandboxUser | undefined;
   #layers: readonly string[] = [];
   #start: Start | undefined;
   /** The ports on which the present start listens. */
   readonly #listening = new Set<number>();
 
-  private constructor(shared: Shared, own: OwnFiles, folders: readonly string[]) {
+  private constructor(
+    shared: Shared,
+    own: OwnFiles,
+    folders: readonly string[],
+    user: SandboxUser | undefined,
+  ) {
     this.#shared = shared;
     this.#own = own;
     this.#folders = folders;
+    this.#user = user;
   }
 
   static async create(shared: Shared, own: OwnFiles): Promise<ConfinedSandbox> {
     await Promise.all(own.writable.map((folder) => mkdir(folder, FOLDER)));
     const real = await Promise.all(own.writable.map((folder) => realpath(folder)));
-    return new ConfinedSandbox(shared, own, [...new Set([...own.writable, ...real])]);
+    const user = await shared.backend.addUser?.(own);
+    return new ConfinedSandbox(shared, own, [...new Set([...own.writable, ...real])], user);
   }
 
   has(path: string): boolean {
@@ -86,15 +94,20 @@ export class ConfinedSandbox implements Sandbox {
   }
 
   translate(text: string): string {
-    return this.#own.usesFixedPath ? this.fixedPath(text) : text;
+    // Programs resolve a link, and would print both paths.
+    return this.#own.usesFixedPath && !this.#shared.backend.link ? this.fixedPath(text) : text;
   }
 
   fixedPath(path: string): string {
     const [root] = this.#folders;
-    const { fixedPath } = this.#shared.backend;
+    const { link, fixedPath = link } = this.#shared.backend;
     return root === undefined || fixedPath === undefined
       ? path
       : path.replaceAll(`${root}/`, `${fixedPath}/`);
+  }
+
+  takeTurn(): void {
+    this.#user?.takeTurn();
   }
 
   async canMountLayers(): Promise<boolean> {
@@ -139,6 +152,12 @@ export class ConfinedSandbox implements Sandbox {
       () => undefined,
     );
     await start?.ended;
+  }
+
+  /** Stops it for good. */
+  async close(): Promise<void> {
+    await using _user = this.#user;
+    await this.stop();
   }
 
   /** Removes a path even with read-only folders, which some package managers leave. */
@@ -192,6 +211,7 @@ export class ConfinedSandbox implements Sandbox {
     const socket = join(await create(join(backend.socketFolder, SOCKET_PREFIX)), SOCKET_NAME);
     const files = {
       ...this.#own,
+      userId: this.#user?.id,
       writable: this.#folders,
       readable: [...readable],
       layers: this.#layers,

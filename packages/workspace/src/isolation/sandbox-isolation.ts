@@ -9,7 +9,7 @@ const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
 const UNPRIVILEGED_PORT_MIN = 1_024;
 const LOOPBACK = 'localhost,127.0.0.1,::1';
 
-/** Isolates with bubblewrap or Landlock. A path that belongs to no sandbox is an error, so nothing gets outside by mistake. */
+/** Isolates on a machine or in a container. A path that belongs to no sandbox is an error, so nothing gets outside by mistake. */
 export function sandboxIsolation(given: Omit<Shared, 'hosts'>, temporary: TemporaryFolders): Isolation {
   const shared = { ...given, hosts: new Set<string>() };
   const { proxy } = shared.backend;
@@ -36,8 +36,7 @@ export function sandboxIsolation(given: Omit<Shared, 'hosts'>, temporary: Tempor
       const sandbox = await ConfinedSandbox.create(shared, { ...own, writable });
       open.add(sandbox);
       resources.defer(async () => {
-        open.delete(sandbox);
-        await sandbox.stop();
+        if (open.delete(sandbox)) await sandbox.close();
       });
       return resources.move();
     },
@@ -49,7 +48,7 @@ export function sandboxIsolation(given: Omit<Shared, 'hosts'>, temporary: Tempor
     refusalsSince: (sinceMs) => proxy?.refusedSince(sinceMs).map(({ reason }) => reason),
     async [Symbol.asyncDispose]() {
       await using _temporary = temporary;
-      const ending = [...open].map((sandbox) => sandbox.stop());
+      const ending = [...open].map((sandbox) => sandbox.close());
       open.clear();
       await Promise.allSettled(ending);
       await proxy?.[Symbol.asyncDispose]();

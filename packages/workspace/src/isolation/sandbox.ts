@@ -25,6 +25,8 @@ export interface Sandbox {
   translate(text: string): string;
   /** Returns a path of this file that is the same in each sandbox, where the isolation can give one. */
   fixedPath(path: string): string;
+  /** Gives it what the sandboxes of a container have only once: the fixed path, and the files in `/tmp`. */
+  takeTurn(): void;
   canMountLayers(): Promise<boolean>;
   /** Adds one of `SandboxFiles.layers`, which ends its processes. Returns false when the system refuses it. */
   mountLayer(folder: string): Promise<boolean>;
@@ -47,6 +49,7 @@ export const UNCONFINED: Sandbox = {
   },
   translate: (text) => text,
   fixedPath: (path) => path,
+  takeTurn: () => undefined,
   canMountLayers: () => Promise.resolve(false),
   mountLayer: () => Promise.resolve(false),
   accepts: acceptsConnections,

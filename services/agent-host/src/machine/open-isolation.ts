@@ -5,12 +5,13 @@ import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { deleteFolder } from '@whoosh/lifecycle';
+import { LANDLOCK_ABI } from '@whoosh/lifecycle/container-host';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { findProgram, machineSandbox } from '@whoosh/workspace';
 import {
+  containerBackend,
   type Isolation,
-  landlock,
-  landlockProblem,
+  landlockAbi,
   noSandbox,
   type OwnFiles,
   type SandboxBackend,
@@ -55,11 +56,11 @@ export async function openIsolation({
   const backend = env.WHOOSH_SANDBOX === 'on' ? onMachine(env, log) : await inContainer(env, log);
   const temporaryFolder = join(folder, 'sandbox-tmp');
   if (backend !== undefined) await deleteFolder(temporaryFolder);
-  // Under Landlock, only the work folder is hidden from the other sandboxes.
-  const isLandlock = backend !== undefined && env.WHOOSH_SANDBOX !== 'on';
+  // In a container, only the work folder is hidden from the other sandboxes.
+  const hasNoMounts = backend !== undefined && env.WHOOSH_SANDBOX !== 'on';
   const temporary = await TemporaryFolders.open(
     folder,
-    [...(isLandlock ? [] : SYSTEM_FOLDERS), env.WHOOSH_WORK_DIR],
+    [...(hasNoMounts ? [] : SYSTEM_FOLDERS), env.WHOOSH_WORK_DIR],
     log,
   );
   limit.include(temporary);
@@ -102,17 +103,21 @@ function onMachine(env: Readonly<StartEnv>, log: Log): SandboxBackend {
 }
 
 async function inContainer(env: Readonly<StartEnv>, log: Log): Promise<SandboxBackend | undefined> {
-  const { WHOOSH_DOCKER_SANDBOX: mode, WHOOSH_WORK_DIR: work } = env;
-  if (!isInContainer(env) || mode === 'off') return undefined;
-  const problem = await landlockProblem();
-  if (problem === undefined) {
-    await mkdir(work, { recursive: true, mode: 0o700 });
-    return landlock(work);
-  }
-  if (mode === 'on')
+  const { WHOOSH_DOCKER_SANDBOX: mode, WHOOSH_WORK_DIR: workFolder, WHOOSH_NODE_CACHE_DIR: nodeFolder } = env;
+  // A host that has the cache of its node is root, so it never runs a program without a sandbox.
+  if (nodeFolder === undefined && (!isInContainer(env) || mode === 'off')) return undefined;
+  const abi = await landlockAbi(env.WHOOSH_DOCKER_LANDLOCK_ABI_MAX);
+  const [needed, linux] = nodeFolder ? [LANDLOCK_ABI.files, '5.19'] : [LANDLOCK_ABI.signals, '6.12'];
+  const problem = `This node needs Linux ${linux} or later, with Landlock turned on.`;
+  if (abi < needed && mode === 'on')
     throw new RoundFailure(`WHOOSH_DOCKER_SANDBOX is on, and no sandbox can start. ${problem}`);
-  log.warn({ problem }, 'no sandbox in this container: its programs can use the token of the host');
-  return undefined;
+  if (abi < needed && nodeFolder === undefined) {
+    log.warn({ problem }, 'no sandbox in this container: its programs can use the token of the host');
+    return undefined;
+  }
+  log.info({ landlock_abi: abi, has_users: nodeFolder !== undefined }, 'sandboxes of this container');
+  await mkdir(workFolder, { recursive: true, mode: 0o700 });
+  return containerBackend({ workFolder, abi, nodeFolder });
 }
 
 /** The files in which the agent of this profile keeps the operator's login. It renews its tokens there. */

@@ -6,16 +6,19 @@ import { RunSlots } from '@whoosh/verifier';
 import { Cache } from '@whoosh/workspace';
 import { type Env, type StartEnv } from '../config.ts';
 
+/** @param isTrusted false for the code of an outsider, which neither reads nor fills the cache of the node */
 export function openCache(
-  env: Pick<Env, 'WHOOSH_WORK_DIR' | 'WHOOSH_AGENT_CACHE_SHARED' | 'WHOOSH_AGENT_CACHE_MAX_MIB'>,
+  env: Pick<Env, 'WHOOSH_WORK_DIR' | `WHOOSH_AGENT_CACHE_${'SHARED' | 'MAX_MIB'}` | 'WHOOSH_NODE_CACHE_DIR'>,
   log: Log,
+  isTrusted = true,
 ): Cache {
   const {
     WHOOSH_WORK_DIR: work,
     WHOOSH_AGENT_CACHE_SHARED: isShared,
     WHOOSH_AGENT_CACHE_MAX_MIB: mibMax,
   } = env;
-  return new Cache({ folder: join(work, 'cache'), isShared, mibMax, log });
+  const nodeFolder = isTrusted ? env.WHOOSH_NODE_CACHE_DIR : undefined;
+  return new Cache({ folder: join(work, 'cache'), nodeFolder, isShared, mibMax, log });
 }
 
 export function openRunSlots(env: Readonly<StartEnv>, cache: Cache): RunSlots {

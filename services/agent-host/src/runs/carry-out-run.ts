@@ -132,7 +132,7 @@ async function workOnBranch(
   report({ state: 'planning', notes: 'fetches the repository' });
   await using isolation = await openIsolation({ env, folder, limit, isTrusted, log });
   if (head?.is_setup && !isolation.isConfined && !isIsolated(env)) return failedRun(NEEDS_SANDBOX);
-  const common = { cache: openCache(env, log), isolation, run: session.agentId, signal, log };
+  const common = { cache: openCache(env, log, isTrusted), isolation, run: session.agentId, signal, log };
   await using opened = await openRepository({ ...common, folder, remote, facts: work.git, branches });
   const commit = (await opened.repository.fetch([branch, branches.own, work.git.default_branch])).get(branch);
   if (commit === undefined && head !== undefined) return failedRun(`The branch ${branch} does not exist.`);

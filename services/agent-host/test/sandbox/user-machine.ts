@@ -40,14 +40,15 @@ export async function openMachine() {
     {
       launcher,
       afterResult,
+      user = NOBODY,
       ...change
-    }: Partial<AgentProfile> & Pick<PlayOptions, 'launcher' | 'afterResult'> = {},
+    }: Partial<AgentProfile> & Pick<PlayOptions, 'launcher' | 'afterResult' | 'user'> = {},
   ) => {
     const steps = turns.map((turn) => (typeof turn === 'string' ? { run: turn, says: DONE } : turn));
     const profile = scriptedProfile(steps, change);
     return playRound(gateway, [], {
       hasOwnProcess: true,
-      user: NOBODY,
+      user,
       launcher,
       afterResult,
       workFolder: join(home, 'data/work'),

@@ -43,7 +43,9 @@ const AGENT = {
 const withTask = (over: object) => ({ ...AGENT, TaskTemplate: { ...TASK, ...over } });
 const withContainer = (over: object) => withTask({ ContainerSpec: { ...CONTAINER, ...over } });
 const withMount = (mount: object) => withContainer({ Mounts: [mount] });
-const check = (body: unknown, allowsSocket = false) => checkAgent(body, { allowsSocket });
+const check = (body: unknown, allowsSocket = false) =>
+  checkAgent(body, { allowsSocket, capabilities: ['SETUID'], cache: { volume: 'cache', folder: '/cache' } });
+const CACHE = { Type: 'volume', Source: 'cache', Target: '/cache' };
 const SOCKET = { Type: 'bind', Source: '/var/run/docker.sock', Target: '/var/run/docker.sock' };
 
 test('an agent is allowed, and passes unchanged', () => {
@@ -52,6 +54,11 @@ test('an agent is allowed, and passes unchanged', () => {
 
 test('an agent may have the program and the user of the agent image', () => {
   const agent = withContainer({ Command: ['/opt/whoosh/agent.sh'], User: '1000:1000' });
+  expect(check(agent)).toEqual({ value: agent });
+});
+
+test('a host may be root with the listed capabilities, and have the cache of its node', () => {
+  const agent = withContainer({ User: '0:0', CapabilityAdd: ['SETUID'], Mounts: [CACHE] });
   expect(check(agent)).toEqual({ value: agent });
 });
 
@@ -74,6 +81,11 @@ describe('rejects a service that', () => {
         Target: '/host',
         VolumeOptions: { DriverConfig: { Options: { type: 'none', o: 'bind', device: '/' } } },
       }),
+    ],
+    ['mounts another volume as the cache', withMount({ ...CACHE, Source: 'postgres' })],
+    [
+      'gives the cache a driver',
+      withMount({ ...CACHE, VolumeOptions: { DriverConfig: { Options: { device: '/' } } } }),
     ],
     ['mounts a named pipe', withMount({ Type: 'npipe', Source: 'docker_engine', Target: '/x' })],
     ['adds capabilities', withContainer({ CapabilityAdd: ['SYS_ADMIN'] })],

@@ -1,6 +1,6 @@
 /**
  * Which services and secrets the orchestrator may create. The schema lists what an agent needs, and rejects every other key: Docker has
- * many ways to get root on a node, such as bind mounts, options of volume drivers, capabilities and other users.
+ * many ways to get root on a node, such as bind mounts, options of volume drivers, devices and most capabilities.
  */
 import * as z from 'zod';
 
@@ -8,6 +8,15 @@ const MANAGED_LABEL = 'whoosh.managed';
 const DOCKER_SOCKET = '/var/run/docker.sock';
 const REPLICAS_MAX = 100;
 const TEXTS_MAX = 1_000;
+
+export interface AgentRights {
+  /** Whether agents may get the Docker socket. */
+  readonly allowsSocket: boolean;
+  /** With these, a host runs its sandboxes as other users. None of them reaches beyond the container. */
+  readonly capabilities: readonly string[];
+  /** The only volume with a name. Without options, it is an ordinary folder of Docker. */
+  readonly cache: { readonly volume: string; readonly folder: string };
+}
 
 const Labels = z.record(z.string(), z.string());
 const ManagedLabels = Labels.refine(
@@ -51,26 +60,37 @@ const NoForeignNames = z.strictObject({
   Options: z.array(z.string()).max(TEXTS_MAX).optional(),
 });
 
-const containerSpec = (mount: z.ZodType<{ Type: string }>) =>
+const mount = ({ allowsSocket, cache }: AgentRights) =>
+  z.union([
+    z.strictObject({
+      Type: z.literal('volume'),
+      Target: z.literal(cache.folder),
+      Source: z.literal(cache.volume),
+    }),
+    z.discriminatedUnion('Type', [AnonymousVolume, Tmpfs, ...(allowsSocket ? [Socket] : [])]),
+  ]);
+
+const containerSpec = (rights: AgentRights) =>
   z.strictObject({
     Image: z.string().min(1),
     // With these two, an image that a repository names starts as the agent image does.
     Command: z.tuple([z.literal('/opt/whoosh/agent.sh')]).optional(),
-    User: z.literal('1000:1000').optional(),
+    User: z.literal(['1000:1000', '0:0']).optional(),
     Args: z.array(z.string()).max(TEXTS_MAX).optional(),
     Env: z.array(z.string()).max(TEXTS_MAX).optional(),
     Labels: ManagedLabels,
     Init: z.boolean().optional(),
     ReadOnly: z.literal(true),
     CapabilityDrop: z.tuple([z.literal('ALL')]),
+    CapabilityAdd: z.array(z.enum(rights.capabilities)).max(TEXTS_MAX).optional(),
     DNSConfig: NoForeignNames,
     StopGracePeriod: Count.optional(),
     HealthCheck: z.strictObject({ Test: z.tuple([z.literal('NONE')]) }).optional(),
-    Mounts: z.array(mount).max(TEXTS_MAX).optional(),
+    Mounts: z.array(mount(rights)).max(TEXTS_MAX).optional(),
     Secrets: z.array(Secret).max(TEXTS_MAX).optional(),
   });
 
-const serviceSpec = (mount: z.ZodType<{ Type: string }>) =>
+const serviceSpec = (rights: AgentRights) =>
   z.strictObject({
     // Other containers find a service by its name, and would send their passwords to one named `gitea` or `nats`.
     Name: z.string().regex(/^whoosh-agent-/, 'must begin with whoosh-agent-'),
@@ -91,13 +111,11 @@ const serviceSpec = (mount: z.ZodType<{ Type: string }>) =>
         Reservations: z.strictObject({ NanoCPUs: Count, MemoryBytes: Count }).optional(),
       }),
       ForceUpdate: Count.optional(),
-      ContainerSpec: containerSpec(mount),
+      ContainerSpec: containerSpec(rights),
     }),
   });
 
-const Agent = serviceSpec(z.discriminatedUnion('Type', [AnonymousVolume, Tmpfs]));
-const AgentWithSocket = serviceSpec(z.discriminatedUnion('Type', [AnonymousVolume, Tmpfs, Socket]));
-export type AgentSpec = z.infer<typeof Agent>;
+export type AgentSpec = z.infer<ReturnType<typeof serviceSpec>>;
 
 const AgentSecret = z.strictObject({
   Name: z.string().min(1),
@@ -107,9 +125,8 @@ const AgentSecret = z.strictObject({
 
 export type Checked<Value> = { readonly value: Value } | { readonly problem: string };
 
-/** @param options.allowsSocket whether agents may get the Docker socket */
-export function checkAgent(body: unknown, options: { readonly allowsSocket: boolean }): Checked<AgentSpec> {
-  return check(options.allowsSocket ? AgentWithSocket : Agent, body);
+export function checkAgent(body: unknown, rights: AgentRights): Checked<AgentSpec> {
+  return check(serviceSpec(rights), body);
 }
 
 export function checkSecret(body: unknown): Checked<z.infer<typeof AgentSecret>> {

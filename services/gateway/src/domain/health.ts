@@ -98,6 +98,9 @@ export function detailsBody(given: {
   };
   const sandboxes = replicas.flatMap(({ details }) => (details['sandbox'] ?? []) as gateway.SandboxHealth[]);
   const sandbox = sandboxes.find(({ is_on: isOn }) => !isOn) ?? sandboxes[0];
+  const [inner] = replicas.flatMap(
+    ({ details }) => (details['inner_sandbox'] ?? []) as gateway.InnerSandboxHealth[],
+  );
   const problems = [...healthProblems(replicas, missing), ...proxies.map(proxyProblem)];
   const isHealthy =
     problems.length === 0 &&
@@ -114,6 +117,7 @@ export function detailsBody(given: {
     missing_services: [...missing, ...proxies],
     ...(startedBy && { started_by: startedBy }),
     ...(sandbox && { sandbox }),
+    ...(inner && { inner_sandbox: inner }),
   };
 }
 

@@ -15,6 +15,13 @@ export const dockerEnv = {
     (entries) => entries.every(isImageListEntry),
     'each entry must have the form host/name:tag, host/name@sha256:…, host/name:* or host/path/*, with the name in lower case',
   ),
+  /**
+   * Your images that are built from this release's image of agents, by their exact names. In a swarm, only their hosts start as root, run all
+   * else as other users, and get the cache of the node, which has the installs of all repositories. A stack adds its own image.
+   *
+   * @example registry.example.com/whoosh-goose:2
+   */
+  WHOOSH_DOCKER_TRUSTED_IMAGES: list(),
   /** false: WHOOSH does not use Docker, so agents run as processes in development, and otherwise not at all. */
   WHOOSH_DOCKER_ENABLED: flag(true),
   /**
@@ -60,6 +67,14 @@ export function registryProblems(env: Partial<DockerEnv>): string[] {
     : ['WHOOSH_REGISTRY_ADDRESS, WHOOSH_REGISTRY_USERNAME and WHOOSH_REGISTRY_TOKEN must be set together'];
 }
 
+/** The Docker socket gives root on the node anyway, and without a sandbox the code of a repository would have the user of its host. */
+export function imagesWithUsers(
+  env: DockerEnv & { readonly WHOOSH_DOCKER_SANDBOX?: string },
+): readonly string[] {
+  const isOff = env.WHOOSH_DOCKER_MOUNT_SOCKET || env.WHOOSH_DOCKER_SANDBOX === 'off';
+  return isOff ? [] : env.WHOOSH_DOCKER_TRUSTED_IMAGES;
+}
+
 export function swarmSettings(env: DockerEnv) {
   const { WHOOSH_REGISTRY_ADDRESS: address, WHOOSH_REGISTRY_USERNAME: username } = env;
   // A token from a file often ends with a line break, which registries reject.
@@ -69,6 +84,7 @@ export function swarmSettings(env: DockerEnv) {
     network: env.WHOOSH_DOCKER_NETWORK,
     constraints: placement.length === 0 ? undefined : placement,
     mountsDockerSocket: env.WHOOSH_DOCKER_MOUNT_SOCKET,
+    imagesWithUsers: imagesWithUsers(env),
     registry:
       address === undefined || username === undefined || token === undefined
         ? undefined

@@ -31,6 +31,9 @@ export interface ProjectOptions {
     readonly memoryMib: number;
     readonly cpus: number;
     readonly processes: number;
+    readonly capabilities: readonly string[];
+    /** Where their containers have the cache that they share. */
+    readonly cacheFolder: string;
   };
   /** The secrets that have no value. */
   readonly unset: readonly string[];
@@ -44,7 +47,7 @@ const INSTALL_CONTAINERS = 2;
 const SOCKETS_GROUP = '7420';
 const SOCKETS = { type: 'volume', source: 'supervisors', target: '/supervisors', volume: { nocopy: true } };
 const ONLY_IN_SWARM =
-  /^(?:DOCKER_HOST|WHOOSH_METRICS_RELAY|WHOOSH_(?:DOCKER|DISCOVERY)_NETWORK|WHOOSH_AGENT_\w+_RESERVED\w*)$/;
+  /^(?:DOCKER_HOST|WHOOSH_METRICS_RELAY|WHOOSH_DOCKER_TRUSTED_IMAGES|WHOOSH_(?:DOCKER|DISCOVERY)_NETWORK|WHOOSH_AGENT_\w+_RESERVED\w*)$/;
 /** These connect to servers of the operator. */
 const REACH_THIS_MACHINE = new Set([
   'setup',
@@ -87,6 +90,7 @@ export function composeProject(stack: Project, options: ProjectOptions): Project
     },
     volumes: {
       ...stack.volumes,
+      agent_cache: {},
       supervisors: {
         driver_opts: { type: 'tmpfs', device: 'tmpfs', o: `size=1m,uid=0,gid=${SOCKETS_GROUP},mode=0770` },
       },
@@ -148,12 +152,12 @@ function agentService(name: (typeof AGENT_SERVICES)[number], { agents }: Project
     init: true,
     user: 'root',
     cap_drop: ['ALL'],
-    cap_add: ['SETUID', 'SETGID', 'KILL'],
+    cap_add: agents.capabilities,
     networks: ['chorus_net'],
     dns: ['127.0.0.1'],
     dns_opt: ['timeout:1', 'attempts:2'],
     tmpfs: ['/tmp:size=256m,mode=1777', '/run/secrets:size=1m,mode=0755'],
-    volumes: ['/opt/whoosh/work', SOCKETS],
+    volumes: ['/opt/whoosh/work', `agent_cache:${agents.cacheFolder}`, SOCKETS],
     healthcheck: { disable: true },
   };
 }

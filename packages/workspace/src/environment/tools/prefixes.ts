@@ -115,7 +115,7 @@ async function inSandbox<Result>(
   writable: readonly string[],
   work: () => Promise<Result>,
 ): Promise<Result> {
-  await using _sandbox = await isolation.openSandbox({ writable });
+  await using _sandbox = await isolation.openSandbox({ writable, isForTools: true });
   return await work();
 }
 

@@ -3,7 +3,11 @@ import { readdir, watch } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { type ContainerAgent, type ContainerStart } from '@whoosh/lifecycle/supervise-agent';
+import {
+  type ContainerAgent,
+  type ContainerSandbox,
+  type ContainerStart,
+} from '@whoosh/lifecycle/supervise-agent';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { type ContainerCounts, containerService } from '../domain/containers.ts';
 import { type Observed } from '../domain/observed.ts';
@@ -29,7 +33,7 @@ export class ComposeRuntime implements AgentRuntime {
   readonly #folder: string;
   readonly #environment: Readonly<Record<string, string>>;
   #containers: Containers = new Map();
-  #landlock: { readonly problem?: string } | undefined;
+  #sandbox: ContainerSandbox | undefined;
 
   /** @param environment the variables of all agents */
   constructor(folder: string, environment: Readonly<Record<string, string>>) {
@@ -41,14 +45,14 @@ export class ComposeRuntime implements AgentRuntime {
   }
 
   /** Undefined until a supervisor has tried it. */
-  get hasLandlock(): boolean | undefined {
-    return this.#landlock && this.#landlock.problem === undefined;
+  get sandbox(): ContainerSandbox | undefined {
+    return this.#sandbox;
   }
 
   async unavailable(): Promise<string | undefined> {
     const [first] = (await this.#read()).keys();
     if (first !== undefined)
-      this.#landlock ??= await this.#call<object>(first, 'GET /landlock').catch(() => undefined);
+      this.#sandbox ??= await this.#call<object>(first, 'GET /landlock').catch(() => undefined);
     const [missing] = Object.entries(this.containers).find(([, count]) => count === 0) ?? [];
     return missing && `no container of the service ${missing} runs`;
   }

@@ -73,3 +73,19 @@ test.each([
     expect(agentService(newSpec({ ownerKind, role }), OPTIONS).Name?.endsWith('-install')).toBe(expected);
   },
 );
+
+test('only a host with the cache of its node is root, and then owns its secrets', () => {
+  const secrets = [{ id: 's', name: 's', file: 'agent_token' as const }];
+  const service = (cacheVolume?: string) => agentService(newSpec(), { ...OPTIONS, secrets, cacheVolume });
+  expect(service('cache').TaskTemplate).toMatchObject({
+    ContainerSpec: {
+      User: '0:0',
+      Env: expect.arrayContaining(['WHOOSH_NODE_CACHE_DIR=/opt/whoosh/cache']) as string[],
+      Mounts: expect.arrayContaining([
+        { Type: 'volume', Source: 'cache', Target: '/opt/whoosh/cache' },
+      ]) as object[],
+      Secrets: [{ File: { UID: '0', Mode: 0o400 } }],
+    },
+  });
+  expect(JSON.stringify(service())).not.toMatch(/CapabilityAdd|"User"|NODE_CACHE/);
+});

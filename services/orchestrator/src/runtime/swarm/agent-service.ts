@@ -1,5 +1,6 @@
 // This form of import does not load the library.
 import type { ServiceSpec } from 'dockerode';
+import { HOST_CAPABILITIES, NODE_CACHE } from '@whoosh/lifecycle/container-host';
 import { INSTALL_SUFFIX } from '@whoosh/lifecycle/egress';
 import { type AgentSpec } from '../agent-runtime.ts';
 
@@ -24,6 +25,8 @@ export interface AgentServiceOptions {
   readonly secrets: readonly StoredSecret[];
   /** Gives agents the Docker socket of their node, and with it root on that node. */
   readonly mountsDockerSocket: boolean;
+  /** With it, the host starts as root, and gets this volume of its node. */
+  readonly cacheVolume?: string | undefined;
 }
 
 export interface StoredSecret {
@@ -36,6 +39,7 @@ export interface StoredSecret {
 export type SecretFile = 'agent_token' | 'agent_key';
 
 const USER_ID = '1000';
+const ROOT_ID = '0';
 /**
  * An image that a repository names has only the folder `/opt/whoosh` of the agent image. A volume takes its permissions from the folder that
  * it covers, so the work folder is below it too.
@@ -64,7 +68,8 @@ export function serviceNameOf({ deploymentId, generation, ownerKind, role }: Age
 
 /** Describes the service of one attempt: one container that is never started again, because the reconciler starts the next attempt. */
 export function agentService(spec: AgentSpec, options: AgentServiceOptions): ServiceSpec {
-  const { labels, constraints } = options;
+  const { labels, constraints, cacheVolume } = options;
+  const owner = cacheVolume === undefined ? USER_ID : ROOT_ID;
   // Tasks that wait for an install can have reserved all nodes. They use no processor meanwhile, so the run reserves nothing.
   const resources =
     spec.ownerKind === 'run'
@@ -95,6 +100,7 @@ export function agentService(spec: AgentSpec, options: AgentServiceOptions): Ser
         Image: spec.image,
         // Other images keep their own, because those of earlier releases have no such folder.
         ...(spec.isRepositoryImage && { Command: [REPOSITORY_IMAGE.program], User: `${USER_ID}:${USER_ID}` }),
+        ...(cacheVolume && { User: `${ROOT_ID}:${ROOT_ID}`, CapabilityAdd: Object.keys(HOST_CAPABILITIES) }),
         Args: [containerCommand(spec)],
         Env: Object.entries(containerEnvironment(spec, options)).map(
           ([name, value]) => `${name}=${literal(value)}`,
@@ -112,6 +118,7 @@ export function agentService(spec: AgentSpec, options: AgentServiceOptions): Ser
           // Without a name: Docker deletes this volume with its container.
           { Type: 'volume', Target: workFolder(spec), Source: '' },
           { Type: 'tmpfs', Target: '/tmp', Source: '', TmpfsOptions: { SizeBytes: TMP_BYTES, Mode: 0o1777 } },
+          ...(cacheVolume ? [{ Type: 'volume' as const, Target: NODE_CACHE, Source: cacheVolume }] : []),
           ...(options.mountsDockerSocket
             ? [{ Type: 'bind' as const, Source: DOCKER_SOCKET, Target: DOCKER_SOCKET }]
             : []),
@@ -119,7 +126,7 @@ export function agentService(spec: AgentSpec, options: AgentServiceOptions): Ser
         Secrets: options.secrets.map(({ id, name, file }) => ({
           SecretID: id,
           SecretName: name,
-          File: { Name: file, UID: USER_ID, GID: USER_ID, Mode: 0o400 },
+          File: { Name: file, UID: owner, GID: owner, Mode: 0o400 },
         })),
       },
     },
@@ -142,7 +149,7 @@ function workFolder({ isRepositoryImage }: AgentSpec): string {
 
 export function containerEnvironment(
   spec: AgentSpec,
-  options: Pick<AgentServiceOptions, 'environment' | 'mountsDockerSocket'>,
+  options: Pick<AgentServiceOptions, 'environment' | 'mountsDockerSocket' | 'cacheVolume'>,
 ): Record<string, string> {
   const { environment, agentId, key } = spec;
   return {
@@ -156,6 +163,7 @@ export function containerEnvironment(
     // The container of a pool serves many tasks, and the Docker socket gives control of the node.
     WHOOSH_AGENT_ISOLATED: String(spec.ownerKind === 'team' && !options.mountsDockerSocket),
     WHOOSH_AGENT_CACHE_SHARED: 'false',
+    ...(options.cacheVolume && { WHOOSH_NODE_CACHE_DIR: NODE_CACHE }),
     WHOOSH_AGENT_TOKEN_FILE: `${SECRETS}/agent_token`,
     NATS_USER: agentId,
     NATS_PASSWORD_FILE: `${SECRETS}/agent_token`,

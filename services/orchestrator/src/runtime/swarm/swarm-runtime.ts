@@ -1,5 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { pause } from '@whoosh/lifecycle';
+import { nodeCacheVolume } from '@whoosh/lifecycle/container-host';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type DockerClient, labelFilter, type LabelFilter } from '../../docker/docker-client.ts';
 import { DockerError } from '../../docker/docker-error.ts';
@@ -14,7 +15,13 @@ import { agentConstraints, type MissingImage, missingImages, type SwarmNode } fr
 import { hasStoppingTask, type SwarmAgent, swarmAgents, type SwarmState } from './domain/swarm-agents.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { AgentSecrets } from './agent-secrets.ts';
-import { type AgentResources, agentService, REPOSITORY_IMAGE, serviceNameOf } from './agent-service.ts';
+import {
+  type AgentResources,
+  agentService,
+  containerCommand,
+  REPOSITORY_IMAGE,
+  serviceNameOf,
+} from './agent-service.ts';
 import { SERVICE_LABEL, toNode, toService, toTask } from './swarm-objects.ts';
 
 export interface RegistryLogin {
@@ -34,6 +41,8 @@ export interface SwarmRuntimeOptions {
   readonly resources: AgentResources;
   readonly registry?: RegistryLogin | undefined;
   readonly mountsDockerSocket: boolean;
+  /** In these images, an agent host starts as root, runs all else as other users, and gets the cache of its node. */
+  readonly imagesWithUsers?: readonly string[];
   /** Variables of all agents. */
   readonly environment: Readonly<Record<string, string>>;
   readonly metrics: DockerMetrics;
@@ -81,7 +90,15 @@ export class SwarmRuntime implements AgentRuntime {
   }
 
   async deploy(spec: AgentSpec): Promise<void> {
-    const { docker, network, resources, environment, mountsDockerSocket } = this.#options;
+    const {
+      docker,
+      network,
+      resources,
+      environment,
+      mountsDockerSocket,
+      imagesWithUsers = [],
+    } = this.#options;
+    const hasUsers = containerCommand(spec) === 'agent-host' && imagesWithUsers.includes(spec.image);
     const name = serviceNameOf(spec);
     const labels = { ...spec.labels, ...this.#labels, [SERVICE_LABEL]: name };
     const networkId = await findNetwork(docker, network);
@@ -98,6 +115,7 @@ export class SwarmRuntime implements AgentRuntime {
         labels,
         secrets,
         mountsDockerSocket,
+        cacheVolume: hasUsers ? nodeCacheVolume(network) : undefined,
       });
       // dockerode takes a single argument as the login too, so the first one is needed even when it is undefined.
       const login = this.#registryLogin(spec.image) as RegistryLogin;

@@ -1,4 +1,7 @@
-/** Restricts this process with Landlock, and becomes the given command. See https://docs.kernel.org/userspace-api/landlock.html */
+/**
+ * Restricts this process with Landlock, and becomes the given command. Without an argument, it prints the ABI of the kernel.
+ * See https://docs.kernel.org/userspace-api/landlock.html
+ */
 import { spawn } from 'node:child_process';
 import { dlopen } from 'node:ffi';
 import { closeSync, fstatSync, openSync, writeFileSync, writeSync } from 'node:fs';
@@ -6,12 +9,12 @@ import { type Confinement, REAPER } from './confinement.ts';
 
 /** The numbers of these system calls are the same on all processors. */
 const CALLS = { create: 444n, addRule: 445n, restrict: 446n };
-/** From Linux 6.12. An earlier one cannot limit signals. */
-const VERSION_MIN = 6;
 const ASK_VERSION = 1n;
 const RULE_FOR_PATH = 1n;
 const SIGNALS_AND_ABSTRACT_SOCKETS = 0b11n;
-const RIGHTS = { list: 0b1000n, read: 0b1101n, all: 0xff_ffn, ofFiles: 0xc0_07n };
+const RIGHTS = { list: 0b1000n, read: 0b1101n, ofFiles: 0xc0_07n };
+/** A kernel refuses the rights that its ABI lacks: truncation before 3, and the control of devices before 5. */
+const allRights = (abi: number): bigint => (abi >= 5 ? 0xff_ffn : abi >= 3 ? 0x7f_ffn : 0x3f_ffn);
 const O_PATH = 0o10_000_000;
 const PR_SET_NO_NEW_PRIVS = 38;
 
@@ -47,20 +50,24 @@ function maySignal(pid: number): boolean {
   }
 }
 
-function confine({ readable, writable, command }: Confinement): void {
-  if (syscall(CALLS.create, 0n, 0n, ASK_VERSION, 0n) < VERSION_MIN)
-    throw new Error('This node needs Linux 6.12 or later, with Landlock turned on.');
+function confine({ abi, limitsSignals, readable, writable, command }: Confinement): void {
   // When the container lacks memory, the kernel kills a process of a sandbox before the verifier.
   writeFileSync('/proc/self/oom_score_adj', '1000');
-  const handled = BigUint64Array.of(RIGHTS.all, 0n, SIGNALS_AND_ABSTRACT_SOCKETS);
+  const handled = BigUint64Array.of(allRights(abi), 0n, limitsSignals ? SIGNALS_AND_ABSTRACT_SOCKETS : 0n);
   const ruleset = call('create', handled, BigInt(handled.byteLength));
   // Programs list the folders above their own, for example to find their settings.
   allow(ruleset, '/', RIGHTS.list);
   for (const path of readable) allow(ruleset, path, RIGHTS.read);
-  for (const path of writable) allow(ruleset, path, RIGHTS.all);
+  for (const path of writable) allow(ruleset, path, allRights(abi));
   prctl(PR_SET_NO_NEW_PRIVS, 1n, 0n, 0n, 0n);
+  if (limitsSignals) startReaper(ruleset);
+  call('restrict', ruleset);
+  // Only this thread is restricted. The others end here.
+  process.execve?.(command[0], command, {});
+}
 
-  // Each restriction makes a domain within the last one. Signals go only inwards, so `kill -1` reaches exactly this sandbox.
+/** Each restriction makes a domain within the last one. Signals go only inwards, so `kill -1` reaches exactly this sandbox. */
+function startReaper(ruleset: bigint): void {
   call('restrict', ruleset);
   if (maySignal(process.ppid)) throw new Error('Landlock does not limit signals.');
   const script = `read -r _; kill -s KILL -- -1; printf ${REAPER.finished}`;
@@ -69,13 +76,15 @@ function confine({ readable, writable, command }: Confinement): void {
   if (pid === undefined) throw new Error('/bin/sh did not start.');
   writeSync(descriptor, REAPER.started);
   closeSync(descriptor);
-  call('restrict', ruleset);
-  // Only this thread is restricted. The others end here.
-  process.execve?.(command[0], command, {});
 }
 
+const [, , argument] = process.argv;
 try {
-  confine(JSON.parse(process.argv[2] ?? '') as Confinement);
+  if (argument === undefined) {
+    writeSync(process.stdout.fd, String(syscall(CALLS.create, 0n, 0n, ASK_VERSION, 0n)));
+    process.exit(0);
+  }
+  confine(JSON.parse(argument) as Confinement);
 } catch (cause) {
   writeSync(process.stderr.fd, `${(cause as Error).message}\n`);
 }

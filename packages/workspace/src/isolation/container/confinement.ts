@@ -1,5 +1,8 @@
 /** The argument of `confine.ts`, as JSON. A path that does not exist is left out. */
 export interface Confinement {
+  /** The kernel has at least this ABI of Landlock. */
+  readonly abi: number;
+  readonly limitsSignals: boolean;
   readonly readable: readonly string[];
   readonly writable: readonly string[];
   readonly command: readonly [program: string, ...args: string[]];
