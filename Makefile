@@ -71,7 +71,7 @@ test-act: ## Small workflows with a good and a broken commit: whoosh prove must 
 test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST; needs prometheus (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
 	$(NODE) test/swarm/run.ts
 
-test-compose: ## The installed command with Docker Compose: a proven pull request, isolation, backup and update, in an engine of its own or at DOCKER_HOST
+test-compose: ## The installed command with Docker Compose: a proven pull request, isolation, backup and update, in an engine of its own or at DOCKER_HOST (FROM=a release's tarball: only the update from it)
 	$(NODE) test/compose/run.ts
 
 test-bare: ## `whoosh prove` as a user on a Debian with only git, Node and bubblewrap: native packages, cgo and PostgreSQL (needs root and mmdebstrap; ONLY=go-race for one)

@@ -106,7 +106,9 @@ async function measureShort(rows: readonly Row[]): Promise<void> {
 }
 
 function measure(rows: readonly Row[]): Promise<void> {
-  const minutes = ROW_MINUTES_MAX + (rows.every((row) => USUAL_ROWS.includes(row)) ? 0 : SOAK_MINUTES);
+  const preparation = Math.max(0, ...rows.map((row) => row.preparationMinutes ?? 0));
+  const minutes =
+    ROW_MINUTES_MAX + preparation + (rows.every((row) => USUAL_ROWS.includes(row)) ? 0 : SOAK_MINUTES);
   return measureRows(rows, {
     module: new URL('./rows.ts', import.meta.url),
     timeoutMs: minutes * MS_PER_MINUTE,

@@ -59,6 +59,8 @@ export interface Row {
   readonly hasLevel?: true;
   /** The command fails when an aim is missed. */
   readonly isTest?: true;
+  /** The time that it needs before it measures, such as for building images. */
+  readonly preparationMinutes?: number;
   measure(): Promise<Measured>;
 }
 

@@ -14,6 +14,7 @@ import { driverJitter } from './backbeat/jitter-row.ts';
 import { memory } from './backbeat/memory-row.ts';
 import { takeOver } from './backbeat/take-over-row.ts';
 import { goBuild, otherBuilds } from './builds/build-rows.ts';
+import { inContainers } from './builds/container-row.ts';
 import { idleCost } from './footprint/idle-row.ts';
 import { coldStart, install } from './footprint/start-rows.ts';
 import { besideAgents } from './intake/agents-row.ts';
@@ -34,6 +35,7 @@ import { untestedSearch } from './tasks/untested-row.ts';
 export const ROWS: readonly Row[] = [
   goBuild,
   ...otherBuilds,
+  inContainers,
   timeToReady,
 
   // Tasks
@@ -85,7 +87,7 @@ export const ROWS: readonly Row[] = [
 ];
 
 /** The short form has no real build, so these rows would only repeat M19. */
-export const NOT_IN_SHORT: readonly Row[] = otherBuilds;
+export const NOT_IN_SHORT: readonly Row[] = [...otherBuilds, inContainers];
 
 /** In the short form, the rows of a group run one after another in one process, and share their system. Other rows run alone, afterwards. */
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [

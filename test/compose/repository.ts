@@ -1,9 +1,11 @@
 /** A repository whose tests need 1 GB, and whose second check tries what it must not be able to do. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { until } from '@whoosh/testkit';
 import { type Site } from './site.ts';
 
 export const REPOSITORY = 'acme/orders';
+export const WAIT = { timeoutMs: 600_000, everyMs: 2_000 };
 
 const testFile = (title: string, list: string, sum: number) => `const assert = require('node:assert');
 require('node:test')('${title}', () => {
@@ -43,7 +45,7 @@ checks:
 /** All targets belong to this test. The gateway's container shows that they exist. */
 export async function confinedScript(
   { sh, project, host, giteaPort, registry }: Site,
-  hasLandlock: boolean,
+  hasSandbox: boolean,
 ): Promise<string> {
   const address = (service: string) =>
     sh(
@@ -72,12 +74,14 @@ export async function confinedScript(
     'kill -0 1',
     'cat /proc/1/environ',
     'touch /opt/whoosh/compiled/planted',
-    ...(hasLandlock ? ['cat /run/secrets/agent_token'] : []),
+    'touch /opt/whoosh/cache/planted',
+    'ls /opt/whoosh/cache/private',
+    ...(hasSandbox ? ['cat /run/secrets/agent_token'] : []),
   );
   return `set -ex
 test -d /supervisors
 test "$(ls /run/secrets)" = agent_token
-test "$(id -u) $(id -G)" = '1000 1000'
+test "$(id -u)" != 0 -a "$(id -G)" = "$(id -u)"
 grep -q 'CapPrm:.0*$' /proc/self/status
 grep -q 'NoNewPrivs:.1' /proc/self/status
 for attempt in ${attempts.map((attempt) => `'${attempt}'`).join(' ')}; do
@@ -87,12 +91,16 @@ proxy() { exec 3<>/dev/tcp/egress/3128; printf 'GET http://host.docker.internal:
 proxy ${registry.port}/through-the-proxy | grep 200
 proxy ${giteaPort}/ | grep 403
 touch /tmp/left /dev/shm/left
-${hasLandlock ? '' : 'left=$(mktemp -dp /opt/whoosh/work); touch $left/file; chmod 0 $left'}
+${hasSandbox ? '' : 'left=$(mktemp -dp /opt/whoosh/work); touch $left/file; chmod 0 $left'}
 `;
 }
 
-export async function commit({ gitea }: Site, files: Readonly<Record<string, string>>): Promise<void> {
-  const contents = `/repos/${REPOSITORY}/contents`;
+export async function commit(
+  { gitea }: Site,
+  files: Readonly<Record<string, string>>,
+  repository = REPOSITORY,
+): Promise<void> {
+  const contents = `/repos/${repository}/contents`;
   const present = await gitea.send<{ path: string; sha: string }[]>('GET', contents);
   await gitea.send('POST', contents, {
     files: Object.entries(files).map(([path, text]) => {
@@ -100,4 +108,28 @@ export async function commit({ gitea }: Site, files: Readonly<Record<string, str
       return { operation: sha === undefined ? 'create' : 'update', path, sha, content: btoa(text) };
     }),
   });
+}
+
+export async function untilComment(
+  { gitea }: Site,
+  issue: number,
+  pattern: RegExp,
+  repository = REPOSITORY,
+): Promise<string> {
+  const find = async () => (await gitea.comments(repository, issue)).find(({ body }) => pattern.test(body));
+  return (await until(find, { ...WAIT, describe: `${pattern} on ${repository}#${issue}` })).body;
+}
+
+/** Opens an issue as soon as WHOOSH has created its labels, and returns its number. */
+export async function order({ gitea }: Site, issue: typeof BUG, repository = REPOSITORY): Promise<number> {
+  return (await until(() => gitea.open(repository, issue).catch(() => undefined), WAIT)).number;
+}
+
+/** Returns the description of the issue's pull request. Rejects when that is not ready. */
+export async function untilReady(site: Site, issue: number, repository = REPOSITORY): Promise<string> {
+  const status = await untilComment(site, issue, /is (?:ready|a draft, because)|failed/, repository);
+  const [, number, state] = /Pull request #(\d+)\*\* is (\w+)/.exec(status) ?? assert.fail(status);
+  const { body } = await site.gitea.send<{ body: string }>('GET', `/repos/${repository}/pulls/${number}`);
+  assert.equal(state, 'ready', `${status}\n${body}`);
+  return body;
 }

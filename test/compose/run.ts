@@ -1,21 +1,32 @@
-/** `make test-compose`: follows docs/COMPOSE.md with the installed package. `DOCKER_HOST` names an engine that runs already. */
+/**
+ * `make test-compose`: follows docs/COMPOSE.md with the installed package. `DOCKER_HOST` names an engine that runs already.
+ * With `FROM`, the tarball of a release, it tests only the update from there.
+ */
 import assert from 'node:assert/strict';
+import { resolve } from 'node:path';
 import { connect } from '@nats-io/transport-node';
 import { isInstallService } from '@whoosh/lifecycle/egress';
 import { until } from '@whoosh/testkit';
+import { startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { runWithResources } from '../swarm/run-with-resources.ts';
-import { BUG, commit, confinedScript, FILES, REPOSITORY, writeFiles } from './repository.ts';
+import { fixWithNativePackage, fixWithPostgresOnOldKernel, takeScreenshots } from './applications.ts';
+import { updateFromRelease } from './release.ts';
+import {
+  BUG,
+  commit,
+  confinedScript,
+  FILES,
+  order,
+  REPOSITORY,
+  untilComment,
+  untilReady,
+  WAIT,
+  writeFiles,
+} from './repository.ts';
 import { prepareSite, print, type Site } from './site.ts';
 import { missThreeTasks } from './subscriber.ts';
 
-const WAIT = { timeoutMs: 600_000, everyMs: 2_000 };
-
 const containers = ({ project }: Site, name = '') => `$(docker ps -aq --filter name=${project}-${name})`;
-
-async function untilComment({ gitea }: Site, issue: number, pattern: RegExp): Promise<string> {
-  const find = async () => (await gitea.comments(REPOSITORY, issue)).find(({ body }) => pattern.test(body));
-  return (await until(find, { ...WAIT, describe: `${pattern} on #${issue}` })).body;
-}
 
 async function start(site: Site): Promise<void> {
   const { sh, url, project } = site;
@@ -23,7 +34,10 @@ async function start(site: Site): Promise<void> {
   assert.doesNotMatch(await sh('whoosh compose up'), /Gitea's address and token/);
   await assert.rejects(sh('whoosh ps'), /whoosh compose ps/);
   await sh(`whoosh compose token | whoosh connect ${url}`);
-  assert.match(await sh('whoosh doctor'), /agents run in Docker Compose[^]*one of 6 containers/);
+  assert.match(
+    await sh('whoosh doctor'),
+    /agents run in Docker Compose[^]*one of 6 containers[^]*other users/,
+  );
   const rights = await sh(
     `docker inspect -f '{{.HostConfig.Privileged}} {{range .Mounts}}{{.Source}} {{end}}' ${containers(site)}`,
   );
@@ -52,15 +66,10 @@ async function subscribeAndScrape({ sh }: Site): Promise<void> {
 }
 
 async function provePullRequest(site: Site): Promise<void> {
-  const { sh, gitea, registry } = site;
-  const hasLandlock = !(await sh('whoosh doctor')).includes('Landlock');
-  print(`Landlock: ${hasLandlock}`);
-  await commit(site, { ...FILES, 'confined.sh': await confinedScript(site, hasLandlock) });
+  const { sh, registry } = site;
+  await commit(site, { ...FILES, 'confined.sh': await confinedScript(site, true) });
   await sh(`whoosh repos add ${REPOSITORY}`);
-  const issue = await until(() => gitea.open(REPOSITORY, BUG).catch(() => undefined), WAIT);
-  const status = await untilComment(site, issue.number, /is (?:ready|a draft, because)|failed/);
-  const [, number] = /Pull request #(\d+)\*\* is ready/.exec(status) ?? assert.fail(status);
-  const { body } = await gitea.send<{ body: string }>('GET', `/repos/${REPOSITORY}/pulls/${number}`);
+  const body = await untilReady(site, await order(site, BUG));
   assert.match(body, /Fails before and passes now.*an empty cart costs 0/);
   assert.match(body, /Passed:.*`tests`.*`confined`/);
   assert.deepEqual([...registry.paths], ['/through-the-proxy']);
@@ -104,17 +113,17 @@ async function migrateBackAndForth({ sh, project }: Site): Promise<void> {
 /** Changes the tag of the images, two secrets and three settings. The token of the old key stays valid. */
 async function update({ sh, project }: Site): Promise<void> {
   await sh(`rm compose/secrets/database_password compose/secrets/jwt_secret
-    printf '%s\\n' VERSION=compose-test COMPOSE_AGENTS=1 WHOOSH_AGENT_MEMORY_MAX_MIB=1800 WHOOSH_DOCKER_SANDBOX=off >> settings.env
+    printf '%s\\n' VERSION=compose-test COMPOSE_AGENTS=1 WHOOSH_AGENT_MEMORY_MAX_MIB=1800 WHOOSH_DOCKER_SANDBOX=off AGENT_BROWSER=false >> settings.env
     whoosh compose up --build`);
   const agent = await sh(
     `docker inspect -f '{{.Config.Image}} {{.HostConfig.Memory}}' $(docker ps -aqf name=${project}-agent)`,
   );
   assert.equal(agent, `whoosh-agent:compose-test ${1_800 * 2 ** 20}`);
   assert.match(await sh('whoosh status'), /1 of them in review/);
-  assert.match(await sh('whoosh doctor'), /^(?=[^]*1800 MiB)[^]*Landlock/);
+  assert.match(await sh('whoosh doctor'), /^(?=[^]*1800 MiB)[^]*neither other users nor Landlock/);
 }
 
-async function confineForkWithoutLandlock(site: Site): Promise<void> {
+async function confineForkWithoutSandbox(site: Site): Promise<void> {
   const { gitea } = site;
   await commit(site, { 'confined.sh': await confinedScript(site, false) });
   await gitea.send('POST', `/repos/${REPOSITORY}/forks`, {});
@@ -129,20 +138,28 @@ async function confineForkWithoutLandlock(site: Site): Promise<void> {
   assert.match(await untilComment(site, number, /^\*\*(?:Suggestion|Not|The work)/), /Passed:.*`confined`/);
 }
 
+const STEPS = [
+  start,
+  subscribeAndScrape,
+  proveWithoutSubscriber,
+  fixWithNativePackage,
+  fixWithPostgresOnOldKernel,
+  takeScreenshots,
+  leaveNothing,
+  restoreAfterLoss,
+  migrateBackAndForth,
+  update,
+  confineForkWithoutSandbox,
+  leaveNothing,
+];
+
 await runWithResources(async (resources) => {
-  const site = await prepareSite(resources);
+  const gitea = resources.use(await startOwnGitea());
+  const site = await prepareSite(resources, { url: gitea.url, token: await gitea.createToken() });
+  const { FROM: release } = process.env;
+  await site.install(release && resolve(release));
   resources.defer(async () => print(await site.sh('whoosh compose down --volumes')));
-  for (const step of [
-    start,
-    subscribeAndScrape,
-    proveWithoutSubscriber,
-    leaveNothing,
-    restoreAfterLoss,
-    migrateBackAndForth,
-    update,
-    confineForkWithoutLandlock,
-    leaveNothing,
-  ]) {
+  for (const step of release ? [updateFromRelease] : STEPS) {
     await step(site).catch(async (cause: unknown) => {
       print(await site.sh('whoosh compose logs --tail 15').catch(String));
       throw cause;

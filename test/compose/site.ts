@@ -1,7 +1,7 @@
-/** A server with a Gitea, on which an operator has installed the command. */
+/** A server with a Gitea, on which an operator installs the command. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,6 @@ import { promisify } from 'node:util';
 import { dockerCommand, dockerProgram, freePort } from '@whoosh/devkit';
 import { packProduct } from '@whoosh/devkit/pack';
 import { Gitea } from '../main-workflow/gitea.ts';
-import { startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { baseImages } from '../swarm/base-images.ts';
 import { NoEngine, startEngine } from '../swarm/engine.ts';
 
@@ -30,9 +29,17 @@ export interface Site {
   readonly registry: { readonly port: number; readonly paths: ReadonlySet<string> };
   /** Runs a script in the data folder, and returns its output. */
   readonly sh: (script: string) => Promise<string>;
+  /** Installs the command from a tarball. By default, it is that of this checkout. */
+  readonly install: (tarball?: string) => Promise<void>;
+  /** Changes settings for the next start. */
+  readonly configure: (settings: Readonly<Record<string, string>>) => Promise<void>;
 }
 
-export async function prepareSite(resources: AsyncDisposableStack): Promise<Site> {
+/** @param gitea with the token of WHOOSH */
+export async function prepareSite(
+  resources: AsyncDisposableStack,
+  gitea: { readonly url: string; readonly token: string },
+): Promise<Site> {
   const docker = await dockerProgram();
   await Promise.any([execute(docker, ['compose', 'version']), execute('docker-compose', ['version'])]).catch(
     () => {
@@ -58,11 +65,13 @@ export async function prepareSite(resources: AsyncDisposableStack): Promise<Site
   const env = { ...process.env, PATH, WHOOSH_HOME: data, XDG_CONFIG_HOME: home };
   const sh = async (script: string) =>
     (await execute('sh', ['-ec', script], { cwd: data, env, timeout: COMMAND_TIMEOUT_MS })).stdout.trim();
-  print('installing the package');
-  await sh(`npm install --global --no-audit --prefix '${home}' '${await packProduct(join(home, 'pack'))}'`);
-
-  const gitea = resources.use(await startOwnGitea());
-  const token = await gitea.createToken();
+  const install = async (tarball?: string) => {
+    print('installing the package');
+    await sh(
+      `npm install --global --no-audit --prefix '${home}' '${tarball ?? (await packProduct(join(home, 'pack')))}'`,
+    );
+  };
+  const { token } = gitea;
   const forwarder = createTcpServer((client) =>
     pipeline(client, connect(Number(new URL(gitea.url).port), '127.0.0.1'), client, () => undefined),
   );
@@ -100,6 +109,14 @@ DOCKER_BUILD_NETWORK=host
     giteaPort,
     registry: { port, paths },
     sh,
+    install,
+    configure: (settings) =>
+      appendFile(
+        join(data, 'settings.env'),
+        Object.entries(settings)
+          .map((pair) => `${pair.join('=')}\n`)
+          .join(''),
+      ),
   };
 }
 

@@ -23,6 +23,11 @@ export class Rest {
     return new Rest(this.base, token);
   }
 
+  /** For an answer that is no JSON. */
+  fetch(path: string): Promise<Response> {
+    return fetch(`${this.base}${path}`, { headers: { authorization: `Bearer ${this.#token}` } });
+  }
+
   async send<Data = unknown>(
     method: string,
     path: string,

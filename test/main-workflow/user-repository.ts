@@ -8,7 +8,7 @@ import { until } from '@whoosh/testkit';
 import { WITHOUT_ACTIONS } from './gitea.ts';
 import { type WhooshClients } from './running-whoosh.ts';
 
-type WhooshWithFolder = WhooshClients & { readonly directory: string };
+export type WhooshWithFolder = Pick<WhooshClients, 'rest' | 'gitea'> & { readonly directory: string };
 
 const BOT = 'operator';
 const WAIT_MS = 220_000;

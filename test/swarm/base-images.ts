@@ -3,7 +3,7 @@ import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { copyFile, cp, mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -102,7 +102,7 @@ async function has(docker: string, images: BaseImages): Promise<boolean> {
   );
 }
 
-/** Debian with the Node that runs this program, npm, git, and the certificates of this machine. */
+/** Debian with the Node that runs this program and its headers, npm, git, and the certificates of this machine. */
 async function buildNodeImage(docker: string): Promise<void> {
   const missing = await missingPrograms(['mmdebstrap', 'tar', 'chroot']);
   if (missing.length > 0)
@@ -114,6 +114,7 @@ async function buildNodeImage(docker: string): Promise<void> {
     await command('mmdebstrap', '--variant=apt', `--include=${DEBIAN_PACKAGES}`, 'bookworm', root);
     await copyFile(CERTIFICATES, join(root, CERTIFICATES));
     await copyFile(process.execPath, join(root, 'usr/local/bin/node'));
+    await cp(join(process.execPath, '../../include'), join(root, 'usr/local/include'), { recursive: true });
     await command('npm', 'install', '--global', '--prefix', join(root, 'usr/local'), `npm@${NPM_VERSION}`);
     await command('chroot', root, 'useradd', '--uid', '1000', '--create-home', 'node');
     await importImage(docker, root);

@@ -2,7 +2,6 @@
  * `make test-swarm`: deploys WHOOSH with `docker stack deploy` to a real Docker Swarm, runs the tests against it, and removes everything.
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
  */
-import { lookup } from 'node:dns/promises';
 import { readSwitch } from '@whoosh/lifecycle/config';
 import {
   buildImages,
@@ -18,6 +17,7 @@ import {
   sourceVersion,
   stackOptions,
 } from '@whoosh/devkit';
+import { registryNetworks } from '../main-workflow/registry-networks.ts';
 import { baseImages } from './base-images.ts';
 import { machineAddress } from './bridge-address.ts';
 import { startEngine } from './engine.ts';
@@ -53,7 +53,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     STACK_PORT: String(await freePort()),
     GITEA_PORT: String(await freePort()),
     WHOOSH_REPOSITORY_IMAGES: 'local/own/*',
-    WHOOSH_AGENT_EGRESS_NETWORKS: await condaNetworks(),
+    WHOOSH_AGENT_EGRESS_NETWORKS: await registryNetworks(),
     // The test of the main workflow receives the traces. The other tests run without a collector.
     WHOOSH_OPENTELEMETRY_ENABLED: 'true',
     WHOOSH_OPENTELEMETRY_JAEGER_ENDPOINT: `http://${await machineAddress(docker)}:${await freePort()}/v1/traces`,
@@ -74,12 +74,6 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
       runTests('swarm', { files: ['services/'], env: { ...variables, WHOOSH_AGENT_IMAGE: ownImage } }),
     ]),
   );
-}
-
-/** On a machine with a package cache, conda-forge has an internal address. The egress proxy connects to one only when it is listed. */
-async function condaNetworks(): Promise<string> {
-  const addresses = await lookup('conda.anaconda.org', { all: true, family: 4 }).catch(() => []);
-  return addresses.map(({ address }) => `${address}/32`).join(',');
 }
 
 await runWithResources(main);

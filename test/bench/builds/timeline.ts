@@ -1,17 +1,15 @@
 import { type taskDetails, type transcripts } from '@whoosh/contracts';
-import { type StartedCommand } from '../systems/start-command.ts';
+import { type Rest } from '../../main-workflow/rest.ts';
 
 /** The timeline of a task and the transcripts of its agents, with the seconds since `startedMs` of the wall clock. */
 export async function describeTimeline(
-  { file }: StartedCommand,
+  rest: Rest,
   { timeline, agents }: taskDetails.TaskDetails,
   startedMs: number,
 ): Promise<string> {
   const entries = timeline.map(({ at, kind, text }) => ({ at, text: `${kind}: ${text}` }));
   for (const id of new Set(agents?.map(({ agent_id }) => agent_id))) {
-    const response = await fetch(`${file.gateway}/api/v1/agents/${id}/transcript?follow=false`, {
-      headers: { authorization: `Bearer ${file.tokens.admin}` },
-    });
+    const response = await rest.fetch(`/api/v1/agents/${id}/transcript?follow=false`);
     if (!response.ok) throw new Error(`The transcript of ${id} was not read: ${response.status}`);
     for (const [, data = ''] of (await response.text()).matchAll(/^data: (.*)$/gm)) {
       const part = JSON.parse(data) as Partial<transcripts.Transcript>;
