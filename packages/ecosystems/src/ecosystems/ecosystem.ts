@@ -209,6 +209,8 @@ export interface HomeFacts {
   readonly extended?: readonly string[];
   /** Returns what the activation of tools from conda-forge fails to set. `has` looks for a path among them. */
   readonly activate?: (has: (path: string) => boolean) => Variables;
+  /** A shell line that mends tools from conda-forge in `$CONDA_PREFIX`, after each installation. */
+  readonly mend?: string;
   /** What an activation sets in these variables is ignored. */
   readonly notActivated?: readonly string[];
   /** After an activation, this variable names the real folder of the toolchain. */

@@ -27,6 +27,8 @@ export const bun: Ecosystem = {
   home: {
     folders: { BUN_INSTALL: '.bun', BUN_INSTALL_BIN: '.local/bin' },
     installed: ['.bun/install/global'],
+    // The Bun of conda-forge looks for SQLite under this name, so `bun:sqlite` would fail.
+    mend: '[ ! -e "$CONDA_PREFIX/bin/bun" ] || ln -sf libsqlite3.so.0 "$CONDA_PREFIX/lib/sqlite3"',
   },
 };
 

@@ -25,6 +25,8 @@ export function derivedVariables(context: VariableContext): Variables {
   return Object.fromEntries(collectFacts((it) => Object.entries(it.home?.derive?.(context) ?? {})));
 }
 
+export const MEND_TOOLS: string = collectFacts((it) => it.home?.mend).join('\n');
+
 export function correctActivation(variables: Variables, has: (path: string) => boolean): Variables {
   const ignored = collectFacts((it) => it.home?.notActivated);
   return Object.fromEntries([

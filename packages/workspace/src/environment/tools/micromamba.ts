@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { existsSync } from 'node:fs';
-import { packageName } from '@whoosh/ecosystems';
+import { MEND_TOOLS, packageName } from '@whoosh/ecosystems';
 import { libraryActivation } from '@whoosh/ecosystems/servers';
 import * as z from 'zod';
 import { type Files } from '../../isolation/files.ts';
@@ -79,7 +79,9 @@ export class Micromamba {
       Object.assign(variables, await readVariables(this.#files, join(declared, name)));
     }
     const shell = findProgram('bash', variables.PATH) ?? '/bin/sh';
-    const script = [ACTIVATE, libraryActivation(specs.map(packageName)), SAVE_VARIABLES].join('\n');
+    const script = [MEND_TOOLS, ACTIVATE, libraryActivation(specs.map(packageName)), SAVE_VARIABLES].join(
+      '\n',
+    );
     const result = await this.#run([shell, '-c', script, process.execPath, file], variables);
     if (result.exitCode !== 0) return result;
     const activated = await readVariables(this.#files, file);
