@@ -2,10 +2,12 @@
 import { readJobs, readWorkflow } from '../read/jobs.ts';
 import { readPipelines } from '../read/pipelines.ts';
 import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
+import { foreignFolders } from '../translate/job.ts';
 import { isDeployJob } from '../translate/publishing.ts';
 import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../../repository/ci-files.ts';
+import { isWithin } from '../../../repository/repository-folder.ts';
 import { fitExtra, withOwnFiles } from './extra-jobs.ts';
 import {
   type Entry,
@@ -177,6 +179,8 @@ function whyUnused(
   if (chosen.checks.length === 0) return 'repeated';
   const folders = ({ checks }: ChosenJob) =>
     checks.flatMap(({ line }) => (line.role === 'tests' ? [line.folder] : []));
+  const foreign = foreignFolders(job);
+  if (folders(chosen).some((it) => foreign.some((other) => isWithin(it ?? '', other)))) return 'download';
   // A job that may lack something is worth a try only when no other job tests its folder. The name of a script does not outweigh a runner.
   const hasRunner = ({ checks }: ChosenJob): boolean => checks.some(({ line }) => startsRunner(line));
   const rivals = gap === 'docker' && hasRunner(chosen) ? earlier.filter(hasRunner) : earlier;

@@ -114,3 +114,15 @@ test('the detected tests get the variables of a job whose servers run for an unk
   expect(plan.services).toHaveLength(1);
   expect(plan.env).toEqual({ CACHE_URL: 'redis://localhost' });
 });
+
+test('tests in the checkout of another repository wait for CI, and nothing of their job runs', () => {
+  const suite = job([
+    CHECKOUT,
+    { ...CHECKOUT, with: { repository: 'spec/suite', path: './suite' } },
+    'cp adapter.js suite/',
+    { run: 'npx mocha', 'working-directory': 'suite/client' },
+  ]);
+  const files = { ...NPM_PROJECT, ...workflow({ unit: UNIT, suite }) };
+  expect(waiting(files)).toMatchObject([{ reason: 'download' }]);
+  expect(JSON.stringify([planWith(files).setup, planWith(files).checks])).not.toMatch(/adapter|mocha/);
+});

@@ -1,6 +1,7 @@
 /** Goes through the steps of one job, and collects its tools, its servers and the lines that can run in a checkout. */
 import { translateAction } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
+import { pathInRepository } from '../../../repository/paths.ts';
 import { type Job } from '../read/jobs.ts';
 import { type Step } from '../read/steps.ts';
 import { roleOfTitle } from '../read/titles.ts';
@@ -55,6 +56,13 @@ export function translateJob(job: Job, view: RepositoryView): TranslatedJob {
 
 function isOtherCheckout({ uses, inputs }: Step): boolean {
   return uses.includes('/checkout@') && /^[\w.-]+\/[\w.-]+$/.test(inputs['repository'] ?? '');
+}
+
+/** The folders into which a job fetches other repositories. WHOOSH does not have their files. */
+export function foreignFolders({ steps }: Job): string[] {
+  return steps
+    .filter(isOtherCheckout)
+    .flatMap(({ inputs }) => pathInRepository('', inputs['path'] ?? '') || []);
 }
 
 function leaveStep(draft: JobDraft, step: Step, reason: LeftOutReason): void {
