@@ -108,6 +108,14 @@ for (const url of ['http://shop.test', 'https://shop.test']) {
     );
   });
 
+  test('a client reaches its own server at the address that stands for all', async () => {
+    const { open } = await inSandbox({
+      'call.js': `const server = require('node:http').createServer((_, response) => response.end('own')).listen(0, () =>
+  require('node:child_process').exec('curl -fsS http://0.0.0.0:' + server.address().port, (_, text) => { console.log(text); server.close(); }));`,
+    });
+    expect(await outputOf(await open(), 'node call.js')).toBe('own');
+  });
+
   test('only the install of the default branch reaches general storage', async () => {
     await using server = createServer((_, response) => response.end('stored'));
     await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -72,6 +72,8 @@ function operatorPath(path: string): string {
 function withoutProxyForLoopback(env: NodeJS.ProcessEnv): Variables {
   const hosts = env['no_proxy'] || env['NO_PROXY'];
   if (!Object.keys(env).some((name) => /^https?_proxy$/i.test(name)) || hosts === '*') return {};
-  const all = [...new Set([...(hosts?.split(',') ?? []), 'localhost', '127.0.0.1'])].join(',');
+  const all = [...new Set([...(hosts?.split(',') ?? []), 'localhost', '127.0.0.1', '0.0.0.0', '::'])].join(
+    ',',
+  );
   return { NO_PROXY: all, no_proxy: all };
 }

@@ -7,7 +7,8 @@ import { type TemporaryFolders } from './temporary-folders.ts';
 
 const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
 const UNPRIVILEGED_PORT_MIN = 1_024;
-const LOOPBACK = 'localhost,127.0.0.1,::1';
+/** A server on all addresses reports one of the last two, and tests connect to that. */
+const LOOPBACK = 'localhost,127.0.0.1,::1,0.0.0.0,::';
 
 /** Isolates on a machine or in a container. A path that belongs to no sandbox is an error, so nothing gets outside by mistake. */
 export function sandboxIsolation(given: Omit<Shared, 'hosts'>, temporary: TemporaryFolders): Isolation {

@@ -11,6 +11,8 @@ import {
 } from '../node/package-manager.ts';
 import { packageJsonRecogniser } from '../node/project.ts';
 
+const OWN_ADDRESSES = ['127.0.0.1', '0.0.0.0'];
+
 const YARN: Program = { name: 'yarn', version: 'yarn --version', lineLength: 1, isFetchedByInstall: true };
 
 export const yarn: Ecosystem = {
@@ -47,7 +49,8 @@ function proxySettings({ variables }: VariableContext): Variables {
   const read = (name: string): string | undefined => variables[name.toLowerCase()] ?? variables[name];
   const exceptions = read('NO_PROXY')?.split(/[ ,]+/) ?? [];
   const registry = URL.parse(variables['YARN_NPM_REGISTRY_SERVER'] ?? '')?.hostname;
-  if (exceptions.some((host) => host === registry || (/[.*]/.test(host) && host !== '127.0.0.1'))) return {};
+  if (exceptions.some((host) => host === registry || (/[.*]/.test(host) && !OWN_ADDRESSES.includes(host))))
+    return {};
   return Object.fromEntries(
     ['HTTP_PROXY', 'HTTPS_PROXY'].flatMap((name) => {
       const proxy = read(name);

@@ -48,7 +48,7 @@ test("Maven and Gradle get the home folder, the proxy and the machine's certific
 });
 
 test.each([
-  ['localhost,127.0.0.1,::1,egress', {}, 'http://egress:3128'],
+  ['localhost,127.0.0.1,::1,egress,0.0.0.0,::', {}, 'http://egress:3128'],
   ['localhost', { YARN_HTTPS_PROXY: '' }, ''],
   ['localhost,.corp.example', {}, undefined],
   ['nexus', { YARN_NPM_REGISTRY_SERVER: 'https://nexus/' }, undefined],
