@@ -52,6 +52,8 @@ test('a run has the limits of an agent and reserves nothing, so that the tasks t
 test.each([
   ['team', false, true],
   ['team', true, false],
+  ['run', false, true],
+  ['council', false, true],
   ['pool', false, false],
 ] as const)(
   'the container of a %s, with the Docker socket %s, is isolated: %s',

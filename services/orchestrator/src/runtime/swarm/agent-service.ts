@@ -161,7 +161,7 @@ export function containerEnvironment(
     WHOOSH_AGENT_RUNTIME: 'swarm',
     ...(spec.isRepositoryImage && { WHOOSH_REPOSITORY_IMAGE: spec.image }),
     // The container of a pool serves many tasks, and the Docker socket gives control of the node.
-    WHOOSH_AGENT_ISOLATED: String(spec.ownerKind === 'team' && !options.mountsDockerSocket),
+    WHOOSH_AGENT_ISOLATED: String(spec.ownerKind !== 'pool' && !options.mountsDockerSocket),
     WHOOSH_AGENT_CACHE_SHARED: 'false',
     ...(options.cacheVolume && { WHOOSH_NODE_CACHE_DIR: NODE_CACHE }),
     WHOOSH_AGENT_TOKEN_FILE: `${SECRETS}/agent_token`,
