@@ -1,6 +1,7 @@
 /** Fixes in repositories that need the compilers of the image, the cache of the node, or a browser. */
 import assert from 'node:assert/strict';
 import { PROJECTS } from '../bare/projects.ts';
+import { WITHOUT_ACTIONS } from '../main-workflow/gitea.ts';
 import { registryNetworks } from '../main-workflow/registry-networks.ts';
 import { BUG, commit, FILES, order, untilReady, writeFiles } from './repository.ts';
 import { print, type Site } from './site.ts';
@@ -12,6 +13,7 @@ type Files = Readonly<Record<string, string>>;
 async function fix(site: Site, name: string, base: Files, change: Files): Promise<string> {
   const repository = `acme/${name}`;
   await site.gitea.send('POST', '/orgs/acme/repos', { name, auto_init: true });
+  await site.gitea.send('PATCH', `/repos/${repository}`, WITHOUT_ACTIONS);
   await commit(
     site,
     { ...base, 'agent.sh': FILES['agent.sh'], '.gitignore': 'node_modules\npackage-lock.json\n' },
@@ -50,6 +52,10 @@ async function prove(site: Site, name: string, user: RegExp): Promise<void> {
   const body = await fix(site, name, { ...base, ...(await confinedTest(site, user)) }, change);
   assert.match(body, /Fails before and passes now.*adds 2/);
   assert.match(body, /Passed:.*3 passed/);
+  // A run without an agent must have the plan of a task, or it would lack the servers.
+  const runs = `docker exec -e PGPASSWORD="$(cat compose/secrets/database_password)" ${site.project}-postgres-1 \\
+    psql -h 127.0.0.1 -U whoosh -Atc "select kind, reason from environment_runs where status = 'failed'"`;
+  assert.equal(await site.sh(runs), '');
 }
 
 export async function fixWithNativePackage(site: Site): Promise<void> {

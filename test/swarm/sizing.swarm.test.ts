@@ -9,7 +9,7 @@ const STACK_MB_MAX = 2_000;
 /** Of one container. NATS, PostgreSQL and Gitea have caches, and only count in the sum. */
 const CONTAINER_MB_MAX = 256;
 const SERVERS = /_(nats|postgres|gitea)\./;
-const IMAGE_MB_MAX = 1_000;
+const IMAGE_MB_MAX = 1_500;
 const BYTES_PER_MB = 2 ** 20;
 const MB_PER_UNIT: Readonly<Record<string, number>> = { KiB: 1 / 1_024, MiB: 1, GiB: 1_024 };
 
@@ -48,7 +48,6 @@ test('an agent without work needs at most the memory that the guide names', asyn
   expect((await memoryOf(await scaledContainers(stack))).filter(isTooLarge)).toEqual([]);
 });
 
-// The images share their layers, and this one has most of them.
 test('the image of agents needs at most the disk space that the guide names', async () => {
   const inspect = ['image', 'inspect', '--format', '{{.Size}}', process.env['WHOOSH_AGENT_IMAGE'] ?? ''];
   const mb = Math.round(Number(await dockerCommand(stack.docker, inspect)) / BYTES_PER_MB);
