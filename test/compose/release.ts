@@ -22,7 +22,6 @@ export async function updateFromRelease(site: Site): Promise<void> {
   await until(async () => (await sh(agents)).includes('sleep 3599'), WAIT);
 
   await site.install();
-  await site.configure({ VERSION: 'updated' });
   await sh('whoosh compose up');
   assert.match(await untilReady(site, second), /Fails before and passes now/);
   assert.equal(await untilReady(site, first), before);
