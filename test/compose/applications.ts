@@ -83,7 +83,7 @@ export async function takeScreenshots(site: Site): Promise<void> {
     site,
     'page',
     { '.whoosh.yaml': rules, 'index.html': '<h1>Before</h1>\n' },
-    { 'index.html': '<h1>After</h1>\n' },
+    { 'index.html': '<h1>After</h1>\n', '~/fields': ', "pages": ["/"]\n' },
   );
   const [, id] = /\/attachments\/([\w-]+)/.exec(body) ?? assert.fail(body);
   const picture = await fetch(

@@ -24,7 +24,8 @@ export async function updateFromRelease(site: Site): Promise<void> {
   await site.install();
   await sh('whoosh compose up');
   assert.match(await untilReady(site, second), /Fails before and passes now/);
-  assert.equal(await untilReady(site, first), before);
+  // The first line has the commit and its state. The words of the others can change with a release.
+  assert.equal((await untilReady(site, first)).split('\n')[0], before.split('\n')[0]);
   assert.equal((await gitea.send<unknown[]>('GET', `/repos/${REPOSITORY}/pulls?state=all`)).length, 2);
   assert.match(await sh('whoosh status'), /2 of them in review/);
   assert.match(await sh('whoosh doctor'), /other users/);
