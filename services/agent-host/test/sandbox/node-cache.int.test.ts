@@ -1,18 +1,31 @@
 /** A host that is root, as in a container with the cache of its node. `make test-compose` has real ones. */
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { chmodSync, globSync, mkdirSync, rmSync } from 'node:fs';
+import { chmodSync, globSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { processesWith } from '@whoosh/lifecycle';
 import { canManageUsers } from '@whoosh/lifecycle/container-host';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { TASK } from '../play-round.ts';
 import { TestGateway } from '../test-gateway.ts';
 import { openMachine, thrice, trying } from './user-machine.ts';
 
-/** The host kills by user. As in a container, it must see no other process of the machine. */
-const launcher = ['unshare', '--pid', '--kill-child', '--mount-proc'];
+/** The checkout of WHOOSH can lie below /tmp, so it is mounted again. */
+const OWN_TMP = `cd "$0"; mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /dev/shm
+mkdir -p "$0"; mount --no-canonicalize --rbind . "$0"; cd /; exec "$@"`;
+/** The host kills by user, and changes the owners in /tmp. As in a container, it must see no other process or file of the machine. */
+const launcher = [
+  'unshare',
+  '--pid',
+  '--kill-child',
+  '--mount-proc',
+  'sh',
+  '-ec',
+  OWN_TMP,
+  join(import.meta.dirname, '../../../..'),
+];
 const works = canManageUsers() && spawnSync('unshare', [...launcher.slice(1), 'true']).status === 0;
-if (!works) console.warn('Sandboxes with other users are not tested. That needs root, and a PID namespace.');
+if (!works) console.warn('Sandboxes with other users are not tested. That needs root, and namespaces.');
 
 async function openNode(abiMax: string, mode = 'auto') {
   const machine = await openMachine();
@@ -56,8 +69,7 @@ describe.skipIf(!works)('with other users', () => {
   test('below ABI 6, sandboxes cannot signal each other, hand on /tmp, and leave no process', async () => {
     const { play, cache } = await openNode('2', 'on');
     const daemon = randomUUID();
-    const file = `/tmp/whoosh-test-${daemon}`;
-    onTestFinished(() => rmSync(file, { force: true }));
+    const file = '/tmp/daemon.pid';
     const leave = `env -i DAEMON=${daemon} setsid sleep 600 >/dev/null 2>&1 & echo $! > ${file}`;
     await using gateway = await TestGateway.start(TASK, {
       '.whoosh.yaml': `checks: ['test -d /proc/$(cat ${file}) && ! kill -0 $(cat ${file}) && ! kill -0 1', '${leave}']\n`,
