@@ -114,20 +114,31 @@ const Check = z.strictObject({
     ),
 });
 
-const Preview = z.strictObject({
-  // People know `{port}` from the services.
-  start: Command.overwrite((command) => command.replaceAll(/(?<!\$)\{port\}/g, '$PORT')).describe(
-    'Serves the application over HTTP, on the port in the variable PORT',
+/** People know `{port}` from the services. */
+const CommandWithPort = Command.overwrite((command) => command.replaceAll(/(?<!\$)\{port\}/g, '$PORT'));
+const FieldText = z.union([z.string().min(1).max(previews.TEXT_CHARACTERS_MAX), z.number()]);
+
+const Login = z.strictObject({
+  page: previews.PagePath.describe('The page with the login form'),
+  user: FieldText.optional().describe(
+    'The name or address of the account. Omit it if the form has only a password',
   ),
+  password: FieldText.describe('Its password. Everybody who reads the repository sees it'),
+});
+
+const Preview = z.strictObject({
+  start: CommandWithPort.describe('Serves the application over HTTP, on the port in the variable PORT'),
+  seed: CommandWithPort.optional().describe(
+    'Adds sample data and the test account. It runs when the application listens, and gets PORT too',
+  ),
+  login: Login.optional().describe('A test account, with which the browser signs in before the screenshots'),
   port: z.int().min(1_024).max(65_535).optional().describe('For an application with a fixed port'),
   pages: z
     .array(previews.PagePath)
     .min(1)
     .max(previews.PAGES_MAX)
     .optional()
-    .describe(
-      'The main pages, for the trial of a project. The default is `/`. For a change, the agent names the pages',
-    ),
+    .describe('The main pages. The default is `/`. For a change, the agent can name others'),
 });
 
 export const BranchPrefix = z
@@ -217,7 +228,7 @@ export const RulesFile = z
       .max(CHECKS_MAX)
       .optional()
       .describe('Commands that must succeed on the pushed commit. With an empty list, WHOOSH guesses none'),
-    preview: Preview.optional().describe('How WHOOSH starts a web application, to take pictures of it'),
+    preview: Preview.optional().describe('How WHOOSH starts a web application, to take screenshots of it'),
     branch_prefix: BranchPrefix.optional().describe('The beginning of the names of new branches'),
     agent: z.string().min(1).max(32).optional().describe('The profile that works in this repository'),
     review: z
