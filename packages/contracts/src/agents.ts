@@ -12,6 +12,7 @@ import {
 } from './common.ts';
 import { call, entityEvents } from './define.ts';
 import { CLAIM_STATES } from './backbeat.ts';
+import { WORK_STEPS } from './claimed-work.ts';
 import { text } from './text.ts';
 import { ModelApi, ModelProvider } from './usage.ts';
 
@@ -27,6 +28,10 @@ const inWords = ({ msMin, beats }: { readonly msMin: number; readonly beats: num
 export const LastClaim = z.object({
   beat_index: z.int().min(0),
   state: z.enum(CLAIM_STATES),
+  step: z
+    .enum(WORK_STEPS)
+    .optional()
+    .describe('The present step of its round. Missing when the agent does not report it'),
   task_id: z.string().nullable(),
   beats_left: z.int().nullable(),
   due_beat: z

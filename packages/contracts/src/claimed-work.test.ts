@@ -3,6 +3,8 @@ import { FILES_BYTES_MAX, FILES_MAX, fitFiles, readWorkMetadata } from './claime
 
 test.each([
   [{ phase: 'scan' }, undefined],
+  [{ step: 'installing' }, { step: 'installing' }],
+  [{ step: 'dancing' }, undefined],
   [{ due_beat: -1, quiet_seconds: 'long', repository: 'r', files: 'a.ts' }, undefined],
   [{ files: ['a.ts'] }, undefined],
   [{ repository: 'r', files: ['a.ts', 7], due_beat: 9 }, { due_beat: 9 }],

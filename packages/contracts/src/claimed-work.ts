@@ -10,8 +10,32 @@ export const FILES_MAX = 200;
 export const FILES_BYTES_MAX = 8 * 1024;
 const REPOSITORY_CHARACTERS_MAX = 256;
 
+export const WORK_STEPS = [
+  'fetching',
+  'installing',
+  'agent',
+  'checks',
+  'proof',
+  'screenshots',
+  'review',
+] as const;
+export type WorkStep = (typeof WORK_STEPS)[number];
+
+/** What people read about each step. */
+export const STEP_WORDS: Readonly<Record<WorkStep, string>> = {
+  fetching: 'fetching the repository',
+  installing: 'installing',
+  agent: 'the agent works',
+  checks: 'running the checks',
+  proof: 'proving the change with its tests',
+  screenshots: 'taking screenshots',
+  review: 'reviewing',
+};
+
 /** The keys of `metadata` that WHOOSH reads. All are optional. */
 export interface WorkMetadata {
+  /** The present step of a round. It is more exact than the state. */
+  readonly step?: WorkStep;
   /** The last beat at which `completed` keeps the promise. Unlike `beats_left`, it can be far ahead or in the past. */
   readonly due_beat?: number;
   /** The time since the last output, tool call or model call. */
@@ -40,8 +64,10 @@ export function readWorkMetadata(
     files.every((path): path is string => typeof path === 'string' && path !== '');
   const hasQuiet = typeof quiet === 'number' && isCount(Math.floor(quiet));
   const uncounted = metadata['uncounted'] === true;
-  if (!isCount(due) && !hasQuiet && !hasFiles && !uncounted) return undefined;
+  const step = WORK_STEPS.find((each) => each === metadata['step']);
+  if (!isCount(due) && !hasQuiet && !hasFiles && !uncounted && !step) return undefined;
   return {
+    ...(step && { step }),
     ...(uncounted && { uncounted }),
     ...(isCount(due) && { due_beat: due }),
     ...(hasQuiet && { quiet_seconds: Math.floor(quiet) }),

@@ -85,6 +85,7 @@ test('an overlap is in the next BarReport without a name, and the later agent is
     beats_left: 0,
     metadata: {
       files: ['gone.md', 'src/cart.ts', 'src/rates.ts'],
+      step: 'agent',
       quiet_seconds: expect.any(Number) as number,
     },
   });

@@ -190,13 +190,14 @@ describe('StatusClaims', () => {
     );
     works('files-2', {});
     const view = await until(async () => {
-      works('files-1', { due_beat: 0, quiet_seconds: 660, files_omitted: 3 });
+      works('files-1', { step: 'installing', due_beat: 0, quiet_seconds: 660, files_omitted: 3 });
       const one = await get('files-1');
       return one.status === 'online' && one;
     });
     expect(view.last_claim).toMatchObject({
       is_late: true,
       is_quiet: true,
+      step: 'installing',
       quiet_seconds: 660,
       files_changed: 5,
     });

@@ -8,6 +8,14 @@ import { isStaticCheck, neededFor } from './domain/static-checks.ts';
 import { prepareCheck, runCheck } from './run-check.ts';
 import { type CommitRun, type RunRequest, type VerifierOptions } from './types.ts';
 
+const PROOF_REASONS: ReadonlySet<RunRequest['reason']> = new Set([
+  'proof',
+  'proof_repeat',
+  'confirmation',
+  'old_tests',
+  'control',
+]);
+
 /** The runs in one prepared checkout, and what they have left there. */
 export class CheckoutRuns {
   readonly checkout: ReusableCheckout;
@@ -67,6 +75,7 @@ export class CheckoutRuns {
     const { commit, checks, among = plan.checks, order, side } = request;
     const { workspace, home, tracked, absent } = this.checkout;
     const { steps } = workspace;
+    const step = PROOF_REASONS.has(request.reason) ? 'proof' : 'checks';
     const startMs = performance.now();
     const failedSteps = steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
     const [outcomes, texts, changed] = [
@@ -80,7 +89,7 @@ export class CheckoutRuns {
       findBlockingStep(failedSteps) ?? failedSteps.find(({ name }) => request.needsSteps?.includes(name));
     for (const check of blocking ? [] : neededFor(among, checks)) {
       if (!checks.includes(check) && this.#built.get(check) === commit) continue;
-      report({ state: 'executing', notes: `check: ${check.name}` });
+      report({ state: 'executing', step, notes: `check: ${check.name}` });
       const unprepared = await this.#preparations.getOrInsertComputed(check.prepare, () =>
         prepareCheck(workspace, home, check),
       );

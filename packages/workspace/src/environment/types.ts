@@ -6,6 +6,7 @@ import { type Isolation } from '../isolation/isolation.ts';
 /** What the verifier does at this moment. While it prepares a checkout, the state is `planning`. */
 export interface Progress {
   readonly state: 'planning' | 'executing';
+  readonly step: 'installing' | 'checks' | 'proof';
   readonly notes: string;
 }
 

@@ -129,7 +129,7 @@ export class PreparedWorkspace implements Workspace {
   }
 
   async #setUp(setup: SetupCommand): Promise<Step> {
-    this.#options.report({ state: 'planning', notes: 'runs the setup' });
+    this.#options.report({ state: 'planning', step: 'installing', notes: 'runs the setup' });
     const described = { ...setup, name: 'setup' };
     const hadBackground = (await this.countBackground()) > 0;
     const attempt = () => this.#show(described, () => this.#runSetup(setupScript(setup)));

@@ -52,7 +52,7 @@ export async function takePreview(
   const named = wanted.pages?.length ? wanted.pages : (preview.pages ?? ['/']);
   const pages = choosePages(named);
   if (pages.length === 0) return describePreview(named, { commit: wanted.head, shots: [] });
-  round.report({ state: 'executing', notes: 'takes pictures' });
+  round.report({ state: 'executing', step: 'screenshots', notes: 'takes pictures' });
 
   const take = async (commit: string, side: previews.Picture['side']): Promise<Side> => {
     try {

@@ -65,7 +65,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const approach = chooseApproach(task.request, isIsolated(round.env));
   if (approach === undefined) throw new RoundFailure(work.NEEDS_CONTAINER);
   const isOwnBranch = task.request?.pull === undefined;
-  report({ state: 'planning', notes: 'fetches the repository' });
+  report({ state: 'planning', step: 'fetching', notes: 'fetches the repository' });
   const { base, pushed, first } = await fetchCommits(round, approach);
   const { read: found, notices } = await readRules(round, base, approach);
   const rules = rulesOf(found.file, { ...profile.limits, files: task.files_max });

@@ -12,7 +12,9 @@ export function roundReport(
   let last: Activity = { state: 'planning' };
   let files: FilesInWork | undefined;
   const report = (activity: Activity) => {
-    last = { progress: last.progress, ...activity, dueAtMs, files };
+    // Screenshots begin with an install, and nothing is reported after it.
+    const step = last.step === 'screenshots' && activity.step === 'installing' ? last.step : activity.step;
+    last = { progress: last.progress, ...activity, step, dueAtMs, files };
     send(last);
   };
   return {

@@ -129,7 +129,7 @@ async function workOnBranch(
     repository: async () => (await readWork()).repository,
     token: () => session.token,
   };
-  report({ state: 'planning', notes: 'fetches the repository' });
+  report({ state: 'planning', step: 'fetching', notes: 'fetches the repository' });
   await using isolation = await openIsolation({ env, folder, limit, isTrusted, log });
   if (head?.is_setup && !isolation.isConfined && !isIsolated(env)) return failedRun(NEEDS_SANDBOX);
   const common = { cache: openCache(env, log, isTrusted), isolation, run: session.agentId, signal, log };

@@ -266,6 +266,7 @@ export class Turns implements AsyncDisposable {
     if (!this.#isInTurn) return;
     this.#round.report({
       state: this.#state,
+      step: this.#state === 'reviewing' ? 'review' : 'agent',
       progress: this.#progress,
       quietMs: () => this.#quietMs(),
       ...(tool && { notes: tool }),

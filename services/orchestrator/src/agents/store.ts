@@ -263,6 +263,7 @@ export class AgentStore {
 interface ClaimRow {
   readonly beat_index: number;
   readonly state: ReceivedClaim['state'];
+  readonly step?: ReceivedClaim['step'];
   readonly task_id: string | null;
   readonly beats_left: number | null;
   readonly due_beat: number | null;
@@ -275,7 +276,7 @@ interface ClaimRow {
 function claimRow(claim: ReceivedClaim): ClaimRow {
   const { beatIndex, state, taskId, beatsLeft, dueBeat, progress, quietSeconds, filesChanged, at } = claim;
   const numbers = { beat_index: beatIndex, beats_left: beatsLeft, due_beat: dueBeat ?? null };
-  const work = { progress, quiet_seconds: quietSeconds, files_changed: filesChanged };
+  const work = { step: claim.step, progress, quiet_seconds: quietSeconds, files_changed: filesChanged };
   return { state, ...numbers, ...work, task_id: taskId, at: toText(at) };
 }
 
@@ -283,6 +284,7 @@ function claimFromRow(row: ClaimRow): ReceivedClaim {
   return {
     beatIndex: row.beat_index,
     state: row.state,
+    ...(row.step && { step: row.step }),
     taskId: row.task_id,
     beatsLeft: row.beats_left,
     dueBeat: row.due_beat,

@@ -35,6 +35,7 @@ function claimView(claim: ReceivedClaim): NonNullable<agents.AgentView['last_cla
   return {
     beat_index: beatIndex,
     state: claim.state,
+    ...(claim.step && { step: claim.step }),
     task_id: claim.taskId,
     beats_left: claim.beatsLeft,
     due_beat: dueBeat ?? null,

@@ -21,9 +21,10 @@ export function receivedClaim(claim: backbeat.StatusClaim, at: Instant): ClaimWi
   };
   const work = claimedWork.readWorkMetadata(claim.metadata);
   if (work === undefined) return received;
-  const { due_beat: due, quiet_seconds: quietSeconds, files, files_omitted: omitted = 0 } = work;
+  const { step, due_beat: due, quiet_seconds: quietSeconds, files, files_omitted: omitted = 0 } = work;
   return {
     ...received,
+    ...(step && { step }),
     ...(due !== undefined && { statedDueBeat: due }),
     ...(quietSeconds !== undefined && { quietSeconds }),
     ...(files && { files, filesChanged: files.length + omitted }),

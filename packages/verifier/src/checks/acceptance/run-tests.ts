@@ -41,7 +41,7 @@ export async function prepareTests(
       // The tests also run without the checks, so they must not depend on what a check has built.
       const left = await untracked.restore(() => outcomes.length > 0);
       const name = `criterion ${test.criterion}`;
-      report({ state: 'executing', notes: `tests the ${name}` });
+      report({ state: 'executing', step: 'checks', notes: `tests the ${name}` });
       const result = await workspace.run(name, test.run, { timeoutMs: TEST_MINUTES_MAX * MINUTE_MS });
       const paths = left.map((path) => relative(workspace.checkout, path));
       const notes = paths.length === 0 ? [] : [`An earlier command has changed ${pathList(paths)}.`];

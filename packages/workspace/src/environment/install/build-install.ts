@@ -92,7 +92,7 @@ async function install(
 ): Promise<Entry | CommandResult> {
   const { commit, secrets, logins, timeoutMs, report, isolation } = options;
   const { tooled } = target;
-  report({ state: 'planning', notes: 'installs the dependencies of the default branch' });
+  report({ state: 'planning', step: 'installing', notes: 'installs the dependencies of the default branch' });
   const files = logins?.files ?? [];
   const mask = new SecretMask([...Object.values(secrets), ...files.flatMap((file) => file.secrets)]);
   for (const { path, text } of files)

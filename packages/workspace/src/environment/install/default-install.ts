@@ -96,7 +96,11 @@ export class DefaultInstall implements Disposable {
   #build(key: string, branch: Branch, archive: string | undefined): Promise<TrustedInstall> {
     const options = this.#options;
     if (options.installs && (!options.cache.isShared || this.needsSecrets)) {
-      options.report({ state: 'planning', notes: 'waits for the install on the default branch' });
+      options.report({
+        state: 'planning',
+        step: 'installing',
+        notes: 'waits for the install on the default branch',
+      });
       return options.installs.request(key, archive);
     }
     return buildWithTools({ ...options, ...branch, secrets: options.logins?.variables ?? {} }, this.#tools);

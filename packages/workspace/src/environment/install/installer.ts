@@ -71,7 +71,7 @@ export class Installer {
       stepOf(described, await showCommand(display, described, async () => await execute()));
     const cached = await this.#defaultInstall?.findCached(key);
     const found = cached ?? (await this.#defaultInstall?.find(this.#tooled));
-    report({ state: 'planning', notes: 'installs the dependencies' });
+    report({ state: 'planning', step: 'installing', notes: 'installs the dependencies' });
     const notes = this.#options.plan.secrets.length > 0 || needsSecrets ? [WITHOUT_SECRETS] : [];
     if (found !== undefined && 'state' in found) {
       // With other files, the branch may repair the install or no longer need the secrets.

@@ -277,7 +277,11 @@ export class Services implements AsyncDisposable {
   async #start(slot: Slot, tooled: TooledCheckout, launch: Launch = slot.service): Promise<Step> {
     const { service, folder } = slot;
     const { files } = tooled.isolation.sandboxOf(folder);
-    this.#options.report({ state: 'planning', notes: `starts the service ${service.name}` });
+    this.#options.report({
+      state: 'planning',
+      step: 'installing',
+      notes: `starts the service ${service.name}`,
+    });
     await slot.started?.command.stop();
     slot.started = undefined;
     slot.exitCode = undefined;

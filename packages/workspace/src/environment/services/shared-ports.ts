@@ -59,7 +59,12 @@ async function openRelay(port: number, { signal, timeoutMs, report }: Options): 
   const endMs = performance.now() + timeoutMs;
   for (let tries = 0; resources.use(await lockPort(port)) === undefined; tries += 1) {
     if (performance.now() > endMs) return 'busy';
-    if (tries === 0) report({ state: 'planning', notes: `waits for port ${port}, which another run uses` });
+    if (tries === 0)
+      report({
+        state: 'planning',
+        step: 'installing',
+        notes: `waits for port ${port}, which another run uses`,
+      });
     await wait(LOCK_POLL_MS, undefined, { signal });
   }
   // macOS lets a program take the loopback address from a server that listens on all addresses.

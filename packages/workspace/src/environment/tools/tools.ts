@@ -145,7 +145,7 @@ export class Tools implements Disposable {
     let prefix = await this.#prefixes.find(specs);
     if (prefix !== undefined)
       return { prefix, specs, steps: [{ ...stepOf(step, resultOf(0, '')), status: 'cached' }] };
-    report({ state: 'planning', notes: 'installs tools' });
+    report({ state: 'planning', step: 'installing', notes: 'installs tools' });
     const result = await showCommand(display, step, async () => {
       const created = await this.#prefixes.create(specs);
       if ('exitCode' in created) return created;

@@ -14,6 +14,7 @@ export interface Activity {
   readonly isNewResult?: boolean;
   /** Only an agent that gets one task after another names its task. */
   readonly taskId?: string;
+  readonly step?: claimedWork.WorkStep | undefined;
   /** The notes name, for example, the tool that the coding agent uses. */
   readonly notes?: string;
   /** The finished share of the coding agent's to-do list. Null when it has none. */
@@ -65,7 +66,7 @@ export function claimOf(
   activity: Activity,
   { taskId, promise }: { readonly taskId: string | undefined; readonly promise: BeatPromise | undefined },
 ): Claim {
-  const { state, notes, progress, files } = activity;
+  const { state, step, notes, progress, files } = activity;
   if (state === 'idle') return { state };
   const common = {
     state,
@@ -80,6 +81,7 @@ export function claimOf(
   const metadata = {
     // A reviewer can finish its to-do list long before its review.
     ...(state === 'reviewing' && progress === 1 && UNCOUNTED),
+    ...(step && { step }),
     ...(promise && { due_beat: promise.dueBeat }),
     ...(quietMs !== undefined && { quiet_seconds: Math.floor(quietMs / 1_000) }),
     ...(files && { repository: files.repository, ...claimedWork.fitFiles(files.paths) }),

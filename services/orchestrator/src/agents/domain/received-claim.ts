@@ -1,10 +1,11 @@
-import { type backbeat } from '@whoosh/contracts';
+import { type backbeat, type claimedWork } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 
 /** What the registry keeps of a StatusClaim. */
 export interface ReceivedClaim {
   readonly beatIndex: number;
   readonly state: backbeat.ClaimState;
+  readonly step?: claimedWork.WorkStep;
   readonly taskId: string | null;
   readonly beatsLeft: number | null;
   /** The beat by which the agent promised its result. {@link withPromise} adds it. */
