@@ -80,7 +80,9 @@ async function read(stack: StackClients, works: readonly Work[]): Promise<Readin
       'GET',
       `/repos/${REPOSITORY}/pulls/${pull}`,
     );
-    return merged ? body : body.split('\n');
+    // A release can arrange the evidence of an open pull request differently. Its prose stays.
+    const prose = body.split('\n').filter((line) => /^\p{L}/u.test(line));
+    return merged ? body : prose.toSorted();
   };
   const readWork = async ({ issue, pull }: Work) => ({
     task: pick((await taskOf(stack, issue)) ?? {}, ['id', 'title', 'kind', 'attempt', 'status']),

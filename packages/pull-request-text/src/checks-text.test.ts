@@ -24,6 +24,12 @@ test.each<[Partial<work.CheckResult>, string[]]>([
   expect(text(check)).not.toMatch(/Passed|Failed/);
 });
 
+test('a failure behind the exit code 0 is called a failure before the base is named', () => {
+  expect(text({ exit_code: 0, note: 'It passes on the base commit.' })).toContain(
+    '`test` has failed despite its exit code 0. It passes on the base commit.',
+  );
+});
+
 test('a pass on other files than those of the commit says so, once', () => {
   const passed = { status: 'passed', note: '`setup` has changed `a.js`.' } as const;
   expect(text(passed, { ...passed, name: 'lint' }).trim()).toBe(

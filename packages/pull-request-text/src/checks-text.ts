@@ -9,20 +9,20 @@ import {
 } from '@whoosh/contracts/check-verdicts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeBlock, codeSpan, sanitizeLine } from './sanitize.ts';
-import { CELL, foldedSection } from './inline-text.ts';
+import { LINE, foldedSection } from './inline-text.ts';
 import { kindOf, LABELS } from './rows/check-groups.ts';
 
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */
 const DETAILS_CHARACTERS_MAX = 30_000;
 
-/** The first paragraph of a pull request whose checks have no verdict: the cause, and one next step. Otherwise it is empty. */
+/** The paragraph below the verdict of a pull request whose checks have no verdict: the cause, and one next step. Otherwise it is empty. */
 export function notCheckedLead(checks: readonly work.CheckResult[] = []): string {
   const check = checks.find(isSetupProblem) ?? checks.find((each) => each.cause === 'incomplete');
   if (check?.cause === undefined) return '';
   const { reason, nextStep } = CHECK_CAUSES[check.cause];
-  const offer = check.next_step === undefined ? '' : `${CELL.text(check.next_step)} Otherwise: `;
+  const offer = check.next_step === undefined ? '' : `${LINE.text(check.next_step)} Otherwise: `;
   const needsOperator = check.cause === 'machine';
-  const finding = `${code(check.name)} has this problem with and without the change. ${CELL.text(check.note ?? '')}`;
+  const finding = `${code(check.name)} has this problem with and without the change. ${LINE.text(check.note ?? '')}`;
   return `> **Not checked, because ${reason}.** ${finding.trim()}\n>\n> **Next step:** ${offer}${nextStep}${needsOperator ? '' : ` ${SETUP_OFFER}`}`;
 }
 
@@ -56,10 +56,9 @@ function detailsOf(checks: readonly work.CheckResult[]): string[] {
 function describe(check: work.CheckResult): string {
   const { name, exit_code: exitCode, output, base_output: baseOutput, note } = check;
   const { new_failures: added = [], known_failures: known = [] } = check;
-  const end = exitCode === null ? '' : ` (exit code ${exitCode})`;
   const hasOutput = exitCode !== null || output.trim() !== '';
   return [
-    `${code(name)}${end}${note === undefined ? '' : `: ${sanitizeLine(note, 1_000).replaceAll(/[[$]/g, '\\$&')}`}`,
+    `${code(name)}${describeEnd(check)}${note === undefined ? '' : `. ${sanitizeLine(note, 1_000).replaceAll(/[[$]/g, '\\$&')}`}`,
     check.cause !== undefined &&
       !isSetupProblem(check) &&
       CHECK_CAUSES[causeOf(check) ?? check.cause].nextStep,
@@ -70,6 +69,13 @@ function describe(check: work.CheckResult): string {
   ]
     .filter((part) => part !== false)
     .join('\n\n');
+}
+
+function describeEnd({ status, exit_code: exitCode, has_rewritten: hasRewritten }: work.CheckResult): string {
+  if (exitCode === null) return '';
+  if (exitCode !== 0)
+    return ` has ${status === 'failed' ? 'failed' : 'ended'} with the exit code ${exitCode}`;
+  return status === 'failed' && hasRewritten !== true ? ' has failed despite its exit code 0' : '';
 }
 
 /** Closing words count also in the code block, because the text of a pull request can become the message of its merge commit. */

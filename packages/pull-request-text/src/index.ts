@@ -1,3 +1,4 @@
+export * from './brief-rows.ts';
 export * from './checks-text.ts';
 export * from './find-code.ts';
 export * from './inline-text.ts';

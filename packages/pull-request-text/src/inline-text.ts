@@ -8,15 +8,22 @@ const TEXT_CHARACTERS_MAX = 1_000;
 /** A bare address counts too, because its link would take the backtick or the `<br>` that follows it. */
 const MARKUP = /[\\`*_[\]~$<&]|:(?=\/\/)|(?<=www)\./gi;
 
-/** Markdown that can neither end its table cell nor change what follows it. */
-export const CELL: Style = {
+/** Markdown that cannot change what follows it. */
+export const LINE: Style = {
   strong: (own) => `**${own}**`,
-  name: (text) => escapePipes(codeSpan(text, NAME_CHARACTERS_MAX)),
+  name: (text) => codeSpan(text, NAME_CHARACTERS_MAX),
   text: (text) =>
     splitCodeSpans(sanitizeLine(text, TEXT_CHARACTERS_MAX))
-      .map((part) => escapePipes(part.kind === 'prose' ? part.text.replaceAll(MARKUP, '\\$&') : part.text))
+      .map((part) => (part.kind === 'prose' ? part.text.replaceAll(MARKUP, '\\$&') : part.text))
       .join(''),
   link: (styled, url) => `[${styled}](${url})`,
+};
+
+/** The same, and it cannot end its table cell. */
+export const CELL: Style = {
+  ...LINE,
+  name: (text) => escapePipes(LINE.name(text)),
+  text: (text) => escapePipes(LINE.text(text)),
 };
 
 /** A table ends a cell at `|` also in code. */

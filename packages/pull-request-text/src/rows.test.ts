@@ -116,9 +116,9 @@ test('changed expectations, removed tests and changed lines get rows that neithe
   );
 });
 
-test('a table counts changed expectations in its heading, links their places, and folds the rest', () => {
-  const report = runReport('Commit', { proof: DETAILED, notices: [], filesUrl: '/f' });
-  expect(report).toContain('| Commit | 19 changed expectations. ');
+test('a report counts changed expectations in its verdict, links their places, and folds the rest', () => {
+  const report = runReport('Commit', { checks: [PASSED], proof: DETAILED, notices: [], filesUrl: '/f' });
+  expect(report).toMatch(/^✅ \*\*Commit has passed\. 19 changed expectations\./);
   expect(report).toContain('[`a b.py:7`](/f/a%20b.py#L7) expects `<b>`, was `a\\|b`');
   expect(report).toContain('[`app.py:3`](/f/app.py#L3-L6)');
   expect(report).toContain('Changed expectations, continued</summary>\n\n- `sixth`');
@@ -136,4 +136,36 @@ test.each([
     state: 'success',
     lines: [`Passed: api (2 passed, ${skipped} skipped)`, ...warning],
   });
+});
+
+test.each<[Partial<work.CheckResult>, string[]]>([
+  [{}, ['- ✅ **Passed:** `a | b` · **Fails before and passes now:** `adds`']],
+  [
+    { note: 'It is flaky.' },
+    [
+      '- ✅ **Fails before and passes now:** `adds`',
+      '- ℹ️ Checks – **Passed:** `a | b`<br>**But:** It is flaky',
+    ],
+  ],
+  [
+    { status: 'failed', new_failures: ['rounds'] },
+    [
+      '- ❌ Checks – **Failed:** `a | b`<br>**New failures:** `rounds`',
+      '- ✅ **Fails before and passes now:** `adds`',
+    ],
+  ],
+])('with the check %j, a report shows only %j', (check, lines) => {
+  const report = runReport('Commit', {
+    checks: [{ ...PASSED, name: 'a | b', ...check }],
+    proof: {
+      ...PROVEN,
+      tests: ['adds'],
+      failure: '1 != 2',
+      coverage: { lines: 1, run: 1, blocks: [], unknown: [] },
+    },
+    notices: [],
+  });
+  const shown = report.replaceAll(/<details>[^]*?<\/details>/g, '');
+  expect(shown.split('\n').filter(Boolean).slice(1)).toEqual(lines);
+  expect(report).toMatch(/1 != 2[^]*None found[^]*1 of 1/);
 });

@@ -1,8 +1,17 @@
 import { type untested } from '@whoosh/contracts';
+import {
+  briefRows,
+  evidenceList,
+  foldedEvidence,
+  MARKS,
+  type NamedRow,
+  problemList,
+  withoutQuotes,
+} from './brief-rows.ts';
 import { checkDetails } from './checks-text.ts';
-import { CELL, foldedSection } from './inline-text.ts';
+import { CELL, foldedSection, LINE } from './inline-text.ts';
 import { sanitizeLine } from './sanitize.ts';
-import { describeSearch, describeUntested, UNTESTED_ROW } from './untested-text.ts';
+import { describeSearch, describeUntested, reportsUntested, UNTESTED_ROW } from './untested-text.ts';
 import {
   countExpectations,
   finishedChecks,
@@ -10,6 +19,8 @@ import {
   NAMES_MAX,
   type Row,
   type RowEvidence,
+  type Style,
+  worstOf,
 } from './rows/index.ts';
 
 const NOTICES_SHOWN_MAX = 10;
@@ -30,19 +41,36 @@ export function rowTable(
   return [`| ${subject} |${heading && ` ${heading}`} |`, '|:--|:--|', ...body].join('\n');
 }
 
-/** Returns the table for a change that no agent has made, with the warnings and outputs below it. */
+const VERDICTS = {
+  failure: 'needs your attention',
+  blocked: 'could not be checked',
+  pending: 'has open results',
+  success: 'has passed',
+};
+
+/** Returns the report on a change that no agent has made: the verdict, what needs a person, and then the evidence. */
 export function runReport(subject: string, results: RunResults): string {
   const { search, untested: found, filesUrl } = results;
-  const places = search
-    ? describeSearch(search, CELL, filesUrl)
-    : found && describeUntested(found, CELL, filesUrl);
+  const untestedRow = (style: Style): NamedRow[] => {
+    const lines = search
+      ? describeSearch(search, style, filesUrl)
+      : found && describeUntested(found, style, filesUrl);
+    return lines ? [{ name: UNTESTED_ROW, state: 'info', lines }] : [];
+  };
   const rows = listRows(results, CELL);
-  const heading = [...countExpectations(results.proof), 'Found by running the tests, without a model'];
-  const table = rowTable(subject, heading.join('. '), [
-    ...rows,
-    ...(places ? [{ name: UNTESTED_ROW, lines: places }] : []),
-  ]);
-  return [table, warningList(results.notices), ...furtherItems(rows), checkDetails(finishedChecks(results))]
+  const brief = [
+    ...briefRows(listRows(withoutQuotes(results), LINE), results),
+    ...(reportsUntested(search ?? { found }) ? untestedRow(LINE) : []),
+  ];
+  const { state } = worstOf(...rows);
+  const verdict = [`${subject} ${VERDICTS[state]}`, ...countExpectations(results.proof)].join('. ');
+  return [
+    `${MARKS[state]} **${verdict}.** Found by running the tests, without a model.`,
+    problemList(brief, warningList(results.notices)),
+    checkDetails(finishedChecks(results)),
+    evidenceList(brief),
+    foldedEvidence(rowTable(subject, '', [...rows, ...untestedRow(CELL)]), ...furtherItems(rows)),
+  ]
     .filter(Boolean)
     .join('\n\n');
 }

@@ -18,6 +18,14 @@ export function describeUntested(found: untested.UntestedChanges, style: Style, 
   return [`${lead}. No test needs:`, ...shown, ...more, ...unconfirmed];
 }
 
+/** Whether the row has something to report: a place, or a search that could not run. */
+export function reportsUntested({
+  state,
+  found,
+}: Partial<Pick<untested.Search, 'state' | 'found'>>): boolean {
+  return state === 'failed' || Boolean(found?.not_needed) || found?.unconfirmed !== undefined;
+}
+
 /** The same for a search in any state. */
 export function describeSearch(search: untested.Search, style: Style, filesUrl?: string): string[] {
   if (search.found) return describeUntested(search.found, style, filesUrl);

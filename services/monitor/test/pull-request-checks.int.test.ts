@@ -52,7 +52,7 @@ test('waits until the required checks have reported', async () => {
   const head = await on.commit('a');
   await on.submit({ head });
   await untilInForge(async () =>
-    (await on.comments(1)).some((body) => body.includes('is a draft while its checks run')),
+    (await on.comments(1)).some((body) => body.includes('is a draft while it waits for CI')),
   );
   await on.dev.setStatus(REPO, head, 'lint', 'success');
   await compare();

@@ -34,7 +34,7 @@ test('a comment that only the last look finds keeps the draft, and a failed revi
   calls.setFaults({ call: 'searchIssues', kind: 'rate_limited' });
   await until(() => calls.count('searchIssues') > polls + 1);
   await on.review({ round: 2, head }, false);
-  await untilSaid(on, 'is a draft while the team decides');
+  await untilSaid(on, 'is a draft while a review or another round may follow');
   await reconcile(on);
   await dev.comment(REPO, 1, '@whoosh also log it');
   await on.team({ round: 2, role: 'reviewer' });
@@ -106,7 +106,7 @@ test(
     expect(table).not.toMatch(/<b>|class="mention"/);
 
     await on.dev.editIssue(REPO, 2, { body: 'As discussed.' });
-    const tables = async () => (await on.comments(2)).filter((body) => body.startsWith('| Commit'));
+    const tables = async () => (await on.comments(2)).filter((body) => body.includes('| Commit'));
     await untilInForge(async () => (await tables())[0]?.includes('**Failed:** `test`'));
     await on.submit({ ...GOOD, round: 3, head: await on.commit('c') });
     expect(await untilSaid(on, 'is ready')).toMatchObject({ title: 'My title', body: 'As discussed.' });
@@ -184,7 +184,11 @@ test.each([
   await sql.query("update tasks set status = 'in_review' where number = 1");
   await sql.query('update task_attempts set due_at = $1', [new Date()]);
   const ready = await untilSaid(on, 'is ready for review.');
-  expect(ready).toMatchObject({ title, draft: false, body: expect.stringMatching(/^\| Commit/) as string });
+  expect(ready).toMatchObject({
+    title,
+    draft: false,
+    body: expect.stringMatching(/^Retries twice\.\n\n.*Ready for review/) as string,
+  });
   expect(await asked(on)).toEqual(reviewers);
 });
 

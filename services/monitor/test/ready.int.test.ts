@@ -44,7 +44,7 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   const ready = await untilSaid(on, 'is ready for review.');
   expect(ready).toMatchObject({ draft: false, title: described.title });
   expect(ready.body).toMatch(
-    /^\| Commit \w+ \| Ready for review \|[^]*\| Cost \| \$1\.50 \|\n\nStops after two retries\./,
+    /^Stops after two retries\.\n\n✅ \*\*Ready for review\.[^]*\| Cost \| \$1\.50 \|/,
   );
   expect(await asked(on)).toEqual(['dev']);
 
@@ -58,7 +58,7 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   expect(await untilSaid(on, 'is a draft while new feedback waits')).toMatchObject({ draft: true });
   // The status of the task is still that of the round before.
   await on.submit({ round: 5, outcome: 'no_change', is_answer: true, feedback: 1 }, false);
-  await untilSaid(on, 'is a draft while the team decides');
+  await untilSaid(on, 'is a draft while a review or another round may follow');
   await on.team({ round: 5, hasReviewer: true, feedback: 1 });
   expect(await untilSaid(on, 'is ready for review.')).toMatchObject({ draft: false });
   expect(await asked(on)).toEqual(['dev', 'dev']);
@@ -71,7 +71,7 @@ test('says that a ready bug fix has no proof, and shows the answers to requested
   const proof = { ...GOOD.proof, verdict: 'no_test' as const, kind: 'fix' as const, tests: [] };
   await on.submit({ ...GOOD, head: await on.commit('a'), proof, answers, feedback: 1 });
   const ready = await untilSaid(on, 'is ready for review, but the bug fix has no proof.');
-  expect(ready.body).toMatch(/^\| Commit \w+ \| Ready for review, but the bug fix has no proof \|/);
+  expect(ready.body).toMatch(/Ready for review, but the bug fix has no proof\..*\n\n- ❌ Proof/);
   await untilInForge(async () => (await on.comments(2)).length > 0);
   expect(await on.comments(2)).toEqual([
     expect.stringMatching(/^- \*\*Not changed\*\* .*log each retry.*too long/),

@@ -91,8 +91,8 @@ test('when the server knows none of the prefixes for drafts, the comment does no
   const head = await on.commit('retry');
   await on.environment.dev.setStatus(REPO, head, 'ci/test', 'pending');
   await on.submit({ head });
-  expect(await untilComment('while its checks run')).toContain(
-    'is not ready while its checks run. Do not merge it yet',
+  expect(await untilComment('while it waits for CI')).toContain(
+    'is not ready while it waits for CI. Do not merge it yet',
   );
 });
 

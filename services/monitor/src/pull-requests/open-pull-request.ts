@@ -7,6 +7,7 @@ import { listOpenAsIssues, readClosing } from '../repositories/issues/open-pulls
 import { commentOnFailure } from '../tasks/comments/status-comments.ts';
 import { pullRequestText } from './domain/description.ts';
 import { collectEvidence } from './domain/evidence.ts';
+import { waitForChecks } from './domain/readiness.ts';
 import { ensurePullRequest, type OwnParts } from './ensure-pull-request.ts';
 import { findPull, presentBranch } from './find-own-pull.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
@@ -51,11 +52,12 @@ export async function openPullRequest(
     await deps.setStuck(due, `No pull request yet: ${obstacle}`);
     return undefined;
   }
+  const evidence = collectEvidence({ head: commit, results, team, later: undefined, ci: undefined });
   const { title, body } = pullRequestText({
     issue: task,
     results,
-    evidence: collectEvidence({ head: commit, results, team, later: undefined, ci: undefined }),
-    readiness: { state: 'waiting', on: 'checks', reason: 'its checks run' },
+    evidence,
+    readiness: waitForChecks(evidence),
     warnings: [],
     cost: 'Not read yet',
   });

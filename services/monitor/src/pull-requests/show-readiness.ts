@@ -19,6 +19,7 @@ import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
 import { judgeReadiness, type Readiness } from './domain/readiness.ts';
 import { caveatOf } from './domain/verdicts.ts';
+import { mayOfferScreenshots } from './later-heads/read-inputs.ts';
 import { type Admission, needsPerson, type Refusal } from './merge-queue/domain/entry.ts';
 import { type MergeQueue } from './merge-queue/merge-queue.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
@@ -72,7 +73,15 @@ export async function showReadiness(
   // The statuses come first, because a person may merge as soon as the mark is gone.
   await writeStatuses(deps, context, evidence, open.pull.url);
   const cost = await readCost(deps, context);
-  const parts = { issue: task, results, evidence, readiness, warnings: [...problems, ...warnings], cost };
+  const parts = {
+    issue: task,
+    results,
+    evidence,
+    readiness,
+    warnings: [...problems, ...warnings],
+    cost,
+    offersScreenshots: await mayOfferScreenshots(context, open.pull),
+  };
   const pull = await writeText(deps, context, open.pull, { ...pullRequestText(parts), draft });
   const isReady = readiness.state === 'ready';
   const round = results.at(-1)?.round ?? 0;

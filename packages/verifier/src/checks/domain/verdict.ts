@@ -113,9 +113,14 @@ function judgePass({ rewritten = {} }: Outcome, base: Outcome | undefined): Verd
 
 /** A pipe or `|| true` can swallow the exit code of a runner. */
 export function ignoredFailureNotices({ name }: Check, outcome: Outcome): string[] {
-  const [failure] = SOURCES.flatMap((source) => outcome[source]?.failures ?? []);
-  if (outcome.exitCode !== 0 || failure === undefined) return [];
-  return [`The check \`${name}\` has the exit code 0, but it reports a failed test: ${failure.name}`];
+  // The sources can name the same tests.
+  const failures =
+    SOURCES.map((source) => outcome[source]?.failures ?? []).find((all) => all.length > 0) ?? [];
+  const [first] = failures;
+  if (outcome.exitCode !== 0 || first === undefined) return [];
+  const count = Math.max(failures.length, countTests(outcome)?.failed ?? 0);
+  const what = count === 1 ? 'a failed test:' : `${count} failed tests, among them`;
+  return [`The check \`${name}\` has the exit code 0, but it reports ${what} ${first.name}`];
 }
 
 /**

@@ -1,19 +1,20 @@
-/** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
+/** Title and text of the pull request. What has changed and what needs a person come first, and details are folded. */
 import { type previews, type proof, type taskPlans, type untested, type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
   checkDetails,
-  countExpectations,
+  evidenceList,
+  foldedEvidence,
   foldedSection,
   furtherItems,
-  names,
+  LINE,
   NAMES_MAX,
   notCheckedLead,
   sanitizeLine,
   sanitizeMarkdown,
   shortCommit,
-  UNTESTED_ROW,
+  problemList,
   warningList,
   rowTable,
 } from '@whoosh/pull-request-text';
@@ -26,11 +27,12 @@ import { type Evidence, isDone } from './evidence.ts';
 import { previewText } from './preview-text.ts';
 import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
-import { criteriaVerdict } from './step-criteria.ts';
+import { SCREENSHOT_OFFER } from './screenshot-offer.ts';
 import { figures, screenshotList } from './screenshots.ts';
-import { caveatOf, headDetails, headRows, reviewVerdict } from './verdicts.ts';
+import { headDetails } from './verdicts.ts';
 import { setupOffer, setupText } from './setup-text.ts';
-import { untestedLines } from './untested.ts';
+import { headline } from './headline.ts';
+import { shownRows, tableRows } from './description-rows.ts';
 import { consentOffer } from './consent-offer.ts';
 
 const TITLE_CHARACTERS_MAX = 200;
@@ -64,6 +66,8 @@ export interface DescriptionParts {
   readonly warnings: readonly string[];
   /** Markdown for one line. */
   readonly cost: string;
+  /** It changes pages, and its base has no `preview`. */
+  readonly offersScreenshots?: boolean;
 }
 
 export function pullRequestText(parts: DescriptionParts): { title: string; body: string } {
@@ -74,14 +78,9 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
   const chosen = done.findLast((result) => result.title !== null)?.title ?? issue.title;
   const title = sanitizeLine(chosen, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
   const body = paragraphs(
-    ...summary(parts),
-    setupText(newest),
     ...story(done),
     laterHeadNote(evidence),
-    preview(done, evidence),
-    screenshots(done, evidence),
-    ...details(parts),
-    recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
+    ...report(parts, setupText(newest)),
     issue.requester?.role === undefined ? '' : `Requested by ${mention(issue.requester)} in WHOOSH.`,
     `Written by ${CELL.name(newest.agent)} for ${workRules(issue.work).reusesIssue ? 'the schedule in' : 'this issue: closes'} #${issue.number}`,
   );
@@ -91,11 +90,8 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
 /** For a pull request whose text a person has edited. */
 export function tableComment(parts: DescriptionParts): string {
   return paragraphs(
-    ...summary(parts),
-    preview(parts.results.filter(isDone), parts.evidence),
-    screenshots(parts.results.filter(isDone), parts.evidence),
-    ...details(parts),
-    'A person has edited the text of this pull request, so WHOOSH keeps this table current instead of the one there.',
+    ...report(parts),
+    'A person has edited the text of this pull request, so WHOOSH keeps this comment current instead.',
   );
 }
 
@@ -103,47 +99,37 @@ function paragraphs(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-/** The table, and directly below it all that limits what it says. */
-function summary({ issue, evidence, readiness, warnings, cost, results }: DescriptionParts): string[] {
-  const criteria = criteriaVerdict(evidence.criteria, CELL);
-  const differences = results.findLast(isDone)?.planDifferences;
-  const places = untestedLines(issue, results, evidence.change);
-  const table = rowTable(`Commit ${shortCommit(evidence.head)}`, heading(readiness, evidence), [
-    ...(differences === undefined ? [] : [{ name: 'Plan', lines: differenceLines(differences) }]),
-    ...(criteria === undefined ? [] : [{ name: 'Criteria', ...criteria }]),
-    ...Object.values(headRows(evidence, CELL)),
-    ...headDetails(evidence, CELL, filesUrl(issue, evidence.submitted)),
-    ...(places.length === 0 ? [] : [{ name: UNTESTED_ROW, lines: places }]),
-    { name: 'Review', ...reviewVerdict(evidence, CELL) },
-    { name: 'Cost', lines: [cost] },
-  ]);
+/** The verdict with all that needs a person, then the screenshots, then the evidence. */
+function report(parts: DescriptionParts, setup = ''): string[] {
+  const { issue, evidence, readiness, warnings, results } = parts;
+  const done = results.filter(isDone);
   const passed = evidence.checks?.filter(({ status }) => status === 'passed') ?? [];
-  const inTable = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
-  const notices = evidence.notices.filter((notice) => !inTable.includes(notice));
+  const inRows = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
+  const notices = evidence.notices.filter((notice) => !inRows.includes(notice));
   // The checks of a setup do not run on the base.
   const checks = workRules(issue.work).writesEnvironment ? undefined : evidence.checks;
   const lead = notCheckedLead(checks);
+  const rows = shownRows(parts);
+  const table = rowTable(`Commit ${shortCommit(evidence.head)}`, '', tableRows(parts));
   return [
+    headline(readiness, evidence),
     lead,
-    table,
-    warningList([...warnings, ...notices]),
+    problemList(rows, warningList([...warnings, ...notices])),
+    criteriaDetails(evidence.criteria),
+    checkDetails(evidence.checks ?? []),
     consentOffer(evidence),
     lead === '' ? setupOffer(checks) : '',
+    parts.offersScreenshots === true ? SCREENSHOT_OFFER : '',
+    setup,
+    preview(done, evidence),
+    screenshots(done, evidence),
+    evidenceList(rows),
+    foldedEvidence(
+      table,
+      ...details(parts),
+      detectedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
+    ),
   ];
-}
-
-function differenceLines({ unplanned, unchanged }: taskPlans.PlanDifferences): string[] {
-  const lines = [
-    ...(unplanned.length === 0 ? [] : [`**Not in the plan:** ${names(unplanned, CELL)}`]),
-    ...(unchanged.length === 0 ? [] : [`**Planned, but not changed:** ${names(unchanged, CELL)}`]),
-  ];
-  return lines.length === 0 ? ['It changes exactly the files of the accepted plan'] : lines;
-}
-
-function heading(readiness: Readiness, evidence: Evidence): string {
-  if (readiness.state === 'ready') return `Ready for review${caveatOf(evidence)}`;
-  const state = `Not ready${readiness.state === 'waiting' ? ' while' : ', because'} ${readiness.reason}`;
-  return [state, ...countExpectations(evidence.proof)].join('. ');
 }
 
 /** The newest account of the whole change, and what later rounds have changed since. */
@@ -175,7 +161,10 @@ function laterHeadNote({ head, change, submitted }: Evidence): string {
 function preview(done: readonly DescribedResult[], { change }: Evidence): string {
   const newest = done.findLast((result) => result.preview)?.preview;
   if (newest === undefined || newest.commit === change) return previewText(newest);
-  return foldedSection(`Pictures of the earlier commit ${shortCommit(newest.commit)}`, previewText(newest));
+  return foldedSection(
+    `Screenshots of the earlier commit ${shortCommit(newest.commit)}`,
+    previewText(newest),
+  );
 }
 
 function screenshots(done: readonly DescribedResult[], { change }: Evidence): string {
@@ -188,25 +177,20 @@ function screenshots(done: readonly DescribedResult[], { change }: Evidence): st
 
 /** What the table has no room for. */
 function details({ issue, evidence }: DescriptionParts): string[] {
-  const { checks = [], criteria, proof: found } = evidence;
+  const { proof: found } = evidence;
   const rest = (title: string, all: readonly string[], show: (item: string) => string): string => {
     const rows = all.slice(NAMES_MAX).map((item) => `- ${show(item)}`);
     return rows.length === 0 ? '' : foldedSection(title, rows.join('\n'));
   };
   return [
-    criteriaDetails(criteria),
-    checkDetails(checks),
-    rest('Further tests that are removed or weakened', found?.weakened ?? [], (line) => CELL.text(line)),
-    rest('Further tests that fail before and pass now', found?.tests ?? [], (name) => CELL.name(name)),
-    ...furtherItems(headDetails(evidence, CELL, filesUrl(issue, evidence.submitted))),
+    rest('Further tests that are removed or weakened', found?.weakened ?? [], (line) => LINE.text(line)),
+    rest('Further tests that fail before and pass now', found?.tests ?? [], (name) => LINE.name(name)),
+    ...furtherItems(headDetails(evidence, LINE, filesUrl(issue, evidence.submitted))),
   ];
 }
 
-function recognisedList(recognised: readonly string[]): string {
-  if (recognised.length === 0) return '';
-  const rows = recognised.map((line) => `- ${sanitizeLine(line, 1_000)}`).join('\n');
-  return foldedSection(
-    'What WHOOSH has recognised in the files of the repository',
-    `${rows}\n\n\`.whoosh.yaml\` can set it differently.`,
-  );
+function detectedList(detected: readonly string[]): string {
+  if (detected.length === 0) return '';
+  const rows = detected.map((line) => `- ${sanitizeLine(line, 1_000)}`).join('\n');
+  return `WHOOSH has detected this in the repository. \`.whoosh.yaml\` can set it differently.\n\n${rows}`;
 }

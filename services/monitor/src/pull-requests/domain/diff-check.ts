@@ -2,6 +2,7 @@
 import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type ChangedFile } from '@whoosh/forge';
 import { secretsIn } from '@whoosh/stdx';
+import { changesPages } from './screenshot-offer.ts';
 
 export interface CheckedDiff {
   /** The kinds of secrets in added lines. With one, the pull request is closed and its branch deleted. */
@@ -10,6 +11,8 @@ export interface CheckedDiff {
   readonly problems: readonly string[];
   /** What people should read first. The agent host lets only files pass that the rules of the repository allow. */
   readonly warnings: readonly string[];
+  /** True when the change can be seen in a web application. */
+  readonly changesPages?: boolean;
 }
 
 /**
@@ -37,17 +40,18 @@ export function checkDiff(
     sensitive.length === 0
       ? []
       : [`Changes files with special rights: ${sensitive.join(', ')}. Read them before CI runs them.`];
-  return { secrets: secretsIn(addedLines(diff ?? ''), known), problems, warnings };
+  return {
+    secrets: secretsIn(addedLines(diff ?? ''), known),
+    problems,
+    warnings,
+    ...(changesPages(files, diff) && { changesPages: true }),
+  };
 }
 
 /** For commits that no agent has submitted. A secret in them makes the pull request a draft, but does not close it. */
-export function withPushedSecrets({
-  secrets,
-  problems,
-  warnings,
-}: CheckedDiff): Omit<CheckedDiff, 'secrets'> {
+export function withPushedSecrets({ secrets, problems, ...rest }: CheckedDiff): Omit<CheckedDiff, 'secrets'> {
   const found = `A pushed commit seems to contain a secret (${secrets.join(', ')}). Revoke it, and remove it from the branch.`;
-  return { problems: secrets.length === 0 ? problems : [found, ...problems], warnings };
+  return { problems: secrets.length === 0 ? problems : [found, ...problems], ...rest };
 }
 
 /** Removed lines are in the repository already. An added line can begin with `++ ` and look like the name of a file. */

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { roundComment, type ResultText } from './pull-request-text.ts';
+import { folded, roundComment, type ResultText } from './pull-request-text.ts';
 
 const RESULT: ResultText = {
   round: 1,
@@ -31,4 +31,11 @@ test('a further round begins with its warnings, and answers each point', () => {
   // The answer to a comment on a line goes into its thread.
   expect(body).not.toContain('Renamed.');
   expect(body).toMatch(/- \*\*Not changed\*\* “@\u200bwhoosh document it”: It is documented\./);
+});
+
+test('long paragraphs and long lists fold, so that what follows them stays on the first screen', () => {
+  const more = (text: string) => folded(text).split('<summary>More</summary>\n\n')[1];
+  expect(more(`${'word '.repeat(200)}\n\nlast`)).toMatch(/^last/);
+  expect(more(Array.from({ length: 20 }, (_, index) => `- ${index}`).join('\n'))).toMatch(/^- 9\n/);
+  expect(more('one\n\ntwo\n\n- three')).toBeUndefined();
 });

@@ -5,6 +5,7 @@ import {
   checkGroups,
   code,
   findCode,
+  foldedSection,
   sanitizeLine,
   sanitizeMarkdown,
   warningList,
@@ -26,8 +27,10 @@ export interface ResultText {
   readonly answers: readonly work.Answer[];
 }
 
-/** The rest of a longer summary is folded. */
+/** The rest of a longer summary is folded, so that the verdict is on the first screen. */
 const SUMMARY_LINES_MAX = 8;
+/** About what Gitea shows in one line of a comment. */
+const LINE_CHARACTERS = 110;
 
 /**
  * The comment after a further round. It repeats warnings and checks, because an edit of the table notifies nobody.
@@ -69,22 +72,20 @@ function withoutContext(body: string): string {
   return body.replaceAll(/^(?:>.*|\[.*\])$/gm, '');
 }
 
-/** Folds what follows the first paragraphs. Code blocks stay whole, and so do items of a list: without its item, an indented text has other code. */
+/**
+ * Folds what follows the first paragraphs, or the first items of a list. Code blocks stay whole, and so does each item: without its item,
+ * an indented text has other code.
+ */
 export function folded(text: string): string {
   const lines = text.split('\n');
   const { isCode } = findCode(lines);
+  let height = 0;
   for (const [index, line] of lines.entries()) {
-    if (
-      isCode[index] ||
-      index < SUMMARY_LINES_MAX ||
-      line.trim() !== '' ||
-      !/^\S/.test(lines[index + 1] ?? '')
-    )
-      continue;
-    const [shown, rest] = [lines.slice(0, index).join('\n'), lines.slice(index + 1).join('\n')];
-    return rest.trim() === ''
-      ? shown
-      : `${shown}\n\n<details><summary>More</summary>\n\n${rest}\n\n</details>`;
+    const follows = lines[index - 1]?.trim() === '' && !isCode[index - 1];
+    const begins = follows ? /^\S/.test(line) : /^[-*+] \S/.test(line) && !isCode[index];
+    if (begins && height > SUMMARY_LINES_MAX)
+      return `${lines.slice(0, index).join('\n').trimEnd()}\n\n${foldedSection('More', lines.slice(index).join('\n'))}`;
+    height += Math.max(1, Math.ceil(line.length / LINE_CHARACTERS));
   }
   return text;
 }

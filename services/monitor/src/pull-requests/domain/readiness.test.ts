@@ -122,17 +122,17 @@ describe('the judgement', () => {
   });
 
   test.each<[string, Case]>([
-    ['the team decides on its next step', { team: { isIdle: false } }],
+    ['a review or another round may follow', { team: { isIdle: false } }],
     // The team still rests from the round before.
-    ['the team decides on its next step', { rounds: [{}, { head: B }], team: { round: 1 } }],
+    ['a review or another round may follow', { rounds: [{}, { head: B }], team: { round: 1 } }],
     ['it waits for the reviewer', { team: { ...REVIEWED, isIdle: false, round: 2 } }],
     [
       'it waits for the agent',
       { rounds: [{ checks: [FAILED] }, BLOCKING], ci: RED, team: { isIdle: false, round: 3 } },
     ],
     ['new feedback waits for the agent', { feedback: { stored: 1, read: 0 }, hasConflict: true }],
-    ['its checks run', { ci: { state: 'pending' } }],
-    ['its checks run', { ci: { ...RED, toRepair: [] } }],
+    ['it waits for CI', { ci: { state: 'pending' } }],
+    ['it waits for CI', { ci: { ...RED, toRepair: [] } }],
     ['its checks run', { later: { checks: undefined } }],
     ['its checks run', { head: B }],
   ])('waits while %s', (reason, given) => {
@@ -176,7 +176,7 @@ describe('the judgement', () => {
   ])('needs a person, because %s', (reason, given) => {
     const { readiness, body } = show(given);
     expect(readiness).toMatchObject({ state: 'blocked', reason });
-    expect(body.split('\n')[0]).toContain(`Not ready, because ${reason}`);
+    expect(body).toContain(`❌ **Not ready, because ${reason}.** `);
   });
 
   test.each<[string[], Case]>([
@@ -330,13 +330,13 @@ describe('a row and its status', () => {
       ]);
     for (const name of ['Proof', 'Tests removed or weakened', 'Review'])
       expect(pushed.row(name)).toMatch(/^\*\*Earlier commit\*\* aaaaaaaaaa: /);
-    expect(pushed.body).toMatch(/^\| Commit cccccccccc [^]*This text describes commit aaaaaaaaaa/);
+    expect(pushed.body).toMatch(/This text describes commit aaaaaaaaaa[^]*\| Commit cccccccccc /);
     expect(merged.body).toContain('only merges the base branch');
   });
 });
 
 describe('title and text', () => {
-  test('begin with the table, have the warnings directly below it, and close the issue', () => {
+  test('begin with what has changed, the verdict and the warnings, fold the table, and close the issue', () => {
     const changed = '`setup` has changed `a.lock`.';
     const { title, body } = show({
       rounds: [{ notices: [changed] }, { ...other('done', A), summary: 'Yes.' }],
@@ -344,14 +344,19 @@ describe('title and text', () => {
     expect(title).toBe('Add retry');
     expect(body).toBe(
       [
-        '| Commit aaaaaaaaaa | Ready for review |',
+        'Retries twice.\n',
+        '✅ **Ready for review.** Read the diff and merge it, or comment `@whoosh` with what to change.\n',
+        `- ⚠️ ${changed}\n`,
+        '- ✅ **Passed:** `test` · **Fails before and passes now:** `adds`\n',
+        '<details><summary>All evidence</summary>\n',
+        '| Commit aaaaaaaaaa | |',
         '|:--|:--|',
         '| Checks | **Passed:** `test` |',
         '| Proof | **Fails before and passes now:** `adds` |',
         '| Tests removed or weakened | None found |',
         '| Review | **No review:** the team of this task has no reviewer |',
         '| Cost | $1.00 |',
-        `\n- ⚠️ ${changed}\n\nRetries twice.\n\nWritten by \`claude\` for this issue: closes #7`,
+        '\n</details>\n\nWritten by `claude` for this issue: closes #7',
       ].join('\n'),
     );
   });
@@ -375,7 +380,9 @@ describe('title and text', () => {
     expect(row('Tests removed or weakened')).toMatch(
       /^\*\*20:\*\* gone 1; .* and 15 more<br>The agent gives no reason$/,
     );
-    const shown = body.replaceAll(/<details>[^]*?<\/details>/g, '');
+    const shown = body
+      .replace(/<details><summary>All evidence[^]*/, '')
+      .replaceAll(/<details>[^]*?<\/details>/g, '');
     expect(shown).toContain('x\n\ny\n```');
     for (const part of ['test 12', 'gone 12', 'notice 12', 'wrong sum', '- npm', 'last'])
       expect([part, body.includes(part), shown.includes(part)]).toEqual([part, true, false]);
@@ -399,7 +406,7 @@ describe('title and text', () => {
     '`a|b` </td><td>x<br> <!-- ',
     '[a](http://other) ![b](http://other) http://other`<b>` @dev closes #3',
     ' \u0000\u001b[31m\u202e ',
-  ])('the text %j of a user stays text in its cell', (text) => {
+  ])('the text %j of a user stays text in its line and its cell', (text) => {
     const found = { ...PROVEN, tests: [text], weakened: [text], note: text };
     const round = { proof: found, checks: [{ ...FAILED, name: text }] };
     const { body, status } = show({
@@ -407,16 +414,16 @@ describe('title and text', () => {
       ci: { missing: [text] },
       team: { noReviewReason: text },
     });
-    const table = body.split('\n\n')[0]!;
+    const table = /^\| Commit.*(?:\n.+)*/m.exec(body)![0];
     const render = (markdown: string) => new MarkdownIt({ html: true, linkify: true }).render(markdown);
     const tags = (html: string) => html.match(/<\/?(?!code)\b\w+/g)?.join('');
     const clean = show({
       rounds: [{ proof: { ...found, tests: ['x'], weakened: ['x'], note: 'x' }, checks: [FAILED] }],
       ci: { missing: ['x'] },
     });
-    expect(tags(render(table))).toBe(tags(render(clean.body.split('\n\n')[0]!)));
+    expect(tags(render(body))).toBe(tags(render(clean.body)));
     expect(table.split('\n').map((line) => line.split(/(?<!\\)\|/).length)).toEqual(Array(7).fill(4));
-    expect(table).not.toMatch(/closes #3/);
+    expect(body).not.toMatch(/closes #3/);
     expect(status('proof')?.description).not.toMatch(/\p{Cc}/u);
   });
 });

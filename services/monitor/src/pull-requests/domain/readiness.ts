@@ -1,7 +1,7 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work, type tasks } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { CELL, names } from '@whoosh/pull-request-text';
+import { LINE, names } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../tasks/domain/feedback.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
@@ -9,7 +9,7 @@ import { hold, type Hold } from './hold.ts';
 import { type CiState, type PullState } from './pull-request-state.ts';
 import { criteriaReasons } from './step-criteria.ts';
 
-/** Reasons are Markdown for one line, also in a table. */
+/** Reasons are Markdown for one line. */
 export type Readiness =
   | { readonly state: 'ready' }
   /** It goes on by itself. The reason can follow the word "while". */
@@ -40,7 +40,7 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
   const holds = [
     ...(roundReasons(facts)?.flatMap((text) => hold('round', text)) ?? reviewReasons(evidence)),
     ...checkReasons(evidence),
-    ...criteriaReasons(evidence.criteria, CELL),
+    ...criteriaReasons(evidence.criteria, LINE),
     ...ciReasons(evidence),
     ...(hasConflict ? hold('conflict', 'it conflicts with its base branch') : []),
     ...(facts.hasForeignCommits === true ? hold('conflict', 'it has commits of its former base') : []),
@@ -54,9 +54,15 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
     };
   const { checks, ci } = evidence;
   const isChecking = checks === undefined || ci === undefined || ci.state === 'pending' || awaitsRepair(ci);
-  const needsRunner = checks !== undefined && ci?.isIdle === true && ci.withoutRunner !== undefined;
-  const reason = needsRunner ? 'its CI waits for a runner' : 'its checks run';
-  return isChecking ? { state: 'waiting', on: 'checks', reason } : { state: 'ready' };
+  return isChecking ? waitForChecks(evidence) : { state: 'ready' };
+}
+
+/** Names the part that is still open. */
+export function waitForChecks({ checks, ci }: Evidence): Readiness {
+  const waiting = (reason: string): Readiness => ({ state: 'waiting', on: 'checks', reason });
+  if (checks === undefined) return waiting('its checks run');
+  if (ci === undefined) return waiting('WHOOSH reads its files and its CI');
+  return waiting(ci.isIdle === true && ci.withoutRunner ? 'its CI waits for a runner' : 'it waits for CI');
 }
 
 /** Why a pull request that Gitea shows as a draft stays one. Undefined while it goes on by itself. */
@@ -75,7 +81,7 @@ function waitForAgents({ evidence: { team }, results, feedback }: ReadinessFacts
   if (isWaiting) return 'new feedback waits for the agent';
   // The event of the team can be older than the result.
   const isBehind = !team.isIdle || (results.at(-1)?.round ?? 0) > team.round;
-  return isBehind ? 'the team decides on its next step' : undefined;
+  return isBehind ? 'a review or another round may follow' : undefined;
 }
 
 /** Returns undefined when the last round has ended well. */
@@ -87,7 +93,7 @@ function roundReasons({ evidence, results, feedback }: ReadinessFacts): string[]
   if (newest?.outcome === 'failed') return [`${who} has failed`];
   if (askedAt(results) !== undefined) return ['the agent has asked a question'];
   if (feedback.stored > feedback.read) {
-    const why = team.reason === null ? '' : ` (${CELL.text(team.reason)})`;
+    const why = team.reason === null ? '' : ` (${LINE.text(team.reason)})`;
     return [`no agent has read the newest feedback${why}`];
   }
   const onHead = results.filter((result) => result.head === head);
@@ -132,5 +138,5 @@ function awaitsRepair(ci: CiState): boolean {
 }
 
 function about(cause: tasks.DraftCause, items: readonly string[], say: (list: string) => string): Hold[] {
-  return items.length === 0 ? [] : hold(cause, say(names(items, CELL)));
+  return items.length === 0 ? [] : hold(cause, say(names(items, LINE)));
 }

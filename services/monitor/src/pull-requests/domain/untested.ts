@@ -1,11 +1,11 @@
 /** The search for the changes of an agent's commit that no test needs: which one counts, when it begins, and what its readers get. */
 import { type taskDetails, type untested } from '@whoosh/contracts';
 import {
-  CELL,
   describeSearch,
   placeUrl,
   PLAIN,
   shortCommit,
+  type Style,
   summarizeSearch,
 } from '@whoosh/pull-request-text';
 import { type Instant, isoTime } from '@whoosh/stdx';
@@ -35,12 +35,17 @@ export function findSearched<Of extends Result>(results: readonly Of[]): Searche
  *
  * @param change the commit whose proof and review count
  */
-export function untestedLines(issue: Issue, results: readonly Result[], change: string): string[] {
+export function untestedLines(
+  issue: Issue,
+  results: readonly Result[],
+  change: string,
+  style: Style,
+): string[] {
   const searched = findSearched(results);
   if (searched === undefined) return [];
   const { head, search } = searched;
   const mayFix = search.mode === 'fix' && (search.state === 'pending' || Boolean(search.found?.not_needed));
-  const lines = [...describeSearch(search, CELL, filesUrl(issue, head)), ...(mayFix ? [FIX_HINT] : [])];
+  const lines = [...describeSearch(search, style, filesUrl(issue, head)), ...(mayFix ? [FIX_HINT] : [])];
   return head === change || !search.found
     ? lines
     : [`For the earlier commit ${shortCommit(head)}:`, ...lines];

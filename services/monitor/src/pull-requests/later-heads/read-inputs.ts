@@ -5,10 +5,11 @@ import { assert } from '@whoosh/stdx';
 import { Memo } from '../../base/memo.ts';
 import { type Service } from '../../base/service.ts';
 import { setupAfterRun } from '../../tasks/environments/domain/setup-state.ts';
-import { readEnvironment } from '../../tasks/environments/read-environment.ts';
+import { readEnvironment, readRulesSource } from '../../tasks/environments/read-environment.ts';
 import * as runStore from '../../tasks/environments/run-store.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
 import { awaitsRepair, type CheckedWith, type CheckInputs, isOutdated } from '../domain/check-inputs.ts';
+import { lacksPreview } from '../domain/screenshot-offer.ts';
 import { type PullContext } from '../pull-context.ts';
 
 const COMPARISONS_KEPT = 10_000;
@@ -24,6 +25,15 @@ export async function readPresentInputs(
   const environment = baseCommit && (await readEnvironment(db, remote, repositoryIdOf(context), baseCommit));
   const isForeign = shown.value.forkPoint?.isForeign === true;
   return { baseBranch, baseCommit, environment, isForeign, at: clock.now() };
+}
+
+/** Whether the pull request changes pages, and its base has no `preview`. */
+export async function mayOfferScreenshots(
+  context: PullContext,
+  { baseCommit }: PullRequest,
+): Promise<boolean> {
+  if (context.shown.value.diff?.changesPages !== true || !baseCommit) return false;
+  return lacksPreview(await readRulesSource(context.remote.branches, repositoryIdOf(context), baseCommit));
 }
 
 /** A result that names no base gets the inputs at its first reading, so an upgrade starts no run. */

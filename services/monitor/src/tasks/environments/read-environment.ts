@@ -29,7 +29,7 @@ export async function readEnvironment(
   repositoryId: string,
   commit: string,
 ): Promise<string> {
-  const source = await sources.get([repositoryId, commit], () => branches.findFile(RULES_FILE, commit));
+  const source = await readRulesSource(branches, repositoryId, commit);
   return environmentDigest(
     source,
     usesSecrets(source) ? await readSecretTimes(db, repositoryId) : new Map(),
@@ -37,6 +37,15 @@ export async function readEnvironment(
       ? await workflows.get([repositoryId, commit], () => readWorkflows(branches, commit))
       : undefined,
   );
+}
+
+/** It asks the forge once per commit. */
+export function readRulesSource(
+  branches: ForgeRepository['branches'],
+  repositoryId: string,
+  commit: string,
+): Promise<string | undefined> {
+  return sources.get([repositoryId, commit], () => branches.findFile(RULES_FILE, commit));
 }
 
 async function readWorkflows(

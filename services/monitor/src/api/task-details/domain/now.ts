@@ -74,7 +74,7 @@ function describeReason(task: Task, teamWaitsFor: string | undefined): string {
     case 'no_change':
       return `**The agent has changed nothing.** Close the issue if you agree, or write to the agent.\n\n${result?.reason ?? ''}`;
     case 'draft':
-      return `${name} is a draft${pull?.checks === 'pending' ? ' while its checks run' : ''}. Its page in Gitea says what is missing.`;
+      return `${name} is a draft${pull?.checks === 'pending' ? ' while it waits for CI' : ''}. Its page in Gitea says what is missing.`;
     case 'pull_request':
       return `${name} is ready. It waits for a review and its merge.`;
     case 'plan':

@@ -2,11 +2,17 @@
 import { type acceptance, type proof, type reproduction, work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import {
+  briefRows,
   CELL,
   checkDetails,
   codeBlock,
   countExpectations,
+  evidenceList,
+  foldedEvidence,
   furtherItems,
+  LINE,
+  problemList,
+  withoutQuotes,
   notCheckedLead,
   sanitizeMarkdown,
   warningList,
@@ -119,14 +125,20 @@ function tryAgain(request: Work['request']): string {
 
 /** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
 function evidence(result: RequestResult): string[] {
-  const rows = listRows({ ...result, isByAgent: true }, CELL);
+  const found = { ...result, isByAgent: true };
+  const rows = listRows(found, CELL);
+  const brief = briefRows(listRows(withoutQuotes(found), LINE), found);
   return [
     notCheckedLead(result.checks),
-    rowTable("The agent's change", countExpectations(result.proof).join(''), rows),
-    ...furtherItems(rows),
+    problemList(brief, ''),
+    checkDetails(result.checks),
     previewText(result.preview),
     screenshotList(result.screenshots ?? []),
-    checkDetails(result.checks),
+    evidenceList(brief),
+    foldedEvidence(
+      rowTable("The agent's change", countExpectations(result.proof).join(''), rows),
+      ...furtherItems(rows),
+    ),
   ];
 }
 
