@@ -5,4 +5,5 @@ export { describeStep, findBlockingStep, nameMissingProgram } from './checks/dom
 export { judgeAlone } from './checks/domain/judge-alone.ts';
 export { storedName } from './reproduction/domain/failures.ts';
 export { type SetupVerdict } from './setup/domain/judge-setup.ts';
+export { isRedirected } from './preview/domain/route.ts';
 export { type CommitPictures } from './preview/domain/shots.ts';

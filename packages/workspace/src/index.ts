@@ -8,7 +8,7 @@ export { BROWSER_FLAGS, browserProgram } from './environment/browser.ts';
 export { createEnvironment } from './environment/environment.ts';
 export { buildInstall } from './environment/install/build-install.ts';
 export { readLoginFiles } from './environment/install/logins.ts';
-export { machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
+export { machineProxy, machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
 export { describeMachine, toolEnvironment } from './environment/machine.ts';
 export { findProgram, runProgram, shellWord } from './environment/programs.ts';
 export {

@@ -1,4 +1,4 @@
-/** Rounds with a real Chromium. `test/page/preview.browser.test.ts` follows the pictures into a pull request. */
+/** Rounds with a real Chromium. `test/page/preview.browser.test.ts` follows the screenshots into a pull request. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -11,6 +11,7 @@ import { TestGateway } from './test-gateway.ts';
 const START = `${process.execPath} server.js`;
 const RULES = `checks: ['true']\npreview: {start: ${START}}\n`;
 const PICTURES = { desktop: expect.any(String) as string, phone: expect.any(String) as string };
+const TOP = [{ device: 'desktop', width: 1280, after: expect.any(String) as string }];
 
 function serverOf(pages: Record<string, string>): string {
   return `require('node:http').createServer(({ url }, response) => {
@@ -50,7 +51,7 @@ test('a first application gets pictures, and even without a sandbox its pages re
   await using other = await listen();
   const host = `127.0.0.1:${other.port}`;
   const server = serverOf({
-    '/': `<body style="height: 9000px"><img src="http://${host}/a"><iframe src="http://${host}/b"></iframe><script>new WebSocket('ws://${host}'); alert('Hello')</script>`,
+    '/': `<body style="height: 9000px">Shop<img src="http://${host}/a"><iframe src="http://${host}/b"></iframe><script>new WebSocket('ws://${host}'); alert('Hello')</script>`,
     '/away': `http://${host}/`,
   });
   const { preview, prompts } = await play({}, { 'server.js': server }, ['/', '/away', `//${host}`]);
@@ -59,7 +60,7 @@ test('a first application gets pictures, and even without a sandbox its pages re
     base_problem: { text: 'It has no application yet.' },
     pages: [
       { after: { ...PICTURES, is_cut: true }, errors: [] },
-      { after: { problem: 'It redirects to another server.' } },
+      { after: { problem: `It redirects to another server, ${host}.` } },
     ],
     left_out: [`//${host}`],
     blocked: [host],
@@ -88,7 +89,13 @@ test('the page of an earlier round is taken again, and has no picture on a base 
     },
   );
   expect(preview?.pages).toEqual([
-    { path: '/cart', before: { problem: 'The page does not exist (404).' }, after: PICTURES, errors: [] },
+    {
+      path: '/cart',
+      before: { problem: 'The page does not exist (404).' },
+      after: PICTURES,
+      errors: [],
+      crops: TOP,
+    },
   ]);
 });
 
@@ -132,5 +139,5 @@ test('a setup may write the preview, and shows its command and its pictures', as
     env: { WHOOSH_AGENT_ISOLATED: 'true' },
   });
   expect(setup?.commands).toContain(`# preview\n${START}`);
-  expect(preview?.pages).toEqual([{ path: '/', after: PICTURES, errors: [] }]);
+  expect(preview?.pages).toEqual([{ path: '/', after: PICTURES, errors: [], crops: TOP }]);
 });

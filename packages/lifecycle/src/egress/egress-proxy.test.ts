@@ -22,6 +22,7 @@ interface Tunnel {
 async function startProxy({
   allow = '',
   storage = '',
+  assets = '',
   client = 'whoosh-agent-01-1',
   mode = 'packages' as EgressMode,
   networks = LOOPBACK,
@@ -29,7 +30,13 @@ async function startProxy({
 }) {
   const registry = newRegistry('egress');
   const proxy = new EgressProxy({
-    rules: { mode, registries: [], storage: parseHostList(storage), allowed: parseHostList(allow) },
+    rules: {
+      mode,
+      registries: [],
+      storage: parseHostList(storage),
+      allowed: parseHostList(allow),
+      assets: parseHostList(assets),
+    },
     nameClient: () => Promise.resolve(client),
     addresses: { networks, setting: 'WHOOSH_AGENT_EGRESS_NETWORKS' },
     companyProxy: companyProxyOf(env),
@@ -251,4 +258,36 @@ test('a slow client gets the whole answer of a host that has closed its connecti
   client.push(`CONNECT ${authority} HTTP/1.1\r\nhost: ${authority}\r\n\r\n`);
   await new Promise((resolve) => client.on('close', resolve));
   expect(received.split('\r\n\r\n')[1]).toHaveLength(body.length);
+});
+
+test('an asset host gets a GET without any header of the client, and no connection', async () => {
+  await using server = await startWebServer();
+  await using proxy = await startProxy({ assets: server.authority });
+  const address = `http://${server.authority}/a.css?v=1`;
+  const asset = (url: string) => `/asset?${new URLSearchParams({ url })}`;
+  const { headers, body } = await proxy.get(asset(address), { headers: { cookie: 'a=1', referer: 'r' } });
+  expect(headers).toMatchObject({ 'whoosh-asset': 'forwarded' });
+  expect(headers).not.toHaveProperty('x-from');
+  const received = JSON.parse(body) as { headers: object };
+  expect(received).toMatchObject({ method: 'GET', url: '/a.css?v=1' });
+  expect(Object.keys(received.headers).toSorted().join()).toBe(
+    'accept,accept-encoding,connection,host,user-agent',
+  );
+
+  expect((await proxy.get(asset(address), { method: 'POST', body: 'secret' })).status).toBe(400);
+  expect((await proxy.get(asset(address.replace('//', '//user:secret@')))).status).toBe(400);
+  expect((await proxy.get(asset(address + 'x'.repeat(2_000)))).status).toBe(400);
+  expect((await proxy.get(address)).status).toBe(403);
+  expect((await proxy.connectTo(server.authority)).answer.statusCode).toBe(403);
+});
+
+test.for([
+  [{ mode: 'none' }, 'WHOOSH_AGENT_EGRESS=none'],
+  [{ mode: 'open', assets: '' }, 'WHOOSH_PREVIEW_ASSET_HOSTS'],
+  [{ networks: [] }, 'WHOOSH_AGENT_EGRESS_NETWORKS'],
+] as const)('an asset is refused with %j', async ([options, setting]) => {
+  await using server = await startWebServer();
+  await using proxy = await startProxy({ assets: server.authority, ...(options as object) });
+  const { status, body } = await proxy.get(`/asset?url=http://${server.authority}/a.css`);
+  expect([status, body]).toEqual([403, expect.stringContaining(setting)]);
 });

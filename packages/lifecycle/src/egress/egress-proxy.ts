@@ -6,10 +6,12 @@ import { type AddressPolicy, allowedTarget } from '../allowed-addresses/index.ts
 import { type Log } from '../telemetry/index.ts';
 import { agentName, isInstallService } from './agent-name.ts';
 import { ConnectionSlots } from './connection-slots.ts';
+import { ASSET_PATH, decideAsset, parseAsset } from './domain/assets.ts';
 import { IDLE_MS_MAX } from './domain/connection-limits.ts';
-import { decideEgress, type EgressRules } from './domain/egress-rules.ts';
+import { decideEgress, type EgressDecision, type EgressRules } from './domain/egress-rules.ts';
 import { type RefusedHost, RefusedHosts } from './domain/refused-hosts.ts';
 import { formatTarget, parseAuthority, parseHttpUrl, type Target } from './domain/target.ts';
+import { forwardAsset } from './forward-asset.ts';
 import { type Dial, forwardHttp } from './forward-http.ts';
 import { type EgressMetrics } from './metrics.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -32,7 +34,8 @@ const WITHOUT_ADDRESS = 'unknown';
 
 /**
  * A forward proxy for HTTP and, by CONNECT, for everything else. It connects to allowed hosts only. `GET /refused?within=SECONDS`
- * tells a client which connections it was refused, and for how long this process has listened.
+ * tells a client which connections it was refused, and for how long this process has listened. `GET /asset?url=ADDRESS` loads a file
+ * of an asset host.
  */
 export class EgressProxy implements AsyncDisposable {
   readonly #options: EgressProxyOptions;
@@ -108,6 +111,7 @@ export class EgressProxy implements AsyncDisposable {
     const { url = '' } = request;
     try {
       if (url.startsWith('/refused')) return this.#listRefused(client, url, response);
+      if (url.startsWith(ASSET_PATH)) return await this.#loadAsset(request, response);
       const target = parseHttpUrl(url);
       const dial: Dial = (to) => this.#dial(request.socket, to);
       if (target === undefined) await this.#dial(request.socket, undefined);
@@ -123,6 +127,15 @@ export class EgressProxy implements AsyncDisposable {
     }
   }
 
+  /** A page can name many other hosts, so these refusals are not listed: they would seem to explain a failed command. */
+  async #loadAsset({ method, url = '', socket }: IncomingMessage, response: ServerResponse): Promise<void> {
+    const asset = method === 'GET' ? parseAsset(url) : undefined;
+    if (asset === undefined) throw new Refusal(400, 'malformed', 'An asset needs GET and a web address');
+    const decision = decideAsset(this.#options.rules, asset.target);
+    if (!decision.isAllowed) throw new Refusal(403, 'refused', decision.reason);
+    await forwardAsset(asset, response, (target) => this.#connect(addressOf(socket), target, decision));
+  }
+
   #listRefused(client: string, url: string, response: ServerResponse): void {
     const seconds = Number(new URL(url, 'http://proxy').searchParams.get('within') ?? Infinity);
     const refused = this.#refused.since(client, performance.now() - seconds * 1_000);
@@ -136,7 +149,7 @@ export class EgressProxy implements AsyncDisposable {
   }
 
   async #dial(from: Socket, target: Target | undefined): Promise<Socket> {
-    const { rules, addresses, companyProxy, metrics, log, nameClient = agentName } = this.#options;
+    const { rules, nameClient = agentName } = this.#options;
     const client = addressOf(from);
     if (target === undefined) {
       throw new Refusal(
@@ -145,11 +158,16 @@ export class EgressProxy implements AsyncDisposable {
         'This is the proxy for outgoing connections of WHOOSH agents. It serves http:// addresses and CONNECT host:port',
       );
     }
-    const name = formatTarget(target);
     let decision = decideEgress(rules, target, this.#ofInstalls.has(from));
     // Docker gives an address to another container later, so the name is never cached.
     if (!decision.isAllowed && decision.isForInstalls)
       decision = decideEgress(rules, target, isInstallService(await nameClient(client)));
+    return await this.#connect(client, target, decision);
+  }
+
+  async #connect(client: string, target: Target, decision: EgressDecision): Promise<Socket> {
+    const { addresses, companyProxy, metrics, log, nameClient = agentName } = this.#options;
+    const name = formatTarget(target);
     const rule = decision.isAllowed ? decision.rule : 'none';
     try {
       if (!decision.isAllowed) throw new Refusal(403, 'refused', decision.reason);

@@ -1,4 +1,4 @@
-/** Starts the application of one commit in a fresh checkout, and takes pictures of its pages. */
+/** Starts the application of one commit in a fresh checkout, and takes screenshots of its pages. */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -16,15 +16,25 @@ import {
   runCommand,
   type RunningCommand,
   shellWord,
+  type Workspace,
 } from '@whoosh/workspace';
 import { UNCONFINED } from '@whoosh/workspace/isolation';
 import { describeStep } from '../checks/domain/preparation.ts';
-import { type CameraRequest, type CommitPictures, Shot, type TakenShot } from './domain/shots.ts';
+import {
+  type CameraRequest,
+  CameraResult,
+  type CommitPictures,
+  Shot,
+  type TakenShot,
+} from './domain/shots.ts';
 
 const CAMERA = fileURLToPath(new URL('./inside/camera.ts', import.meta.url));
 const COMMIT_TIMEOUT_MS = 10 * 60_000;
 const START_TIMEOUT_MS = 2 * 60_000;
+const SEED_TIMEOUT_MS = 3 * 60_000;
 const POLL_MS = 100;
+/** The comparison needs the PNG also when it is too large for an upload. */
+const PNG_BYTES_MAX = 24 * 1024 * 1024;
 const NO_BROWSER =
   'The machine or the image of the agent has no Chromium. `whoosh doctor` says how to get it.';
 
@@ -33,7 +43,11 @@ type PictureOptions = CheckoutOptions & Pick<EnvironmentOptions, 'run' | 'timeou
 export interface PictureRequest {
   readonly commit: string;
   readonly start: string;
+  readonly seed?: string | undefined;
+  readonly login?: CameraRequest['login'];
   readonly port?: number | undefined;
+  /** The address of the egress proxy, which loads the files of asset hosts. */
+  readonly proxy?: string | undefined;
   readonly pages: readonly string[];
   readonly label: string;
 }
@@ -67,7 +81,7 @@ async function inFreshCheckout(
   const port = request.port ?? resources.use(await reservePort()).port;
   if (request.port !== undefined && !isolation.ownNetwork)
     while (resources.use(await lockPort(port)) === undefined) await wait(POLL_MS, undefined, { signal });
-  // Otherwise the pictures would show that program.
+  // Otherwise the screenshots would show that program.
   if (isolation.ownNetwork?.isFree(port) !== true && (await UNCONFINED.accepts(port)))
     return failed(`Another program uses port ${port}. Without \`preview.port\`, WHOOSH chooses a free one.`);
   const { workspace, home } = resources.use(await openCheckout(options, request));
@@ -77,13 +91,30 @@ async function inFreshCheckout(
   const application = resources.use(workspace.start(request.start, { PORT: String(port) }));
   const problem = await untilListening(application, isOpen, Math.min(options.timeoutMs, START_TIMEOUT_MS));
   if (problem === undefined)
-    return await runCamera(options, join(home, 'tmp/camera'), { browser, port, pages: request.pages });
+    return (
+      (await seed(workspace, request, port)) ??
+      (await runCamera(options, join(home, 'tmp/camera'), { ...request, browser, port }))
+    );
   const steps = workspace.steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
   const where = request.port === undefined ? 'the port in `PORT`' : `port ${port}`;
   return failed(
     [`\`preview.start\` ${problem} without listening on ${where}.`, ...steps.map(describeStep)].join(' '),
     (await application.readOutput()).output,
   );
+}
+
+/** Returns the failure. */
+async function seed(
+  workspace: Workspace,
+  { seed: command, label }: PictureRequest,
+  port: number,
+): Promise<CommitPictures | undefined> {
+  if (command === undefined) return undefined;
+  const options = { variables: { PORT: String(port) }, timeoutMs: SEED_TIMEOUT_MS, label };
+  const { exitCode, output } = await workspace.run('seed', command, options);
+  if (exitCode === 0) return undefined;
+  const end = exitCode === null ? 'was stopped at its time limit' : `has ended with exit code ${exitCode}`;
+  return failed(`\`preview.seed\` ${end}.`, output);
 }
 
 /** Returns what the command has done instead. */
@@ -112,13 +143,19 @@ async function runCamera(
     browser,
     port,
     pages,
-  }: { readonly browser: string; readonly port: number; readonly pages: readonly string[] },
+    login,
+    proxy,
+  }: PictureRequest & { readonly browser: string; readonly port: number },
 ): Promise<CommitPictures> {
   const { files, temporary } = isolation;
   const request: CameraRequest = {
     program: browserProgram(browser),
     flags: BROWSER_FLAGS,
     port,
+    // The application reaches these ports too.
+    opensAllPorts: isolation.isConfined,
+    proxy,
+    login,
     bytesMax: proof.SCREENSHOT_BYTES_MAX,
     shots: pages.flatMap((path) => previews.DEVICES.map((device) => ({ path, device }))),
   };
@@ -130,15 +167,17 @@ async function runCamera(
     COMMIT_TIMEOUT_MS,
   );
   if (exitCode !== 0) return failed('Chromium has failed.', output);
-  const written = JSON.parse(String(await files.read(join(folder, 'shots.json')))) as unknown[];
+  const written = CameraResult.parse(JSON.parse(String(await files.read(join(folder, 'shots.json')))));
+  if (written.login !== undefined)
+    return failed(`The login has failed. ${written.login.text}`, written.login.page);
   const shots: TakenShot[] = [];
   for (const [index, wanted] of request.shots.entries()) {
-    const shot = Shot.parse(written[index]);
-    const content =
-      shot.failure === undefined
-        ? await files.readOwn(join(folder, String(index)), request.bytesMax)
-        : undefined;
-    shots.push({ ...wanted, ...shot, content });
+    const shot = Shot.parse(written.shots[index]);
+    const read = (ending: string, bytesMax: number) =>
+      files.readOwn(join(folder, `${index}.${ending}`), bytesMax);
+    const png = shot.failure === undefined ? await read('png', PNG_BYTES_MAX) : undefined;
+    const content = png && png.length > request.bytesMax ? await read('jpeg', request.bytesMax) : png;
+    shots.push({ ...wanted, ...shot, png, content });
   }
   return { shots };
 }

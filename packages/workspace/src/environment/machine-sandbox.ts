@@ -54,7 +54,7 @@ export function machineSandbox(options: MachineSandboxOptions): SandboxBackend {
       memoryMib: sandboxMemoryMib(settings.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
       processes: settings.WHOOSH_SANDBOX_PROCESSES_MAX,
     },
-    proxy: createProxy(settings, log),
+    proxy: machineProxy(settings, log),
     warn: options.warn ?? ((message) => log.warn(message)),
   });
 }
@@ -88,7 +88,7 @@ function certificatesInSettings(): string[] {
   });
 }
 
-function createProxy(settings: Readonly<SandboxSettings>, log: Log): EgressProxy {
+export function machineProxy(settings: Readonly<SandboxSettings>, log: Log): EgressProxy {
   const { rules, addresses } = proxySettings(settings);
   const own = Object.values(networkInterfaces()).flatMap((list = []) =>
     list.flatMap(({ cidr }) => cidr ?? []),

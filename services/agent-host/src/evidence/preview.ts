@@ -1,11 +1,12 @@
-/** The pictures that the host takes itself. A failure is a part of the result, and never ends the round. */
+/** The screenshots that the host takes itself. A failure is a part of the result, and never ends the round. */
 import { join } from 'node:path';
 import { type previews } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
-import { takePictures } from '@whoosh/verifier';
+import { cropScreenshots, takePictures } from '@whoosh/verifier';
 import { type Environment } from '@whoosh/workspace';
 import { hasNoCode } from '@whoosh/workspace/domain';
-import { choosePages, describePreview, type Side, type StoredShot } from '../results/describe-preview.ts';
+import { openAssetProxy } from '../machine/open-isolation.ts';
+import { choosePages, type Compared, describePreview, type Side, type StoredShot } from '../results/describe-preview.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
@@ -20,7 +21,7 @@ interface Wanted {
   readonly environment?: Environment;
 }
 
-/** The pages of earlier rounds still belong to the change, so their pictures are renewed. */
+/** The pages of earlier rounds still belong to the change, so their screenshots are renewed. */
 export function pagesOfChange({ task }: Round, { read }: Needs, named: readonly string[] = []): string[] {
   const earlier = task.rounds.findLast(({ preview }) => preview)?.preview?.pages ?? [];
   return read.file.preview ? [...named, ...earlier.map(({ path }) => path)] : [];
@@ -52,7 +53,8 @@ export async function takePreview(
   const named = wanted.pages?.length ? wanted.pages : (preview.pages ?? ['/']);
   const pages = choosePages(named);
   if (pages.length === 0) return describePreview(named, { commit: wanted.head, shots: [] });
-  round.report({ state: 'executing', step: 'screenshots', notes: 'takes pictures' });
+  round.report({ state: 'executing', step: 'screenshots', notes: 'takes screenshots' });
+  await using proxy = await openAssetProxy(round);
 
   const take = async (commit: string, side: previews.Picture['side']): Promise<Side> => {
     try {
@@ -68,8 +70,8 @@ export async function takePreview(
         ...(environment && { environment }),
         folder: join(round.folder.path, 'preview'),
       };
-      const label = side === 'before' ? 'for the pictures of the base' : 'for the pictures';
-      const taken = await takePictures(options, { ...preview, commit, pages, label });
+      const label = side === 'before' ? 'for the screenshots of the base' : 'for the screenshots';
+      const taken = await takePictures(options, { ...preview, commit, pages, label, proxy: proxy.url });
       return {
         ...taken,
         commit,
@@ -84,19 +86,43 @@ export async function takePreview(
   return await round.timer.measure('checks', async () => {
     const head = await take(wanted.head, 'after');
     const base = wanted.base === undefined || head.problem ? undefined : await take(wanted.base, 'before');
-    return describePreview(named, head, base);
+    const compared = await Array.fromAsync(pages, async (path) => [path, await compare(round, path, head, base)] as const);
+    return describePreview(named, head, base, new Map(compared));
   });
+}
+
+/** Without its crops, a page is shown whole. */
+async function compare(round: Round, path: string, head: Side, base: Side | undefined): Promise<Compared> {
+  const [before = [], after = []] = [base, head].map((side) => side?.shots.filter((shot) => shot.path === path && shot.id));
+  const { difference, crops } = await cropScreenshots(before, after);
+  const store = (side: string, content: Uint8Array) => round.uploadScreenshot(fileName(`${side}-crop`, path), content);
+  try {
+    const stored = await Array.fromAsync(crops, async ({ device, width, ...crop }) => ({
+      device,
+      width,
+      ...(crop.before && { before: await store('before', crop.before) }),
+      after: await store('after', crop.after),
+    }));
+    return { ...(difference && { difference }), ...(stored.length > 0 && { crops: stored }) };
+  } catch (cause) {
+    if (round.signal.aborted || !(cause instanceof RestError)) throw cause;
+    round.log.warn({ err: cause, path }, 'cropped screenshot not stored');
+    return { ...(difference && { difference }) };
+  }
+}
+
+function fileName(kind: string, path: string): string {
+  return kind + path.replaceAll(/\W+/g, '-').slice(0, 40);
 }
 
 async function upload(round: Round, shot: StoredShot, side: previews.Picture['side']): Promise<StoredShot> {
   const { content, path, device, status } = shot;
   // A new page has nothing to be compared with.
   if (content === undefined || (side === 'before' && status === 404)) return shot;
-  const name = `${side}-${device}${path.replaceAll(/\W+/g, '-').slice(0, 40)}`;
   try {
-    return { ...shot, id: await round.uploadScreenshot(name, content) };
+    return { ...shot, id: await round.uploadScreenshot(fileName(`${side}-${device}`, path), content) };
   } catch (cause) {
     if (round.signal.aborted || !(cause instanceof RestError)) throw cause;
-    return { ...shot, failure: `A picture was not stored. ${cause.message}` };
+    return { ...shot, failure: `A screenshot was not stored. ${cause.message}` };
   }
 }

@@ -7,7 +7,7 @@ import { type AgentProfile } from '@whoosh/agent-profiles';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { LANDLOCK_ABI } from '@whoosh/lifecycle/container-host';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { findProgram, machineSandbox } from '@whoosh/workspace';
+import { findProgram, machineProxy, machineSandbox } from '@whoosh/workspace';
 import {
   containerBackend,
   type Isolation,
@@ -76,6 +76,21 @@ export async function openIsolation({
   const readable = new Set(paths.map((path) => resolve(path)));
   const shared = { backend, temporaryFolder, readable, ports: new Set(ports) };
   return { ...sandboxIsolation(shared, temporary), ...watched };
+}
+
+/** The egress proxy as a program of the round reaches it. Without sandbox and container, there is one only until dispose. */
+export async function openAssetProxy({
+  env,
+  isolation,
+  log,
+}: Pick<SandboxRound, 'env' | 'log'> & { readonly isolation: Isolation }): Promise<
+  AsyncDisposable & { readonly url: string }
+> {
+  const given =
+    isolation.proxyVariables['HTTP_PROXY'] ?? (isInContainer(env) ? process.env['HTTPS_PROXY'] : undefined);
+  const own = given ? undefined : machineProxy(env, log);
+  const url = given || `http://127.0.0.1:${await own?.listen(0, '127.0.0.1')}`;
+  return { url, [Symbol.asyncDispose]: async () => await own?.[Symbol.asyncDispose]() };
 }
 
 function isInContainer({ WHOOSH_AGENT_RUNTIME: runtime }: Readonly<StartEnv>): boolean {

@@ -22,6 +22,8 @@ export interface EgressRules {
   readonly storage?: readonly HostRule[];
   /** The hosts that the operator has added. They count with every mode. */
   readonly allowed: readonly HostRule[];
+  /** The hosts from which the proxy loads files for screenshots. They get no connection of a client. */
+  readonly assets?: readonly HostRule[];
 }
 
 export type EgressDecision =
@@ -58,10 +60,10 @@ export function decideEgress(
   isInstall: boolean = false,
 ): EgressDecision {
   const rules = mode === 'packages' ? [...allowed, ...registries, ...(isInstall ? storage : [])] : allowed;
-  const rule = rules.find((candidate) => matches(candidate, target));
+  const rule = findRule(rules, target);
   if (rule !== undefined) return { isAllowed: true, rule: rule.text };
   if (mode === 'open') return { isAllowed: true, rule: 'open' };
-  const isForInstalls = mode === 'packages' && storage.some((candidate) => matches(candidate, target));
+  const isForInstalls = mode === 'packages' && findRule(storage, target) !== undefined;
   if (!isForInstalls) return { isAllowed: false, reason: reasonFor(mode, target) };
   return {
     isAllowed: false,
@@ -70,9 +72,11 @@ export function decideEgress(
   };
 }
 
-function matches({ host, isWildcard, port }: HostRule, target: Target): boolean {
-  const isHost = isWildcard ? target.host.endsWith(`.${host}`) : target.host === host;
-  return isHost && (port === undefined ? WEB_PORTS.includes(target.port) : port === target.port);
+export function findRule(rules: readonly HostRule[], target: Target): HostRule | undefined {
+  return rules.find(({ host, isWildcard, port }) => {
+    const isHost = isWildcard ? target.host.endsWith(`.${host}`) : target.host === host;
+    return isHost && (port === undefined ? WEB_PORTS.includes(target.port) : port === target.port);
+  });
 }
 
 function reasonFor(mode: 'none' | 'packages', target: Target): string {

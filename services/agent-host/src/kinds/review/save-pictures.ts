@@ -16,7 +16,10 @@ export async function savePictures(round: Round, commit: string): Promise<string
   const all = [
     ...previews
       .listPictures(preview)
-      .map(({ id, path, side, device }) => ({ id, about: `by WHOOSH: ${path} ${side}, ${device}` })),
+      .map(({ id, path, side, device, isCrop }) => ({
+        id,
+        about: `by WHOOSH: ${path} ${side}, ${device}${isCrop ? ', cropped' : ''}`,
+      })),
     ...own.map(({ id, name }) => ({ id, about: `by the author: ${JSON.stringify(name)}` })),
   ];
   const files = await Array.fromAsync(all, async ({ id, about }, index): Promise<IssueFile> => {

@@ -83,7 +83,7 @@ function Pictures({ live, id, trial }: { live: LiveData; id: string; trial: NonN
     })),
   ];
   const problems = [
-    ...(problem ? [`No pictures by WHOOSH. ${problem.text}`] : []),
+    ...(problem ? [`No screenshots by WHOOSH. ${problem.text}`] : []),
     ...pages.flatMap(({ path, after, errors }) =>
       [after.problem ?? [], errors].flat().map((text) => `${path}: ${text}`),
     ),
