@@ -11,7 +11,11 @@ import module from 'node:module';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { CannotStart, findNode, installNodeInPackage, userCache } from './find-node.mjs';
+
+// A sandbox shows the programs of the PATH, but not the rest of WHOOSH.
+const { CannotStart, findNode, installNodeInPackage, userCache } = await import('./find-node.mjs').catch(
+  explainMissingFile,
+);
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const source = join(root, 'packages/launcher/src/main.ts');
@@ -63,5 +67,15 @@ async function start(node) {
     'compiled-modules',
   );
   module.enableCompileCache();
-  await import(pathToFileURL(main).href);
+  await import(pathToFileURL(main).href).catch(explainMissingFile);
+}
+
+function explainMissingFile(cause) {
+  if (cause?.code !== 'ERR_MODULE_NOT_FOUND') throw cause;
+  console.error(
+    'whoosh: This command cannot run here, because files of its installation are missing.\n' +
+      'Agents and checks in a sandbox of WHOOSH cannot use it, and do not need it: WHOOSH runs the checks itself after each turn.\n' +
+      `Elsewhere, install WHOOSH again, or run npm ci in its checkout. ${cause.message.split('\n')[0]}`,
+  );
+  process.exit(1);
 }

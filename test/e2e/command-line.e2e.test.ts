@@ -92,6 +92,10 @@ test('finds the task, and shows it with the transcript of its agent', async () =
   const found = await whoosh(['task', 'list', '--search', 'GREETING', '--state', 'in_review']);
   const [issue = ''] = /^acme\/orders#\d+/m.exec(found.out) ?? [];
   expect((await whoosh(['task', 'show', issue])).out).toMatch(/is ready\.[^]*^elapsed +\d+[^]* pushed /m);
+  expect(JSON.parse((await whoosh(['--json', 'task', 'show', issue])).out)).toMatchObject({
+    status: 'in_review',
+    evidence: { checks: { items: expect.any(Array) as unknown } },
+  });
   const logs = await whoosh(['task', 'logs', issue]);
   expect([logs.code, logs.out]).toEqual([
     0,

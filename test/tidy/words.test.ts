@@ -51,6 +51,19 @@ test.each([
   ['planes, earlier, hosed', undefined],
 ])('%s', (line, expected) => expect(bannedWord(line)).toBe(expected));
 
+/** Words that readers of the manual expect in the form of their field. Code and links keep released names. */
+const USER_WORDS = /\b(?:pictures?|recognis(?:e|es|ed)|undo(?:es|ne)?|an? notice)\b/i;
+
+test('the manual says screenshot, detected, revert and warning', () => {
+  const pages = trackedFiles().filter((name) => /^(?:README|docs\/.*)\.md$/.test(name) && existsSync(join(ROOT, name)));
+  const found = pages.flatMap((name) => {
+    const text = readFileSync(join(ROOT, name), 'utf8');
+    const word = text.startsWith(GENERATED) ? null : USER_WORDS.exec(text.replaceAll(/`[^`\n]*`|\]\([^)]*\)/g, ''));
+    return word === null ? [] : [`${name}: ${word[0]}`];
+  });
+  expect(found).toEqual([]);
+});
+
 test('names, comments, messages and documentation contain no banned word', () => {
   const files = trackedFiles().filter(
     (name) =>

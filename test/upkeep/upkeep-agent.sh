@@ -17,7 +17,7 @@ elif [ -n "$commit" ]; then
   git show "$commit" | git apply --reverse
   sed -i.old 's/red_branch: fix/&, schedules: [{name: more, cron: "@daily", task: More.}]/' .whoosh.yaml && rm .whoosh.yaml.old
   say '{"outcome": "done", "summary": "The commit is undone."}'
-elif grep -q 'it undoes the update in .*package.json' "$1"; then
+elif grep -q 'it reverts the update in .*package.json' "$1"; then
   git checkout -q "$(cat "$HOME/update")" -- .
   sed -i.old 's/import greet/import { hello as greet }/' index.mjs && rm index.mjs.old
   say '{"outcome": "done", "title": "Update greet to v2", "summary": "The function has a new name."}'

@@ -172,7 +172,7 @@ export const getPicture = call('monitor', 'brief.get_picture', {
   request: z.strictObject({ id: Id, picture_id: Screenshot.shape.id }),
   reply: z.object({ content: z.string().describe('The image, in Base64') }),
   errors: ['not_found', 'permission_denied'],
-  description: 'A picture that `product.trial` of a Design Brief names',
+  description: 'A screenshot that `product.trial` of a Design Brief names',
 });
 
 /** Something that the council must consider and answer. */

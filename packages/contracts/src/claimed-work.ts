@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { AgentId, Id } from './common.ts';
 import { call } from './define.ts';
+import { WORK_STEPS, type WorkStep } from './words.ts';
 
 /** An agent without activity for this time is quiet. */
 export const QUIET_AFTER_SECONDS = 300;
@@ -10,27 +11,7 @@ export const FILES_MAX = 200;
 export const FILES_BYTES_MAX = 8 * 1024;
 const REPOSITORY_CHARACTERS_MAX = 256;
 
-export const WORK_STEPS = [
-  'fetching',
-  'installing',
-  'agent',
-  'checks',
-  'proof',
-  'screenshots',
-  'review',
-] as const;
-export type WorkStep = (typeof WORK_STEPS)[number];
-
-/** What people read about each step. */
-export const STEP_WORDS: Readonly<Record<WorkStep, string>> = {
-  fetching: 'fetching the repository',
-  installing: 'installing',
-  agent: 'the agent works',
-  checks: 'running the checks',
-  proof: 'proving the change with its tests',
-  screenshots: 'taking screenshots',
-  review: 'reviewing',
-};
+export { STEP_WORDS, WORK_STEPS, type WorkStep } from './words.ts';
 
 /** The keys of `metadata` that WHOOSH reads. All are optional. */
 export interface WorkMetadata {

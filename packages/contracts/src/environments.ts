@@ -56,7 +56,7 @@ export const RunStep = z.object({
   name: text(CHECK_NAME_CHARACTERS_MAX).min(1).describe('`tools`, `install`, `service NAME` or `setup`'),
   run: text(STEP_COMMAND_CHARACTERS_MAX),
   status: z.enum(['passed', 'cached', 'failed']),
-  is_guessed: z.boolean().describe('Whether WHOOSH has recognised it, and `.whoosh.yaml` does not set it'),
+  is_guessed: z.boolean().describe('Whether WHOOSH has detected it, and `.whoosh.yaml` does not set it'),
   exit_code: z.int().nullable().describe('Null when it was stopped at its time limit, or did not start'),
   output: text(CHECK_OUTPUT_CHARACTERS_MAX).describe('The end of its output, or what is missing'),
 });
@@ -66,13 +66,13 @@ export const RunReport = z.object({
   branch: text(1_000).describe('The default branch, or the base branch of a pull request'),
   commit: Commit,
   has_rules_file: z.boolean().describe('Whether the commit has a `.whoosh.yaml`'),
-  recognised: Lines.describe('One line of Markdown for each tool or command that WHOOSH has recognised'),
+  recognised: Lines.describe('One line of Markdown for each tool or command that WHOOSH has detected'),
   steps: z.array(RunStep).max(WORK_ITEMS_MAX),
   checks: z.array(CheckResult).max(WORK_ITEMS_MAX).describe('Empty when the repository has none'),
   notices: Lines,
   proposed_file: text(PROPOSED_FILE_CHARACTERS_MAX)
     .nullable()
-    .describe('`.whoosh.yaml` with the recognised steps. Null when there is nothing to add'),
+    .describe('`.whoosh.yaml` with the detected steps. Null when there is nothing to add'),
   plan: PlanView.optional().describe('Only for a setup run'),
   is_proposal_untried: z
     .boolean()

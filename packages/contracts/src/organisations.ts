@@ -67,7 +67,7 @@ export const Introduction = z.object({
   recognised: z.array(z.string()).describe('One line of Markdown for each tool or command'),
   checks: z.array(z.string()).describe('The commands that each change must pass'),
   plan: PlanView.optional(),
-  problem: z.string().nullable().describe('Why nothing could be recognised'),
+  problem: z.string().nullable().describe('Why nothing could be detected'),
   labels: z.array(z.string()).describe('WHOOSH creates those of them that the repository lacks'),
   is_trial_queued: z.boolean().describe('A run tries the checks on the default branch. That needs isolation'),
 });
@@ -79,7 +79,7 @@ export const introduceRepository = call('monitor', 'repository.introduce', {
   errors: ['not_found'],
   callers: ['monitor'],
   description:
-    'What WHOOSH recognises on the default branch. With isolation, it also queues a run of the checks',
+    'What WHOOSH detects on the default branch. With isolation, it also queues a run of the checks',
 });
 
 export const Trial = z.object({

@@ -169,5 +169,5 @@ export const listScreenshots = call('monitor', 'task.list_screenshots', {
   request: z.strictObject({ id: Id }),
   reply: z.object({ items: z.array(z.object({ id: z.string(), name: z.string(), bytes: z.int().min(0) })) }),
   errors: ['not_found', 'failed_precondition'],
-  description: 'The pictures that WHOOSH has stored in Gitea for the current attempt of a task',
+  description: 'The screenshots that WHOOSH has stored in Gitea for the current attempt of a task',
 });

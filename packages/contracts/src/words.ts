@@ -75,3 +75,36 @@ export function transcriptText(
     ])
     .join('\n');
 }
+
+export const WORK_STEPS = [
+  'fetching',
+  'installing',
+  'agent',
+  'checks',
+  'proof',
+  'screenshots',
+  'review',
+] as const;
+export type WorkStep = (typeof WORK_STEPS)[number];
+
+/** What people read about each step. */
+export const STEP_WORDS: Readonly<Record<WorkStep, string>> = {
+  fetching: 'fetching the repository',
+  installing: 'installing',
+  agent: 'the agent works',
+  checks: 'running the checks',
+  proof: 'proving the change with its tests',
+  screenshots: 'taking screenshots',
+  review: 'reviewing',
+};
+
+/** What an agent does: the step of its host, which is more exact than the state, or the state while the agent itself works or waits. */
+export function activityOf({
+  state,
+  step,
+}: {
+  readonly state: string;
+  readonly step?: WorkStep | undefined;
+}): string {
+  return step === undefined || step === 'agent' || state === 'blocked' ? state : STEP_WORDS[step];
+}

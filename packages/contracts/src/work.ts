@@ -413,7 +413,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .array(text(NOTICE_CHARACTERS_MAX))
       .max(WORK_ITEMS_MAX)
       .optional()
-      .describe('The tools and commands that WHOOSH has recognised in the files of the repository'),
+      .describe('The tools and commands that WHOOSH has detected in the files of the repository'),
     answers: z.array(Answer).max(WORK_ITEMS_MAX).default([]),
     setup: VerifiedSetup.optional().describe('For a request with `is_setup`: about `head`'),
     times: RoundTimes.optional(),

@@ -114,7 +114,7 @@ function stepsDown(migrations: readonly MigrationFile[], from: number, target?: 
   const latest = migrations.at(-1)?.version ?? 0;
   if (from > latest) {
     throw new MigrationError(
-      `The database is at version ${from}, and this version of WHOOSH knows migrations up to ${latest}. Undo the newer ones with the newer version.`,
+      `The database is at version ${from}, and this version of WHOOSH knows migrations up to ${latest}. Revert the newer ones with the newer version.`,
     );
   }
   const applied = migrations.filter(({ version }) => version <= from).toReversed();
@@ -126,7 +126,7 @@ function stepsDown(migrations: readonly MigrationFile[], from: number, target?: 
     .map(({ version, name, down, after }) => {
       if (down === undefined)
         throw new MigrationError(
-          `Migration ${version} (${name}) has no .down.sql file and cannot be undone.`,
+          `Migration ${version} (${name}) has no .down.sql file and cannot be reverted.`,
         );
       return { file: down, after };
     });
@@ -162,7 +162,7 @@ function dirtyMessage(version: number, migrations: readonly MigrationFile[]): st
   const file = migrations.find((migration) => migration.version === version)?.up ?? `version ${version}`;
   const before = migrations.findLast((migration) => migration.version < version)?.version ?? 0;
   return (
-    `The migration ${file} has failed, and a part of it may be applied. Either undo this part by hand and run ` +
+    `The migration ${file} has failed, and a part of it may be applied. Either revert this part by hand and run ` +
     `\`whoosh migrate force ${before}\`, or finish it by hand and run \`whoosh migrate force ${version}\`. Then migrate again. ` +
     `In a checkout, these are \`make migrate-force V=${before}\` and \`make migrate-force V=${version}\`.`
   );

@@ -159,7 +159,7 @@ describe('migrate', () => {
     await files(rest);
     await migrate({ url, directory, direction: 'up' });
     await expect(migrate({ url, directory, direction: 'down', target: 0 })).rejects.toThrow(
-      'Migration 2 (b) has no .down.sql file and cannot be undone.',
+      'Migration 2 (b) has no .down.sql file and cannot be reverted.',
     );
     expect(await tables()).toEqual(['a', 'a2', 'b', 'c']);
   });

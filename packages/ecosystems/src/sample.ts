@@ -9,7 +9,7 @@ export interface Sample {
   readonly fix: Files;
   /** The name of the new test in its file. */
   readonly testName: string;
-  /** The command that runs the tests, as WHOOSH recognises it or as the `.whoosh.yaml` in `base` declares it. */
+  /** The command that runs the tests, as WHOOSH detects it or as the `.whoosh.yaml` in `base` declares it. */
   readonly check: string;
   /** The tests are plain programs, so only the exit code shows their result. */
   readonly hasNoRunner?: boolean;

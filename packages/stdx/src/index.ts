@@ -30,5 +30,5 @@ export { topicsIn } from './topics-in.ts';
 export { truncateUtf8 } from './truncate-utf8.ts';
 export { uuidFromHash, uuidV7 } from './uuid-v7.ts';
 export { visibleCharacters } from './visible-text/characters.ts';
-export { visibleMarkdown } from './visible-text/markdown.ts';
+export { hiddenMarkdown, visibleMarkdown } from './visible-text/markdown.ts';
 export { withoutControls } from './without-controls.ts';

@@ -38,7 +38,7 @@ test('each kind of conflict is explained to the agent, and its decision is repor
   expect(gateway.read(gateway.task.branch, 'status')).toContain('UU logo');
   const expected = [
     'Conflict in `logo`: both sides changed this binary file. The agent took the side of `main`.',
-    'Conflict in `legacy`: `main` deleted it, and the agent changed it. The agent kept its own side, **which undoes the change of `main`**.',
+    'Conflict in `legacy`: `main` deleted it, and the agent changed it. The agent kept its own side, **which reverts the change of `main`**.',
   ];
   expect(round.notices).toEqual(expect.arrayContaining(expected));
   const next = await playRound(gateway, [{ run: 'echo 1 > more', says }], { round: 3 });
@@ -61,7 +61,7 @@ test('a merge of the agent that drops a change of the base is reported', async (
   await using gateway = await diverged({ greeting: 'hi\n' }, { mine: '1\n' }, { greeting: 'hallo\n' });
   const run = 'git reset -q --hard HEAD^; git merge -q -s ours -m merge origin/main';
   const round = await playRound(gateway, [{ run, says }], { round: 2 });
-  expect(round.notices).toEqual([expect.stringMatching(/The merge undoes changes of `main`.*`greeting`/)]);
+  expect(round.notices).toEqual([expect.stringMatching(/The merge reverts changes of `main`.*`greeting`/)]);
 });
 
 test('an agent may rebase, and protected files of the base are not its changes', async () => {

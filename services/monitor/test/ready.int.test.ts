@@ -64,6 +64,17 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   expect(await asked(on)).toEqual(['dev', 'dev']);
 });
 
+test('a change of a template offers screenshots, until the base has a preview', async () => {
+  const dev = on.environment.forge.as('dev');
+  await on.commit('a');
+  const files = { 'templates/cart.html': '<p>Cart</p>' };
+  await on.submit({ ...GOOD, head: await dev.commit(REPO, { branch: BRANCH, message: 'Show it', files }) });
+  expect((await untilSaid(on, 'is ready')).body).toContain('`@whoosh setup screenshots`');
+  await dev.commit(REPO, { branch: 'main', message: 'Set up', files: { '.whoosh.yaml': 'preview: {start: make serve}' } });
+  await reconcile(on);
+  await untilInForge(async () => !(await on.pulls())[0]!.body.includes('setup screenshots'));
+});
+
 test('says that a ready bug fix has no proof, and shows the answers to requested changes of the first round', async () => {
   await on.dev.comment(REPO, 1, '@whoosh also log each retry');
   await until(async () => (await on.task()).feedback === 1);

@@ -94,8 +94,11 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     const task = await findTask(context.rest, issue);
     const brief = await findBrief(context.rest, task);
     if (brief === undefined) {
-      const details = context.isJson ? undefined : await findDetails(context.rest, task.id);
-      return context.print(task, taskText(task, details, context.nowMs()));
+      const details = await findDetails(context.rest, task.id);
+      return context.print(
+        { ...task, evidence: details?.evidence },
+        taskText(task, details, context.nowMs()),
+      );
     }
     const wait = task.provider_wait ? `\n\nWaits for ${waitText(task.provider_wait)}` : '';
     // Scripts read the fields of the task.

@@ -32,7 +32,7 @@ export function addRepositoryCommands(program: Command, run: Run): void {
     group
       .command('add')
       .argument(name, "or its address; for many: an organisation, or a pattern such as 'acme/shop-*'")
-      .description('watch repositories, and show what WHOOSH recognises in them')
+      .description('watch repositories, and show what WHOOSH detects in them')
       .option('--dry-run', 'with a pattern: only show the repositories, and the work that would start')
       .option('--yes', 'with a pattern: do not ask')
       .option('--follow', 'with a pattern: also add later repositories that match'),

@@ -12,3 +12,11 @@ test.each([
   const found = browserFinding(browsers.map((browser) => ({ details: { browser } })));
   expect(found.map(({ state, text, advice }) => `${state} ${text} ${advice}`).join()).toMatch(expected);
 });
+
+test.each([
+  ['compose', '`whoosh compose up`'],
+  ['stack', '`whoosh stack deploy --build`'],
+] as const)('under %s, the advice names only %s', (startedBy, command) => {
+  const [found] = browserFinding([{ details: { browser: [{ image: 'whoosh-agent:1' }] } }], startedBy);
+  expect(found?.advice).toBe(`Set AGENT_BROWSER=true, and run ${command}.`);
+});

@@ -345,3 +345,13 @@ test('what a stopped service would have said is not checked, and gets no advice'
     })),
   );
 });
+
+test('the text for the terminal has no escapes of Markdown', () => {
+  const finding = {
+    check: 'a/b',
+    state: 'warning',
+    text: 'no DATABASE\\_URL',
+    advice: '**Set** `a\\_b`',
+  } as const;
+  expect(diagnosisText([finding])).toMatch(/no DATABASE_URL\n +→ Set `a\\_b`$/);
+});

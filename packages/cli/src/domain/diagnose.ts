@@ -58,7 +58,7 @@ export function diagnose(observed: Observed): Finding[] {
     ...unlessMissing(health, 'orchestrator', 'runtime', [runtimeFinding(health)]),
     ...sandboxFinding(health.sandbox),
     ...innerSandboxFinding(health),
-    ...browserFinding(health.services),
+    ...browserFinding(health.services, health.started_by),
     ...unlessMissing(health, 'orchestrator', 'coding agent', [agentFinding(observed.profiles)]),
     ...modelFindings(observed.models),
     ...settingFindings(health),

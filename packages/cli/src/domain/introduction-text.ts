@@ -31,7 +31,7 @@ export function labelsText(labels: readonly string[]): string {
 }
 
 export function checksText({ checks, problem }: organisations.Introduction): string {
-  if (problem !== null) return `Nothing is recognised: ${problem}`;
+  if (problem !== null) return `Nothing is detected: ${problem}`;
   return firstChecksText(checks) ?? 'It has no checks that WHOOSH knows.';
 }
 
@@ -42,7 +42,7 @@ export function introductionText(name: string, found: organisations.Introduction
     : `To try them on the default branch, run \`whoosh repos setup ${name}\`.`;
   return [
     ...(labels.length === 0 ? [] : [labelsText(labels)]),
-    ...(recognised.length === 0 ? [] : ['Recognised:', ...recognised.map((line) => `  ${line}`)]),
+    ...(recognised.length === 0 ? [] : ['Detected:', ...recognised.map((line) => `  ${line}`)]),
     ...(plan ? shortPlan(name, plan) : []),
     checksText(found),
     ...(problem !== null

@@ -44,6 +44,7 @@ test.each<[Partial<agents.LastClaim>, string, string]>([
     'executing, quiet for 11 min',
     'no estimate',
   ],
+  [{ state: 'planning', step: 'installing', due_beat: null, progress: null }, 'installing', 'no estimate'],
   [{ state: 'completed', due_beat: null, progress: 1 }, 'completed', '–'],
 ])('the claim %o reads "%s" and "%s"', (change, work, promise) => {
   const view = agent({ last_claim: { ...claim, ...change } });

@@ -1,5 +1,6 @@
 /** Describes the work of agents, and finds the promises that they have not kept. */
 import type { agents, deployments } from '@whoosh/contracts';
+import { activityOf } from '@whoosh/contracts/words';
 import { unixMs } from '../unix-ms.ts';
 import { count, duration } from './words.ts';
 
@@ -30,7 +31,7 @@ export function workText({ status, last_claim: claim }: Agent): string {
   if (IDLE_STATES.has(claim.state)) return claim.state;
   const { progress, files_changed: files = 0, quiet_seconds: quietSeconds = 0 } = claim;
   return [
-    claim.state,
+    activityOf(claim),
     ...(progress === null ? [] : [`${Math.floor(progress * 100 + 1e-6)} % done`]),
     ...(files === 0 ? [] : [`${count(files, 'file')} changed`]),
     ...(claim.is_quiet === true ? [`quiet for ${duration(quietSeconds * 1_000)}`] : []),

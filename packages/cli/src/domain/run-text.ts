@@ -8,7 +8,7 @@ export function reportText(report: environments.RunReport): string {
   const file = report.has_rules_file ? 'with' : 'without';
   return [
     `${branch} at ${commit.slice(0, 10)}, ${file} .whoosh.yaml`,
-    section('Recognised', recognised, 'nothing'),
+    section('Detected', recognised, 'nothing'),
     ...(report.plan ? [section('Plan', [planText(report.plan)], '')] : []),
     section('Steps', steps.map(stepText), 'none'),
     section('Checks', checks.map(checkText), 'none has run'),
@@ -35,7 +35,7 @@ function section(title: string, items: readonly string[], empty: string): string
 }
 
 function stepText({ name, run, status, is_guessed: isGuessed, ...result }: environments.RunStep): string {
-  const line = `${status.padEnd(7)} ${name}${isGuessed ? ' (recognised)' : ''}: ${run}`;
+  const line = `${status.padEnd(7)} ${name}${isGuessed ? ' (detected)' : ''}: ${run}`;
   return status === 'failed' ? withOutput(line, result) : line;
 }
 

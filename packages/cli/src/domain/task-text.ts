@@ -83,7 +83,7 @@ function evidenceFields({ head, checks, proof, untested, review, notices }: task
         ['', `no test needs ${path}:${line} ${kind === 'deletion' ? 'the removal of ' : ''}${code}`] as const,
     ),
     ['review', review && `${words(review.outcome)} by ${review.agent}${older(review)}`],
-    ...notices.map((notice) => ['notice', withoutMarkup(notice)] as const),
+    ...notices.map((notice) => ['warning', withoutMarkup(notice)] as const),
   ] as const;
 }
 

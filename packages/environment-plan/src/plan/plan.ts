@@ -22,7 +22,7 @@ export interface StepLine {
   readonly startedBy?: string;
 }
 
-/** A step is guessed when WHOOSH has recognised it in the files, and `.whoosh.yaml` does not set it. */
+/** A step is guessed when WHOOSH has detected it in the files, and `.whoosh.yaml` does not set it. */
 export interface Command {
   /** A line for `sh -c`, in the root of the checkout. */
   readonly run: string;

@@ -84,7 +84,7 @@ function renderSetup({ setup }: RulesFile, { setup: lines }: Draft): Command | u
   if (!setup) return lines.length === 0 ? undefined : derivedStep(lines);
   // A detected command that fails must not stop the repository's own.
   const detected =
-    lines.length === 0 ? '' : `(${renderLines(lines)}) || echo 'The recognised part of the setup failed.'\n`;
+    lines.length === 0 ? '' : `(${renderLines(lines)}) || echo 'The detected part of the setup failed.'\n`;
   return { run: detected + setup, isGuessed: false };
 }
 

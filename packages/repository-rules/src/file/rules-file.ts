@@ -168,7 +168,7 @@ export const RulesFile = z
       )
       .max(TOOLS_MAX)
       .optional()
-      .describe('Packages of conda-forge. Recognised tools are added, unless the list is empty'),
+      .describe('Packages of conda-forge. Detected tools are added, unless the list is empty'),
     install: z
       .union([
         Command,

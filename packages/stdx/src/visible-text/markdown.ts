@@ -15,15 +15,26 @@ const HEADING_ATTRIBUTES = /(\{\s*(?:[#.]|[\w:-]+\s*=)(?:"[^"\n]*"|[^{}"\n])*\})
  * Apply it only once: without an invisible character, visible text can become markup.
  */
 export function visibleMarkdown(markdown: string): string {
+  const { text, shown } = split(markdown);
+  return visibleCharacters(shown === text ? markdown : shown.trimEnd());
+}
+
+/** The markup that {@link visibleMarkdown} removes, in the order of the text. Invisible characters are not among it. */
+export function hiddenMarkdown(markdown: string): string[] {
+  return split(markdown).hidden;
+}
+
+function split(markdown: string): { text: string; shown: string; hidden: string[] } {
   const text = markdown.replaceAll(/\r\n?/g, '\n');
-  const hidden = MAY_HIDE.test(text) ? findHidden(readBlocks(text)) : [];
+  const ranges = MAY_HIDE.test(text) ? findHidden(readBlocks(text)) : [];
+  const hidden: string[] = [];
   let [shown, at] = ['', 0];
-  for (const [start, end] of hidden.toSorted(([one], [other]) => one - other)) {
+  for (const [start, end] of ranges.toSorted(([one], [other]) => one - other)) {
     shown += text.slice(at, start);
+    if (end > Math.max(at, start)) hidden.push(text.slice(Math.max(at, start), end));
     at = Math.max(at, end);
   }
-  shown += text.slice(at);
-  return visibleCharacters(shown === text ? markdown : shown.trimEnd());
+  return { text, shown: shown + text.slice(at), hidden };
 }
 
 function findHidden(blocks: readonly Block[]): Range[] {

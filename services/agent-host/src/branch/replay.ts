@@ -59,7 +59,7 @@ export async function replay(
   const obstacle =
     theirs === undefined || (await repository.isAncestor(theirs, snapshot.head))
       ? findObstacle(parts, commits, await repository.commits(head, [...tips, base]))
-      : 'it had rewritten commits of the pull request. Check that this commit does not undo their changes';
+      : 'it had rewritten commits of the pull request. Check that this commit does not revert their changes';
   if (obstacle !== undefined) {
     const message = commits.at(-1)?.message;
     const notices = [`The work of the agent is one commit on top of the branch, because ${obstacle}.`];
@@ -120,5 +120,5 @@ function findObstacle(
   const others = removed.filter((commit) => !isOwnCommit(commit, remote));
   return others.length === 0
     ? undefined
-    : 'it had rewritten commits of other people. Check that this commit does not undo their changes';
+    : 'it had rewritten commits of other people. Check that this commit does not revert their changes';
 }

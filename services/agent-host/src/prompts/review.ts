@@ -55,7 +55,7 @@ export interface ReviewSubject {
   readonly proposals: readonly string[];
   /** What the checkout or its environment lacks. */
   readonly notices: readonly string[];
-  /** The checks that WHOOSH has recognised, or that the repository declares. */
+  /** The checks that WHOOSH has detected, or that the repository declares. */
   readonly checks?: readonly Check[];
   /** The paragraphs about the pictures of the change, and about the browser. */
   readonly pictures?: readonly string[];

@@ -27,7 +27,7 @@ export function failedStepNotices(steps: readonly StepResult[], told: readonly s
     .filter(({ name }) => !told.includes(name))
     .map((step) => {
       const end = endOfOutput(step.output);
-      return `The ${step.isGuessed ? 'recognised ' : ''}step ${titleOf(step)} failed${howOf(step)} before the agent began: ${end}`;
+      return `The ${step.isGuessed ? 'detected ' : ''}step ${titleOf(step)} failed${howOf(step)} before the agent began: ${end}`;
     });
 }
 

@@ -21,7 +21,7 @@ test('a removed or narrowed check gets a warning, and counts as weakened unless 
     'The check `lint` is removed or replaced.',
     'The check `unit` now runs only for `web/**`.',
   ]);
-  expect(notices).toEqual([...proof.weakened, 'The recognised check `guess` is removed or replaced.']);
+  expect(notices).toEqual([...proof.weakened, 'The detected check `guess` is removed or replaced.']);
 });
 
 test('secrets get a warning only with an install', () => {

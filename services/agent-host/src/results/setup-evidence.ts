@@ -30,7 +30,7 @@ export function setupEvidence(
       ? 'now runs another command'
       : 'is removed or replaced';
     const fate = kept?.paths ? `now runs only for ${pathList(kept.paths)}` : loss;
-    return { isGuessed, text: `The ${isGuessed ? 'recognised ' : ''}check ${pathList([name])} ${fate}.` };
+    return { isGuessed, text: `The ${isGuessed ? 'detected ' : ''}check ${pathList([name])} ${fate}.` };
   });
   const secrets =
     plan.install === undefined || plan.secrets.length === 0

@@ -39,5 +39,5 @@ export async function updateProblems(
     const [before, updated, base, begun, head] = texts;
     if (isUndone(path, { before, updated, base, begun, head })) undone.push(path);
   }
-  return undone.length === 0 ? [] : [`it undoes the update in ${pathList(undone)}`];
+  return undone.length === 0 ? [] : [`it reverts the update in ${pathList(undone)}`];
 }

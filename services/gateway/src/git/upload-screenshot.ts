@@ -12,7 +12,7 @@ const UPLOAD_TIMEOUT_MS = 45_000;
 export async function uploadScreenshot({ bus }: { readonly bus: Bus }, git: GitRequest): Promise<void> {
   const { request, response, taskId: id } = git;
   if (id === null || !git.showsPictures)
-    throw new CallError('permission_denied', 'The result of this work shows no pictures.');
+    throw new CallError('permission_denied', 'The result of this work shows no screenshots.');
   const content = (await readBody(request, proof.SCREENSHOT_BYTES_MAX)).toString('base64');
   const options = { principal: GATEWAY, requestId: stateOf(request).requestId, timeoutMs: UPLOAD_TIMEOUT_MS };
   const attached = await bus.call(

@@ -27,7 +27,7 @@ export const ORGANISATION_ROUTES: readonly Route[] = [
     who,
     params: { repoID: 'id' },
     operation: 'introduceRepository',
-    message: 'What WHOOSH has recognised',
+    message: 'What WHOOSH has detected',
   }),
   callRoute('get', '/api/v1/repository-trials', organisations.listTrials, {
     who,

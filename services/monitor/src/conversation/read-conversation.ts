@@ -7,7 +7,7 @@ import { type Border } from '../tasks/domain/issue-context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type Shared } from '../tasks/shared.ts';
 import { readLineComments } from './read-comments.ts';
-import { hidesText } from '../tasks/domain/hidden-text.ts';
+import { quoteHidden } from '../tasks/domain/hidden-text.ts';
 
 /** The newest results, and the newest reviews. */
 const ENTRIES_MAX = 10;
@@ -30,13 +30,13 @@ export async function withConversation(
   key: AttemptKey,
   pull: PersonsPull | undefined,
   comments: readonly work.IssueComment[],
-): Promise<{ comments: work.IssueComment[]; hasHiddenReviews: boolean }> {
+): Promise<{ comments: work.IssueComment[]; hiddenInReviews: string[] }> {
   const reviews = pull && (await readReviews(deps, pull));
   const added = [...(await readResults(deps.db, key)), ...(reviews?.entries ?? [])];
   const all = [...comments, ...added].toSorted(
     (one, other) => Date.parse(one.created_at) - Date.parse(other.created_at),
   );
-  return { comments: all, hasHiddenReviews: reviews?.hasHidden ?? false };
+  return { comments: all, hiddenInReviews: reviews?.hidden ?? [] };
 }
 
 /** The results come from the database, because everybody with write access can edit a comment of WHOOSH. */
@@ -64,7 +64,7 @@ async function readResults(db: Connection, { taskId, attempt }: AttemptKey): Pro
 async function readReviews(
   { forge, access }: Dependencies,
   { giteaId, number, border }: PersonsPull,
-): Promise<{ entries: work.IssueComment[]; hasHidden: boolean }> {
+): Promise<{ entries: work.IssueComment[]; hidden: string[] }> {
   const remote = forge.repository(giteaId);
   const canWrite = async (login: string) => (await access.refusalOf(giteaId, login)) === undefined;
   // The trigger event itself is the request, and what follows it is feedback.
@@ -73,7 +73,7 @@ async function readReviews(
     .filter(({ body, entry }) => !hasMarker(body) && entry < end)
     .slice(-ENTRIES_MAX);
   const entries: work.IssueComment[] = [];
-  let hasHidden = false;
+  const hidden: string[] = [];
   for (const review of reviews) {
     const { author, body, submittedAt } = review;
     if (author === null || !(await canWrite(author.login))) continue;
@@ -82,11 +82,11 @@ async function readReviews(
     for (const comment of await readLineComments(remote, [{ ...review, isDismissed: false }], number, []))
       if (comment.id < end && !hasMarker(comment.body) && (await canWrite(comment.author.login)))
         notes.push({ ...comment, text: visibleMarkdown(comment.body) });
-    hasHidden ||= [review, ...notes].some((each) => hidesText(each.body));
+    hidden.push(...quoteHidden([review, ...notes].map((each) => each.body)));
     if (body !== '' || notes.length > 0)
       entries.push(entryOf(author.login, visibleMarkdown(body), notes, submittedAt));
   }
-  return { entries, hasHidden };
+  return { entries, hidden };
 }
 
 function entryOf(

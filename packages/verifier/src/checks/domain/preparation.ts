@@ -5,7 +5,7 @@ import { type Check } from '@whoosh/environment-plan';
 import { endOfOutput, type Step } from '@whoosh/workspace/domain';
 
 export function describeStep({ name, isGuessed }: Step): string {
-  return `The ${isGuessed ? 'recognised ' : ''}step \`${name}\` has failed.`;
+  return `The ${isGuessed ? 'detected ' : ''}step \`${name}\` has failed.`;
 }
 
 /** Describes a step without a result of its own. */

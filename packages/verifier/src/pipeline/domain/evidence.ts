@@ -99,6 +99,6 @@ export function resultSoFar(check: Check, outcome: Outcome | undefined): work.Ch
 export function changeNotices({ changed }: CommitRun): string[] {
   return [...changed].map(
     ([{ name }, paths]) =>
-      `The check \`${name}\` has changed ${pathList(paths)}. These changes were undone, and are not in the commit.`,
+      `The check \`${name}\` has changed ${pathList(paths)}. These changes were reverted, and are not in the commit.`,
   );
 }

@@ -92,13 +92,13 @@ export function resolutionNotices(
     ...[...byText].map(([text, group]) => `Conflict in ${pathList(group.map(({ path }) => path))}: ${text}`),
     ...(undone.length === 0
       ? []
-      : [`**The merge undoes changes of ${they}** that had no conflict: ${pathList(undone)}.`]),
+      : [`**The merge reverts changes of ${they}** that had no conflict: ${pathList(undone)}.`]),
   ];
 }
 
 function decisionOf({ ours = GONE, theirs = GONE }: Conflict, result: Entry, they: string): string {
   if (isSame(result, theirs)) return `The agent took the side of ${they}.`;
-  if (isSame(result, ours)) return `The agent kept its own side, **which undoes the change of ${they}**.`;
+  if (isSame(result, ours)) return `The agent kept its own side, **which reverts the change of ${they}**.`;
   return isSame(result, GONE) ? 'The agent deleted it.' : 'The agent wrote a new version.';
 }
 

@@ -36,7 +36,7 @@ test.each([
 });
 
 test('a recognised step that fails makes the run fail, although the checks pass without it', () => {
-  const missing = ['The submodule lib is missing.', 'The recognised step `install` has failed.'];
+  const missing = ['The submodule lib is missing.', 'The detected step `install` has failed.'];
   const tried = { ...NOTHING, steps: [{ ...STEP, isGuessed: true }], missing, outcomes: outcomes({}) };
   expect(setupResult(REPORT, [CHECK], tried)).toMatchObject({
     outcome: 'failed',

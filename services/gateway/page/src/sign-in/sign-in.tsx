@@ -61,7 +61,8 @@ export function SignIn({ notice, isChosen, onToken }: SignInProps) {
         />
         <button type="submit">Sign in</button>
         <p id="token-hint" class="hint">
-          An administrator creates a token with <code>whoosh token create</code>. It stays in this tab.
+          On the machine of WHOOSH, <code>whoosh link</code> prints a link that signs you in. Or an
+          administrator creates a token with <code>whoosh token create</code>. It stays in this tab.
         </p>
       </form>
     </Sheet>

@@ -1,4 +1,4 @@
-/** What WHOOSH recognises in a new repository, and the queue for a first run of its checks: the table `repository_trials`. */
+/** What WHOOSH detects in a new repository, and the queue for a first run of its checks: the table `repository_trials`. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type HandlerOf } from '@whoosh/bus';
 import { environments, organisations, upkeep } from '@whoosh/contracts';

@@ -14,7 +14,7 @@ export function getPicture(
   files: ForgeContent,
 ): HandlerOf<typeof briefs.getPicture> {
   return async ({ id, picture_id: wanted }, { signal }) => {
-    const missing = new CallError('not_found', `The brief ${id} has no such picture.`);
+    const missing = new CallError('not_found', `The brief ${id} has no such screenshot.`);
     const view = await findView(db, id);
     const trial = view?.product?.trial;
     const named = [

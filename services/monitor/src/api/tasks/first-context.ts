@@ -37,8 +37,8 @@ export async function readFirstContext(
   const asked = await findRequest(deps.db, task.step);
   const files = [...work.files, ...(asked?.marks.correction?.files ?? [])];
   const issue = { giteaId: home.giteaId, number, files, border };
-  const { context, leftOut, hasHidden } = await readIssueContext(deps, issue);
-  const { comments, hasHiddenReviews } = await withConversation(
+  const { context, leftOut, hidden } = await readIssueContext(deps, issue);
+  const { comments, hiddenInReviews } = await withConversation(
     deps,
     key,
     work.request?.pull && issue,
@@ -62,7 +62,7 @@ export async function readFirstContext(
       leftOut,
     ),
     hiddenOrderComment(instructions),
-    (hasHidden || hasHiddenReviews) && hiddenTextComment('earlier', 'an earlier comment'),
+    hiddenTextComment('earlier', 'an earlier comment', [...hidden, ...hiddenInReviews]),
     linksComment(links.leftOut),
   ];
   for (const notice of notices) if (notice) await deps.comments.ensure(key, notice);

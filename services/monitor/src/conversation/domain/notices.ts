@@ -5,7 +5,7 @@ import { type RefusalReason } from '../../repositories/access/domain/refusal.ts'
 import { FEEDBACK_BYTES_MAX, isTooLong } from '../../tasks/domain/feedback-text.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
 import { type UserComment } from './user-comment.ts';
-import { hiddenTextComment, hidesText } from '../../tasks/domain/hidden-text.ts';
+import { hiddenTextComment, quoteHidden } from '../../tasks/domain/hidden-text.ts';
 
 /**
  * The answer to a mention by a user who may not direct agents. Undefined for a bot, because an answer could begin an endless exchange,
@@ -45,7 +45,7 @@ export function truncatedComment({ kind, id, author, body, number }: UserComment
 }
 
 export function hiddenPartComment({ kind, author, body, number }: UserComment): PlacedComment | undefined {
-  if (!hidesText(body)) return undefined;
   const where = `a ${kind.replace('_', ' ')} of ${code(author.login)}`;
-  return { ...hiddenTextComment(`${number}_${kind}_${author.id}`, where), pullRequest: number };
+  const comment = hiddenTextComment(`${number}_${kind}_${author.id}`, where, quoteHidden([body]));
+  return comment && { ...comment, pullRequest: number };
 }

@@ -17,7 +17,7 @@ import * as triggerEventStore from './store.ts';
 import { requestOf } from '../../conversation/domain/commands.ts';
 import { clockOffset } from '../../conversation/domain/context.ts';
 import { withEarlierResults } from '../../tasks/earlier-results.ts';
-import { hiddenTextComment, hidesText } from '../../tasks/domain/hidden-text.ts';
+import { hiddenTextComment, quoteHidden } from '../../tasks/domain/hidden-text.ts';
 
 export type ChangeTaskDeps = ReaderDeps & Shared;
 
@@ -57,8 +57,12 @@ export async function changeTask(
     await comments.ensureIn(unit, attempt, waitingComment(before, task));
     if (action.action === 'start')
       await comments.ensureIn(unit, attempt, warningComment(task, action.trigger));
-    if (action.action === 'start' && action.trigger.hidesText)
-      await comments.ensureIn(unit, attempt, hiddenTextComment('request', 'the request'));
+    if (action.action === 'start')
+      await comments.ensureIn(
+        unit,
+        attempt,
+        hiddenTextComment('request', 'the request', action.trigger.hidden),
+      );
     if (action.action === 'stop')
       await comments.ensureIn(unit, attempt, { topic: 'work_stopped', body: stoppedText(action.reason) });
     return task;
@@ -99,8 +103,7 @@ export async function prepareStart(
     given: { label: '', entry, at },
     text,
     request,
-    ...(comment &&
-      [...command.userComments, ...thread].some(({ body }) => hidesText(body)) && { hidesText: true }),
+    ...(comment && { hidden: quoteHidden([...command.userComments, ...thread].map(({ body }) => body)) }),
     ...(warning !== undefined && { warning }),
     ...(rules.pushesTo === 'persons_branch' && pull?.headBranch && { branch: pull.headBranch }),
   };

@@ -45,6 +45,8 @@ export function shownRows(sources: RowSources): NamedRow[] {
       ? { ...row, state: 'info' as const }
       : row,
   );
+  // The line of the passed rows does not name them.
+  const named = review.state === 'success' ? { ...review, lines: [`Review: ${review.lines.join('. ')}`] } : review;
   const isUnreviewed =
     review.state === 'success' && !evidence.equivalent.includes(evidence.review?.commit ?? '');
   return [
@@ -52,7 +54,7 @@ export function shownRows(sources: RowSources): NamedRow[] {
     criteria?.state === 'success' ? { ...criteria, lines: criteria.lines.slice(0, 1) } : criteria,
     ...briefRows(limited, evidence),
     reportsUntested(findSearched(results)?.search ?? {}) ? places : undefined,
-    isUnreviewed ? undefined : review,
+    isUnreviewed ? undefined : named,
   ].filter((row) => row !== undefined);
 }
 

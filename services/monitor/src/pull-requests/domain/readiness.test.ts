@@ -388,6 +388,13 @@ describe('title and text', () => {
       expect([part, body.includes(part), shown.includes(part)]).toEqual([part, true, false]);
   });
 
+  test('name a review among the passed rows, and give a known failure of CI a line of its own', () => {
+    const ci = { state: 'success', reported: ['ci'], failingOnBase: ['ci'] } as const;
+    expect(show({ rounds: [{}, APPROVED], team: REVIEWED, ci }).body).toMatch(
+      /^- ✅ \*\*Fails before.* · Review: \*\*No blocking.*\n- ℹ️ Checks – .*CI fails on the base too/m,
+    );
+  });
+
   test('show screenshots, and fold those of an earlier commit', () => {
     const screenshots = [{ name: 'a](http://other) @dev.png', id: '1'.repeat(36) }];
     const { body, comment } = show({ rounds: [{ screenshots }] });

@@ -3,7 +3,7 @@ import { type ChangedFile } from '@whoosh/forge';
 import { readRulesFile, RULES_FILE } from '@whoosh/repository-rules';
 
 export const SCREENSHOT_OFFER =
-  'To see such changes in screenshots, before and after, comment `@whoosh setup screenshots`.';
+  'This changes a web page. For screenshots before and after such changes, comment `@whoosh setup screenshots`.';
 
 const PAGE =
   /\.(?:x?html?(?:\.\w+)?|vue|svelte|astro|haml|slim|pug|blade\.php|cshtml|razor|jsp|heex|gohtml|templ|p?css|s[ac]ss|less|styl|component\.ts)$/;

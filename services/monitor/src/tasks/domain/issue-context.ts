@@ -3,7 +3,7 @@ import { type project, tasks, work } from '@whoosh/contracts';
 import { type Instant, isoTime, truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { hasMarker } from '../../base/domain/marker.ts';
 import { type StatusComment } from './status-comment.ts';
-import { hidesText } from './hidden-text.ts';
+import { quoteHidden } from './hidden-text.ts';
 
 export interface DatedComment {
   readonly id: number;
@@ -43,8 +43,8 @@ export interface ReadContext {
   readonly context: IssueContext;
   /** What the agent does not get, each as the end of a sentence. */
   readonly leftOut: readonly string[];
-  /** Whether one of the comments, other than the request, hides text. */
-  readonly hasHidden: boolean;
+  /** What Gitea does not show of the comments other than the request, as Markdown. */
+  readonly hidden: readonly string[];
 }
 
 /** The comments whose authors must be checked, oldest first. */
@@ -99,7 +99,7 @@ export function issueContext(
         .slice(0, work.ATTACHMENTS_MAX)
         .map(({ id, name, bytes }) => ({ id, name, bytes })),
     },
-    hasHidden: written.some(({ id, body }) => id !== request?.id && hidesText(body)),
+    hidden: quoteHidden(written.flatMap(({ id, body }) => (id === request?.id ? [] : body))),
     leftOut: [
       ...(allComments === whole
         ? []

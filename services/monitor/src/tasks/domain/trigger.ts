@@ -33,8 +33,8 @@ export interface Trigger {
   readonly baseBranch?: string;
   /** What people should know before the work, as Markdown. */
   readonly warning?: string;
-  /** Gitea does not show a part of the comment with the request. */
-  readonly hidesText?: boolean;
+  /** What Gitea does not show of the comment with the request, as Markdown. */
+  readonly hidden?: readonly string[];
   /** What triggers the work: the entry for the label, or for reopening the issue with it. */
   readonly given?: { readonly label: string; readonly entry: number; readonly at: Instant };
   /** Which open issues block the work, as Markdown. */

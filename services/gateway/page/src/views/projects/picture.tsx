@@ -20,7 +20,7 @@ export function Picture({ live, path, caption }: { live: LiveData; path: string;
       <figcaption class="hint">{caption}</figcaption>
       <canvas ref={canvas} role="img" aria-label={caption} hidden={state !== 'drawn'} />
       {state !== 'drawn' && (
-        <p class="reason">{state === 'invalid' ? 'The file is no picture.' : (error ?? 'Loading…')}</p>
+        <p class="reason">{state === 'invalid' ? 'The file is no image.' : (error ?? 'Loading…')}</p>
       )}
     </figure>
   );

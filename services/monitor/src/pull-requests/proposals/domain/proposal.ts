@@ -35,12 +35,12 @@ export function proposalText(report: environments.RunReport, hasPassed: boolean)
   } = report;
   const failures = [...steps, ...checks].filter(({ status }) => status !== 'passed' && status !== 'cached');
   const body = [
-    `This file writes down what WHOOSH has recognised in this repository, so that you can change it. WHOOSH has run ${isUntried ? 'only the guessed' : 'these'} steps on ${code(branch)} at ${commit}, without a model.`,
+    `This file writes down what WHOOSH has detected in this repository, so that you can change it. WHOOSH has run ${isUntried ? 'only the guessed' : 'these'} steps on ${code(branch)} at ${commit}, without a model.`,
     isUntried
       ? `**${UNTRIED_PROPOSAL}** Try it with \`whoosh prove\` on this branch before you merge: a failed step of this file stops every task.`
       : verdict(checks, hasPassed),
     sanitizeLine(plan?.summary ?? '', LINE_CHARACTERS_MAX),
-    list('Recognised', recognised),
+    list('Detected', recognised),
     list(
       'Steps',
       steps.map((step) => `${code(step.name)} ${outcome(step)}: ${code(step.run)}`),
@@ -54,7 +54,7 @@ export function proposalText(report: environments.RunReport, hasPassed: boolean)
     PROPOSAL_MARKER,
   ];
   return {
-    title: report.has_rules_file ? 'Add the recognised steps to .whoosh.yaml' : 'Add .whoosh.yaml',
+    title: report.has_rules_file ? 'Add the detected steps to .whoosh.yaml' : 'Add .whoosh.yaml',
     body: body.filter((part) => part !== '').join('\n\n'),
     isDraft: !hasPassed || isUntried,
   };
@@ -62,7 +62,7 @@ export function proposalText(report: environments.RunReport, hasPassed: boolean)
 
 function verdict(checks: readonly work.CheckResult[], hasPassed: boolean): string {
   if (!hasPassed)
-    return '**The run has failed.** Correct the cause before you merge: a failed step of this file stops every task, while a step that WHOOSH has only recognised does not.';
+    return '**The run has failed.** Correct the cause before you merge: a failed step of this file stops every task, while a step that WHOOSH has only detected does not.';
   if (checks.length === 0) return '**No step has failed, but nothing was tested:** there are no checks.';
   return checks.every((check) => check.has_no_tests)
     ? '**No step or check has failed, but no test has run.**'

@@ -1,3 +1,4 @@
+import { activityOf } from '@whoosh/contracts/words';
 import { useEffect } from 'preact/hooks';
 import { workAddress } from '../../../live/address.ts';
 import { compact, dollars, duration, percent, profileName } from '../../../live/format.ts';
@@ -10,7 +11,7 @@ import { useParts, useResource } from '../../../live/use-resource.ts';
 import { type Agent, type Deployment, type Task } from '../../../live/views.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, Empty } from '../../../parts/bits.tsx';
-import { Chip } from '../../../parts/chip.tsx';
+import { Chip, toneOf } from '../../../parts/chip.tsx';
 import { Cost } from '../../../parts/cost.tsx';
 import { PullRequestLink } from '../../../parts/pull-request-link.tsx';
 import { Transcript } from '../../../parts/transcript/transcript.tsx';
@@ -159,7 +160,7 @@ function State({ live, agent }: { live: LiveData; agent: Agent }) {
       <div>
         <dt>Last state</dt>
         <dd>
-          <Chip state={claim.state} /> <small>{<Ago at={claim.at} />}</small>
+          <Chip state={activityOf(claim)} tone={toneOf(claim.state)} /> <small>{<Ago at={claim.at} />}</small>
         </dd>
       </div>
       {Object.entries(isWorking ? facts : {}).map(

@@ -1,3 +1,4 @@
+import { activityOf } from '@whoosh/contracts/words';
 import { useState } from 'preact/hooks';
 import { isAgent, isConnectedAgent } from '../../../live/counts.ts';
 import { percent, plural } from '../../../live/format.ts';
@@ -9,7 +10,7 @@ import { useParts } from '../../../live/use-resource.ts';
 import { type Agent } from '../../../live/views.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError, Meter } from '../../../parts/bits.tsx';
-import { Chip } from '../../../parts/chip.tsx';
+import { Chip, toneOf } from '../../../parts/chip.tsx';
 import { ViewCount } from '../view-count.tsx';
 
 export function AgentsView({ live }: { live: LiveData }) {
@@ -113,7 +114,11 @@ function AgentRow({ agent, late, beatMs }: Row & { readonly beatMs: number }) {
       </td>
       <td data-label="State">
         <span>
-          <Chip state={agent.status === 'online' && claim ? claim.state : agent.status} />{' '}
+          {agent.status === 'online' && claim ? (
+            <Chip state={activityOf(claim)} tone={toneOf(claim.state)} />
+          ) : (
+            <Chip state={agent.status} />
+          )}{' '}
           {quiet && <b class="lateness">{quiet}</b>}
         </span>
       </td>

@@ -21,7 +21,7 @@ export async function addOne({ api }: LiveData, name: string): Promise<Added> {
   return { name, ...found };
 }
 
-/** What WHOOSH has recognised in the repositories that were just added. */
+/** What WHOOSH has detected in the repositories that were just added. */
 export function AddedList({ added }: { added: readonly Added[] }) {
   const labels = added.flatMap((one) => ('labels' in one && one.labels.length > 0 ? [one.labels] : []))[0];
   return (
@@ -53,7 +53,7 @@ function addedText({
   problem,
   is_trial_queued: isQueued,
 }: organisations.Introduction & { name: string }) {
-  if (problem !== null) return `Added ${name}. Nothing is recognised: ${problem}`;
+  if (problem !== null) return `Added ${name}. Nothing is detected: ${problem}`;
   const found = `${firstChecksText(checks, plan) ?? 'It has no checks that WHOOSH knows. Name them in .whoosh.yaml'}.`;
   return (
     <>

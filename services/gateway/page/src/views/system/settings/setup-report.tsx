@@ -4,7 +4,7 @@ import { Chip, type Tone } from '../../../parts/chip.tsx';
 import { inline } from '../../../live/markdown.ts';
 import { PlanSteps } from './plan-steps.tsx';
 
-/** What a setup run has recognised and run. The output of a failure is open. */
+/** What a setup run has detected and run. The output of a failure is open. */
 export function SetupReport({ report }: { report: environments.RunReport }) {
   const { branch, commit, recognised, steps, checks, notices } = report;
   return (
@@ -13,7 +13,7 @@ export function SetupReport({ report }: { report: environments.RunReport }) {
         <code>{branch}</code> at <code>{commit.slice(0, 10)}</code>,{' '}
         {report.has_rules_file ? 'with' : 'without'} <code>.whoosh.yaml</code>
       </p>
-      <Part title="Recognised" empty="Nothing.">
+      <Part title="Detected" empty="Nothing.">
         {recognised.map((line) => (
           <li key={line}>{inline(line)}</li>
         ))}
@@ -28,7 +28,7 @@ export function SetupReport({ report }: { report: environments.RunReport }) {
         {steps.map((step) => (
           <Result key={step.name} result={step}>
             {step.name}
-            {step.is_guessed && ' (recognised)'}: <code>{step.run}</code>
+            {step.is_guessed && ' (detected)'}: <code>{step.run}</code>
           </Result>
         ))}
       </Part>
