@@ -182,6 +182,7 @@ export const TaskRequest = z.object({
   goal: TaskGoal,
   asks_for: AsksFor.optional(),
   is_setup: z.boolean().optional().describe('With the goal `change`: the agent writes only `.whoosh.yaml`'),
+  hints: z.string().optional().describe('With `is_setup`: what the person has written beside the command'),
   since: Since.optional().describe('For a reproduction: where the search for the first bad commit begins'),
   follows: z
     .object({ plan: Id.optional(), reproduction: Id.optional() })

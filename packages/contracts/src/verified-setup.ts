@@ -3,6 +3,7 @@ import { text } from './text.ts';
 
 export const SETUP_ITEMS_MAX = 100;
 export const SETUP_ITEM_CHARACTERS_MAX = 1_000;
+export const SEED_CHARACTERS_MAX = 10_000;
 
 const Share = z.object({ run: z.int().min(0), found: z.int().min(0) });
 
@@ -17,5 +18,13 @@ export const VerifiedSetup = z.object({
   ),
   files: Share.describe('The same for test files'),
   unrun_files: z.array(text(SETUP_ITEM_CHARACTERS_MAX)).max(SETUP_ITEMS_MAX),
+  keeps_checks: z
+    .boolean()
+    .optional()
+    .describe('All steps and checks are those of the base, so `commands` has only those of the preview'),
+  seed_script: z
+    .object({ path: text(SETUP_ITEM_CHARACTERS_MAX), text: text(SEED_CHARACTERS_MAX), is_cut: z.boolean() })
+    .optional()
+    .describe('The new file that `preview.seed` names'),
 });
 export type VerifiedSetup = z.infer<typeof VerifiedSetup>;

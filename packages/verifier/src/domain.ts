@@ -4,6 +4,7 @@ export { Outcome } from './checks/domain/outcome.ts';
 export { describeStep, findBlockingStep, nameMissingProgram } from './checks/domain/preparation.ts';
 export { judgeAlone } from './checks/domain/judge-alone.ts';
 export { storedName } from './reproduction/domain/failures.ts';
+export { runsAlike } from './setup/domain/compare-plans.ts';
 export { type SetupVerdict } from './setup/domain/judge-setup.ts';
 export { isRedirected } from './preview/domain/route.ts';
 export { type CommitPictures } from './preview/domain/shots.ts';

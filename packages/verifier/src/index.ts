@@ -15,5 +15,5 @@ export { takePictures } from './preview/take-pictures.ts';
 export { recallPlan } from './repair/repaired-plan.ts';
 export { findBreakage } from './reproduction/find-breakage.ts';
 export { reproduce } from './reproduction/reproduce.ts';
-export { examineSetup, unreviewedOptions, verifySetup } from './setup/verify-setup.ts';
+export { SetupVerifier } from './setup/verify-setup.ts';
 export { findUntested } from './untested/find-untested.ts';

@@ -2,81 +2,138 @@
 import { join } from 'node:path';
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { type EnvironmentPlan } from '@whoosh/environment-plan';
-import { Cache, type EnvironmentOptions } from '@whoosh/workspace';
+import { canonicalJson } from '@whoosh/stdx';
+import {
+  Cache,
+  type CommitRules,
+  createEnvironment,
+  type Environment,
+  type EnvironmentOptions,
+} from '@whoosh/workspace';
 import { type FileChange, GONE } from '@whoosh/workspace/domain';
 import { type Repository } from '@whoosh/workspace/git';
 import { type CommitRun, type RunRequest, type VerifierOptions } from '../checks/types.ts';
 import { Verifier } from '../checks/verifier.ts';
+import { type Pipeline } from '../pipeline/pipeline.ts';
 import { roleOf } from '../proof/domain/change/file-roles.ts';
 import { readTests } from '../proof/domain/change/test-cases.ts';
-import { judgeSetup, type SetupVerdict } from './domain/judge-setup.ts';
+import { installsAlike, runsAlike } from './domain/compare-plans.ts';
+import { excuseForPreview, judgeSetup, type SetupVerdict } from './domain/judge-setup.ts';
 import { type TestFile } from './domain/reach.ts';
 import { baseName } from '../proof/domain/change/changed-file.ts';
 
-export type SetupOptions = Omit<VerifierOptions, 'defaultBranch' | 'installs' | 'cache' | 'store' | 'slots'>;
+type Installs = Pick<EnvironmentOptions, 'cache' | 'defaultBranch' | 'installs' | 'logins'>;
 
+const LABEL = 'with the proposed file';
 const FILES_READ_MAX = 5_000;
 /** No language accepts this line. */
 const BROKEN = '\n)]} whoosh_has_broken_this_file {[(\n';
 
-/** It gets no secret, and neither reads nor writes a shared cache. Its tools stay in `folder` for the next call. */
-export async function verifySetup(options: SetupOptions, commit: string): Promise<SetupVerdict> {
-  const { repository, plan } = options;
-  const run = await runAlone(options, { commit, checks: plan.checks, label: 'with the proposed file' });
-  const { files, notices } = await readTestFiles(repository, commit);
-  const first = judgeSetup(plan, run, files);
-  if (first.problems.length > 0) return first;
+/** Verifies the proposed files of one base. Their commands get no secret, and write no shared cache. The caller deletes `folder`. */
+export class SetupVerifier {
+  readonly #pipeline: Pipeline;
+  readonly #folder: string;
+  /** The proposed plans whose install is in the private cache. */
+  readonly #installed: EnvironmentPlan[] = [];
+  /** The plans in which a control run has found nothing. */
+  readonly #controlled: EnvironmentPlan[] = [];
 
-  const tests = [...run.outcomes].flatMap(([check, { inFiles, inOutput }]) =>
-    (inFiles ?? inOutput) ? [check] : [],
-  );
-  // A build of the broken tests fails. After a guessed step, the checks run nevertheless.
-  const { install, setup } = plan;
-  const lenient = {
-    ...plan,
-    install: install && { ...install, isGuessed: true },
-    setup: setup && { ...setup, isGuessed: true },
-  };
-  const control = await runAlone(
-    { ...options, plan: lenient },
-    {
-      commit: await breakFiles(repository, commit, files),
-      checks: tests,
-      label: 'with broken test files, where it must fail',
-    },
-  );
-  if (control.outcomes.size === 0)
-    return { ...first, problems: ['A second checkout could not be prepared.', ...control.missing] };
-  const verdict = judgeSetup(plan, run, files, control.outcomes);
-  return { ...verdict, warnings: [...verdict.warnings, ...notices] };
+  constructor(pipeline: Pipeline, folder: string) {
+    this.#pipeline = pipeline;
+    this.#folder = folder;
+  }
+
+  /** Judges the plan of the base. People have accepted it, so it needs no control run. */
+  async examineBase(): Promise<{ readonly run: CommitRun; readonly verdict: SetupVerdict }> {
+    const run = await this.#pipeline.checkBase();
+    const { plan, commit } = this.#pipeline.rules;
+    const { files } = await readTestFiles(this.#pipeline.options.repository, commit);
+    return { run, verdict: judgeSetup(plan, run, files) };
+  }
+
+  /** What the file leaves out is detected and repaired as on the base. */
+  planOf({ planWith }: CommitRules): EnvironmentPlan {
+    const { options, rules } = this.#pipeline;
+    const repairs = rules.plan.repairs.map(({ id }) => id);
+    return planWith(options.choices.isIsolated, repairs);
+  }
+
+  /** For the preview of a verified file. */
+  openEnvironment(read: CommitRules): Environment {
+    return createEnvironment(this.#optionsFor(read));
+  }
+
+  async verify(read: CommitRules): Promise<SetupVerdict> {
+    const verdict = await this.#runChecks(read);
+    if (verdict.problems.length === 0 || read.file.preview === undefined) return verdict;
+    const base = (await this.examineBase()).verdict;
+    return excuseForPreview(verdict, this.planOf(read), base, this.#pipeline.rules.plan);
+  }
+
+  async #runChecks(read: CommitRules): Promise<SetupVerdict> {
+    const { commit } = read;
+    const options = this.#optionsFor(read);
+    const { repository, plan } = options;
+    const run = await runAlone(options, { commit, checks: plan.checks, label: LABEL });
+    if (run.steps.some(({ name, status }) => name === 'install' && status !== 'failed'))
+      this.#installed.push(plan);
+    const { files, notices } = await readTestFiles(repository, commit);
+    const first = judgeSetup(plan, run, files);
+    if (first.problems.length > 0) return first;
+    if ([this.#pipeline.rules.plan, ...this.#controlled].some((known) => runsAlike(known, plan)))
+      return { ...first, warnings: [...first.warnings, ...notices] };
+
+    const tests = [...run.outcomes].flatMap(([check, { inFiles, inOutput }]) =>
+      (inFiles ?? inOutput) ? [check] : [],
+    );
+    // A build of the broken tests fails. After a guessed step, the checks run nevertheless.
+    const { install, setup } = plan;
+    const lenient = {
+      ...plan,
+      install: install && { ...install, isGuessed: true },
+      setup: setup && { ...setup, isGuessed: true },
+    };
+    const control = await runAlone(
+      { ...options, plan: lenient },
+      {
+        commit: await breakFiles(repository, commit, files),
+        checks: tests,
+        label: 'with broken test files, where it must fail',
+      },
+    );
+    if (control.outcomes.size === 0)
+      return { ...first, problems: ['A second checkout could not be prepared.', ...control.missing] };
+    const verdict = judgeSetup(plan, run, files, control.outcomes);
+    if (canonicalJson(verdict) === canonicalJson(first)) this.#controlled.push(plan);
+    return { ...verdict, warnings: [...verdict.warnings, ...notices] };
+  }
+
+  #optionsFor(read: CommitRules): VerifierOptions {
+    const plan = this.planOf(read);
+    const installs = this.#findInstalls(read.commit, plan);
+    return { ...this.#pipeline.options, ...installs, plan, folder: this.#folder, store: undefined };
+  }
+
+  /**
+   * With the tools and the install of the default branch, a checkout reads its cache as that of any change does. Other ones run once, into a
+   * cache in `folder`, for which the commit stands in for the default branch.
+   */
+  #findInstalls(commit: string, plan: EnvironmentPlan): Installs {
+    const { cache, defaultBranch, log } = this.#pipeline.verifier.options;
+    if (defaultBranch && installsAlike(defaultBranch.plan, plan)) return { cache, defaultBranch };
+    const installed = this.#installed.find((known) => installsAlike(known, plan)) ?? plan;
+    return {
+      cache: new Cache({ folder: join(this.#folder, 'cache'), isShared: true, mibMax: Infinity, log }),
+      defaultBranch: { commit, plan: installed, label: LABEL },
+      installs: undefined,
+      logins: undefined,
+    };
+  }
 }
 
-/** Judges a run of a plan that people have accepted, which needs no control run. */
-export async function examineSetup(
-  repository: Repository,
-  commit: string,
-  plan: EnvironmentPlan,
-  run: CommitRun,
-): Promise<SetupVerdict> {
-  return judgeSetup(plan, run, (await readTestFiles(repository, commit)).files);
-}
-
-/** Without a default branch, no install gets a secret. */
-export function unreviewedOptions(
-  options: Omit<EnvironmentOptions, 'cache' | 'defaultBranch'>,
-): EnvironmentOptions {
-  const cache = new Cache({
-    folder: join(options.folder, 'cache'),
-    isShared: false,
-    mibMax: Infinity,
-    log: options.log,
-  });
-  return { ...options, cache, defaultBranch: undefined };
-}
-
-async function runAlone(options: SetupOptions, request: Omit<RunRequest, 'reason'>): Promise<CommitRun> {
-  await using verifier = new Verifier({ ...options, ...unreviewedOptions(options), store: undefined });
-  return await verifier.run({ ...request, reason: 'checks', skipsInstallCache: true });
+async function runAlone(options: VerifierOptions, request: Omit<RunRequest, 'reason'>): Promise<CommitRun> {
+  await using verifier = new Verifier(options);
+  return await verifier.run({ ...request, reason: 'checks' });
 }
 
 /** Some languages have tests in their source files, so those are read too. */

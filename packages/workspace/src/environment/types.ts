@@ -137,8 +137,10 @@ export interface EnvironmentOptions {
   readonly plan: EnvironmentPlan;
   /** Names the entries of this repository in the cache. */
   readonly repositoryKey: string;
-  /** The files that may write the cache. Undefined when its rules are invalid. */
-  readonly defaultBranch: { readonly commit: string; readonly plan: EnvironmentPlan } | undefined;
+  /** The files that may write the cache. Undefined when its rules are invalid. A private cache can have others, which `label` names. */
+  readonly defaultBranch:
+    | { readonly commit: string; readonly plan: EnvironmentPlan; readonly label?: string }
+    | undefined;
   readonly source: CheckoutSource;
   /** Without them, no install gets the secrets of the repository. */
   readonly installs?: TrustedInstalls | undefined;

@@ -1,7 +1,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { canonicalJson } from '@whoosh/stdx';
-import { type FileChange, isGitLink } from '@whoosh/workspace/domain';
+import { type FileChange, GONE, isGitLink } from '@whoosh/workspace/domain';
 import { type Checkout } from '../git/checkout.ts';
 import { filesOutsideLfs } from '../git/lfs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
@@ -13,6 +13,8 @@ export interface ChangeRules {
   readonly repository: WorkRepository;
   readonly checkout: Checkout;
   readonly whyHeldBack: (path: string) => LeftOutReason | undefined;
+  /** Returns the one new file of a tree that is allowed although it is held back. */
+  readonly findException?: ((tree: string) => Promise<string | undefined>) | undefined;
 }
 
 export interface AllowedTree {
@@ -32,10 +34,17 @@ export async function allowedTree(
   overlay: readonly FileChange[],
 ): Promise<AllowedTree> {
   const { repository } = rules;
-  const changes = agentChanges(await repository.changes(reference, wanted), overlay);
+  const [former, exception] = [await rules.findException?.(reference), await rules.findException?.(wanted)];
+  // A former exception leaves the branch, so that there is never a second one.
+  const target =
+    former === undefined || former === exception
+      ? wanted
+      : await repository.apply(wanted, [{ path: former, before: GONE, after: GONE }]);
+  const changes = agentChanges(await repository.changes(reference, target), overlay);
   const isUpkeepChanged = await changesUpkeep(repository, reference, wanted, changes);
   const whyHeldBack = (path: string): LeftOutReason | undefined =>
-    rules.whyHeldBack(path) ?? (isUpkeepChanged && path === RULES_FILE ? 'upkeep' : undefined);
+    (path === former || path === exception ? undefined : rules.whyHeldBack(path)) ??
+    (isUpkeepChanged && path === RULES_FILE ? 'upkeep' : undefined);
   const outsideLfs = new Set(await filesOutsideLfs(repository, wanted, changes));
   const leftOut: (LeftOut & FileChange)[] = [];
   const kept: FileChange[] = [];

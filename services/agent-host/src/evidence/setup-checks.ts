@@ -4,14 +4,15 @@ import { type previews } from '@whoosh/contracts';
 import { proposedRulesFile } from '@whoosh/environment-plan';
 import { RULES_FILE } from '@whoosh/repository-rules';
 import { findForbiddenEdits } from '@whoosh/repository-rules/plans';
-import { examineSetup, listUncovered, unreviewedOptions, verifySetup } from '@whoosh/verifier';
-import { createEnvironment, readCommitRules } from '@whoosh/workspace';
-import { type SetupVerdict } from '@whoosh/verifier/domain';
+import { listUncovered, SetupVerifier } from '@whoosh/verifier';
+import { readCommitRules } from '@whoosh/workspace';
+import { runsAlike, type SetupVerdict } from '@whoosh/verifier/domain';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type SetupStart } from '../prompts/setup.ts';
 import { type SetupEvidence, setupEvidence, withNewLosses } from '../results/setup-evidence.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
+import { findSeedScript } from '../rules/seed-script.ts';
 import { takePreview } from './preview.ts';
 
 /** A file that is refused before its run has only problems. */
@@ -25,54 +26,59 @@ export class SetupChecks implements AsyncDisposable {
   readonly #round: Round;
   readonly #prepared: Prepared;
   readonly #folder: string;
+  readonly #verifier: SetupVerifier;
   readonly #verdicts = new Map<string, Promise<SetupVerdict>>();
+  readonly #previews = new Map<string, Promise<previews.Preview | undefined>>();
 
   constructor(round: Round, prepared: Prepared) {
     this.#round = round;
     this.#prepared = prepared;
     this.#folder = join(round.folder.path, 'setup');
+    this.#verifier = new SetupVerifier(prepared.pipeline, this.#folder);
   }
 
   /** Runs the checks of the base as a task would. */
-  async examineBase(): Promise<SetupStart & { readonly isSetUp: boolean }> {
+  async examineBase(): Promise<SetupStart> {
     const { repository } = this.#round.git;
     const { base: commit, read, pipeline } = this.#prepared;
-    const run = await pipeline.checkBase();
+    const { run, verdict } = await this.#verifier.examineBase();
     const { plan } = pipeline.rules;
     const hasLostTests =
       pipeline.maySkip || plan.leftOut.some(({ role, reason }) => role === 'tests' && reason !== 'docker');
-    const verdict = await examineSetup(repository, commit, plan, run);
     const isCovered = listUncovered(plan, await repository.paths(commit), run).length === 0;
     return {
       verdict,
       proposed: proposedRulesFile(read.source, plan),
       leftOut: plan.leftOut,
-      isSetUp: verdict.problems.length === 0 && !verdict.isWeak && isCovered && !hasLostTests,
+      isTested: verdict.problems.length === 0 && !verdict.isWeak && isCovered && !hasLostTests,
     };
   }
 
   /** Verifies the file of the present head, once for each commit. */
   async judgeHead(): Promise<JudgedFile> {
     const { repository } = this.#round.git;
-    const { branch, read: before, pipeline, workspace } = this.#prepared;
+    const { branch, pipeline, workspace, rules } = this.#prepared;
     const { head } = branch;
     const problems = await this.#findProblems();
     if (problems.length > 0) return { problems };
     const read = await readCommitRules(repository, head);
     if (typeof read === 'string') return { problems: [`The file is invalid: ${read}.`] };
-    if (!read.file.checks?.length) return { problems: ['The file has no `checks`.'] };
+    const [plan, { preview }] = [this.#verifier.planOf(read), read.file];
+    if (plan.checks.length === 0 && !preview) return { problems: ['The file has no `checks`.'] };
 
     await workspace.stopBackground();
-    const options = { ...pipeline.options, plan: read.plan, folder: this.#folder };
-    const verdict = await this.#verdicts.getOrInsertComputed(head, () => verifySetup(options, head));
+    const verdict = await this.#verdicts.getOrInsertComputed(head, () => this.#verifier.verify(read));
+    const before = pipeline.rules.plan;
+    const path = await findSeedScript(repository, branch.target, head, rules);
     const evidence = setupEvidence(
-      before.plan,
-      read.plan,
+      before,
+      plan,
+      { ...verdict, warnings: [...verdict.warnings, ...read.notices] },
       {
-        ...verdict,
-        warnings: [...verdict.warnings, ...read.notices],
+        preview,
+        script: path === undefined ? undefined : { path, text: (await repository.read(head, path)) ?? '' },
+        keepsChecks: runsAlike(before, plan),
       },
-      read.file.preview?.start,
     );
     return {
       problems: verdict.problems,
@@ -81,14 +87,20 @@ export class SetupChecks implements AsyncDisposable {
     };
   }
 
-  /** Tries the `preview` of the verified file, as far from secrets and shared caches as its checks. */
-  async previewHead(): Promise<previews.Preview | undefined> {
+  /**
+   * Takes the screenshots of the verified file in the environment of its checks, once for each commit.
+   *
+   * @param endPrograms ends the agent so that it can have a further turn
+   */
+  previewHead(endPrograms: Round['endPrograms']): Promise<previews.Preview | undefined> {
     const { head } = this.#prepared.branch;
-    const read = await readCommitRules(this.#round.git.repository, head);
-    if (typeof read === 'string' || read.file.preview === undefined) return undefined;
-    const options = { ...this.#prepared.pipeline.options, plan: read.plan, folder: this.#folder };
-    await using environment = createEnvironment(unreviewedOptions(options));
-    return await takePreview(this.#round, { ...this.#prepared, read }, { head, environment });
+    return this.#previews.getOrInsertComputed(head, async () => {
+      const read = await readCommitRules(this.#round.git.repository, head);
+      if (typeof read === 'string' || read.file.preview === undefined) return undefined;
+      await using environment = this.#verifier.openEnvironment(read);
+      const round = { ...this.#round, endPrograms };
+      return await takePreview(round, { ...this.#prepared, read }, { head, environment });
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

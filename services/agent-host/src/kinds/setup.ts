@@ -1,5 +1,6 @@
 /** Lets the agent write the environment in `.whoosh.yaml`. Only a file that the host has verified is pushed. */
-import { type work } from '@whoosh/contracts';
+import { type previews, type work } from '@whoosh/contracts';
+import { findBrowser } from '@whoosh/lifecycle';
 import { RULES_FILE } from '@whoosh/repository-rules';
 import { fenced } from '../prompts/steps.ts';
 import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
@@ -7,13 +8,27 @@ import { sanitizeCommitText } from '../branch/domain/sanitize-commit-text.ts';
 import { type JudgedFile, SetupChecks } from '../evidence/setup-checks.ts';
 import { isIsolated } from '../machine/open-isolation.ts';
 import { followUp, laterReviewItemsPrompt, resumedPrompt, unansweredNotice } from '../prompts/follow-ups.ts';
-import { refusedSetupPrompt, setupPrompt, type SetupStart, weakSetupPrompt } from '../prompts/setup.ts';
+import {
+  failedPreviewPrompt,
+  refusedSetupPrompt,
+  setupPrompt,
+  type SetupStart,
+  weakSetupPrompt,
+} from '../prompts/setup.ts';
 import { reviewItemsToAnswer } from '../prompts/task.ts';
 import { type ExecutorAnswer } from '../results/answer.ts';
 import { withoutEmptyFixes } from '../results/claimed-fixes.ts';
 import { findingReviewItems } from '../results/finding-review-items.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { NEEDS_SANDBOX, type SetupEvidence } from '../results/setup-evidence.ts';
+import {
+  findSetupGoal,
+  listPreviewProblems,
+  needsAgent,
+  NO_BROWSER,
+  previewNotices,
+  type SetupGoal,
+} from '../results/setup-goal.ts';
 import { prepare, type Prepared } from '../round/prepare.ts';
 import { failureOf } from '../round/reason-of.ts';
 import { type Round, RoundFailure } from '../round/round.ts';
@@ -27,6 +42,8 @@ import { recordChange } from './change/record-change.ts';
 import { roundBase } from './change/round-base.ts';
 import { saveProgress } from './change/save-work.ts';
 
+type Pushed = SetupEvidence & { readonly preview?: previews.Preview };
+
 export async function setupRound(round: Round): Promise<ExecutorResult> {
   if (!round.isolation.isConfined && !isIsolated(round.env)) throw new RoundFailure(NEEDS_SANDBOX);
   await using prepared = await prepare(round, { willPush: true });
@@ -34,23 +51,36 @@ export async function setupRound(round: Round): Promise<ExecutorResult> {
   const start = prepared.hasCommits
     ? undefined
     : await round.timer.measure('checks', () => checks.examineBase());
-  const hasWishes = round.task.feedback.length > 0 || round.task.request?.comment !== undefined;
-  if (start?.isSetUp && !hasWishes) return alreadySetUp(start);
+  const goal = findSetupGoal(round.task, {
+    paths: await round.git.repository.paths(prepared.base),
+    hasPreview: prepared.read.file.preview !== undefined,
+    hasBrowser: findBrowser() !== undefined,
+  });
+  const lacksBrowser = goal.preview !== undefined && !goal.hasBrowser;
+  const hasNoTests = start?.verdict.reach.files.found === 0;
+  if (start && (start.isTested || (lacksBrowser && hasNoTests)) && !needsAgent(goal))
+    return withoutAgent(start, lacksBrowser);
   await using turns = await startTurns(round, prepared, 'executing');
-  const result = await new SetupWriter(round, prepared, checks, turns).work(start);
-  const preview = result.outcome === 'done' ? await checks.previewHead() : undefined;
-  return { ...result, ...(preview && { preview }) };
+  return await new SetupWriter(round, prepared, checks, turns, goal).work(start);
 }
 
-function alreadySetUp({ verdict: { checks, reach } }: SetupStart): ExecutorResult {
-  const summary = `This repository is set up already: its checks pass, and report ${reach.files.run} of ${reach.files.found} test files. No model was called, and you can close this issue.`;
+function withoutAgent(
+  { verdict: { checks, reach }, isTested }: SetupStart,
+  lacksBrowser: boolean,
+): ExecutorResult {
+  const tests = isTested
+    ? `its checks pass, and report ${reach.files.run} of ${reach.files.found} test files`
+    : 'WHOOSH finds no tests in it';
+  const summary = lacksBrowser
+    ? `${NO_BROWSER}\n\nNo model was called, and the repository stays as it is: ${tests}. For another change of the setup, mention \`@whoosh\` here.`
+    : `This repository is set up already: ${tests}. No model was called. Close this issue, or mention \`@whoosh\` with what you miss.`;
   return {
     outcome: 'no_change',
     is_answer: true,
     head: null,
     summary,
     checks: [...checks],
-    has_checks: true,
+    has_checks: checks.length > 0,
     notices: [],
     answers: [],
     feedback: 0,
@@ -62,6 +92,8 @@ class SetupWriter {
   readonly #round: Round;
   readonly #prepared: Prepared;
   readonly #checks: SetupChecks;
+  readonly #goal: SetupGoal;
+  readonly #suspend: () => Promise<void>;
   readonly #points: ReviewItems;
   readonly #conversation: Conversation;
   readonly #merges: Merges;
@@ -69,7 +101,9 @@ class SetupWriter {
   #answer: ExecutorAnswer = { outcome: 'no_change', summary: '', answers: [] };
   #hasOwnChange: boolean;
 
-  constructor(round: Round, prepared: Prepared, checks: SetupChecks, turns: Turns) {
+  constructor(round: Round, prepared: Prepared, checks: SetupChecks, turns: Turns, goal: SetupGoal) {
+    this.#goal = goal;
+    this.#suspend = () => turns.suspend();
     this.#round = round;
     this.#prepared = prepared;
     this.#checks = checks;
@@ -89,7 +123,8 @@ class SetupWriter {
       const merge =
         hasCommits && session === undefined ? await this.#merges.takeInBase(task, false) : undefined;
       const feedback = [...findingReviewItems(task), ...(await this.#points.forPrompt())];
-      const reasons = { start, feedback, files, pushWarning, paths: await git.repository.paths(base) };
+      const paths = await git.repository.paths(base);
+      const reasons = { start, goal: this.#goal, feedback, files, pushWarning, paths };
       const first = this.#conversation.isResumed ? resumedPrompt(feedback) : setupPrompt(task, reasons);
       const conflicts = merge ? `\n\n# Conflicts\n\n${followUp(conflictPrompt(merge))}` : '';
       await this.#take(first + conflicts, reviewItemsToAnswer(task, feedback));
@@ -102,7 +137,7 @@ class SetupWriter {
   }
 
   /** Merges, verifies and pushes. Returns undefined when the agent proposes nothing. */
-  async #finish(): Promise<SetupEvidence | undefined> {
+  async #finish(): Promise<Pushed | undefined> {
     const { branch, publisher, hasCommits, start } = this.#prepared;
     let hasWorked = hasCommits;
     for (;;) {
@@ -124,7 +159,10 @@ class SetupWriter {
       hasWorked ||= judged.problems.length === 0;
       if ((await this.#correct(judged)) || (await this.#takeFeedback())) continue;
       await publisher.cleanHistory();
-      if (await publisher.push(() => this.#save())) return judged.evidence;
+      const preview = await this.#checks.previewHead(this.#suspend);
+      if ((await this.#correctPreview(preview)) || (await this.#takeFeedback())) continue;
+      if (await publisher.push(() => this.#save()))
+        return judged.evidence && { ...judged.evidence, ...(preview && { preview }) };
       if (!this.#turns.take('moved'))
         throw new RoundFailure(`Other people push to ${task.branch} all the time, so the agent cannot.`);
     }
@@ -150,6 +188,15 @@ class SetupWriter {
       ];
       throw new RoundFailure(parts.filter(Boolean).join('\n\n'));
     }
+    return true;
+  }
+
+  /** Returns whether the agent had a further turn. A preview that still fails does not hold the verified file back. */
+  async #correctPreview(preview: previews.Preview | undefined): Promise<boolean> {
+    const { branch } = this.#prepared;
+    if (!preview || !this.#goal.hasBrowser || listPreviewProblems(preview).length === 0) return false;
+    if (!this.#turns.take('setup', `${branch.head} preview`)) return false;
+    await this.#take(failedPreviewPrompt(preview, branch.leftOut('beyondSetup')));
     return true;
   }
 
@@ -183,7 +230,7 @@ class SetupWriter {
     return saveProgress(this.#round, this.#prepared, this.#conversation.sessionId);
   }
 
-  async #result(pushed: SetupEvidence | undefined): Promise<ExecutorResult> {
+  async #result(pushed: Pushed | undefined): Promise<ExecutorResult> {
     const { branch, hasCommits } = this.#prepared;
     const {
       outcome,
@@ -195,7 +242,7 @@ class SetupWriter {
     const common = {
       summary,
       notices: [
-        ...(pushed?.notices ?? []),
+        ...(pushed ? [...previewNotices(this.#goal, pushed.preview), ...pushed.notices] : []),
         ...(await branch.notices()),
         ...this.#merges.notices,
         ...this.#points.notices,
@@ -217,7 +264,7 @@ class SetupWriter {
       ...common,
       outcome: 'done',
       head: branch.head,
-      has_checks: true,
+      has_checks: pushed.checks.length > 0,
       proof: { ...pushed.proof, ...(reason && { weakened_reason: reason }) },
       base: { ...roundBase(this.#prepared, undefined), notices: pushed.notices },
       ...(title && { title }),

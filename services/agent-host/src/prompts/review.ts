@@ -40,7 +40,7 @@ const ONLY_THE_STEP =
   'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
 
 const ONLY_THE_FILE =
-  'The checks above are those from before the change, and this checkout lacks the new environment, so do not run the tests. Judge whether the commands of the file do only what the tests need.';
+  'The checks above are those from before the change, and this checkout lacks the new environment, so do not run the tests. Judge whether the commands of the file, and a seed script, do only what the tests and the screenshots need. The password of a test account is no secret.';
 const CHECKS_RUN =
   '# The checks\n\nThe new and changed tests pass. WHOOSH runs the whole suite now, so you need not. A removed or weakened test is a blocking finding, unless the task needs it.';
 

@@ -1,8 +1,8 @@
 /** What people read about a proposed `.whoosh.yaml` that the host has run. */
-import { type proof, type work } from '@whoosh/contracts';
+import { type proof, work } from '@whoosh/contracts';
 import { type EnvironmentPlan } from '@whoosh/environment-plan';
-import { RULES_FILE } from '@whoosh/repository-rules';
-import { pathList } from '@whoosh/stdx';
+import { RULES_FILE, type RulesFile } from '@whoosh/repository-rules';
+import { beginningOf, pathList } from '@whoosh/stdx';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 
 export interface SetupEvidence {
@@ -17,11 +17,18 @@ export const NEEDS_SANDBOX =
 
 type Plan = Pick<EnvironmentPlan, 'checks' | 'install' | 'secrets'>;
 
+interface Proposal {
+  readonly preview?: RulesFile['preview'];
+  readonly script?: { readonly path: string; readonly text: string } | undefined;
+  /** All steps and checks are those of the base. */
+  readonly keepsChecks?: boolean;
+}
+
 export function setupEvidence(
   before: Plan,
   plan: Plan,
   { steps, checks, reach, warnings }: SetupVerdict,
-  preview?: string,
+  { preview, script, keepsChecks = false }: Proposal = {},
 ): SetupEvidence {
   const lost = before.checks.flatMap(({ name, run, paths, isGuessed }) => {
     const kept = plan.checks.find((check) => check.run.trim() === run.trim());
@@ -33,11 +40,17 @@ export function setupEvidence(
     return { isGuessed, text: `The ${isGuessed ? 'detected ' : ''}check ${pathList([name])} ${fate}.` };
   });
   const secrets =
-    plan.install === undefined || plan.secrets.length === 0
+    keepsChecks || plan.install === undefined || plan.secrets.length === 0
       ? []
       : [
           `After the merge, \`install\` gets the secrets ${pathList(plan.secrets)}. Read it, and also \`tools\`, \`env\` and \`path\`, which decide what it runs.`,
         ];
+  const ofChecks = [
+    ...steps.map(({ name, run }) => `# ${name}\n${run.trim()}`),
+    ...plan.checks.map(
+      ({ run, paths }) => `# check${paths ? ` for ${paths.join(', ')}` : ''}\n${run.trim()}`,
+    ),
+  ];
   return {
     checks: [...checks],
     notices: [...secrets, ...warnings, ...lost.map(({ text }) => text)],
@@ -52,12 +65,18 @@ export function setupEvidence(
     },
     setup: {
       commands: [
-        ...steps.map(({ name, run }) => `# ${name}\n${run.trim()}`),
-        ...plan.checks.map(
-          ({ run, paths }) => `# check${paths ? ` for ${paths.join(', ')}` : ''}\n${run.trim()}`,
-        ),
-        ...(preview === undefined ? [] : [`# preview\n${preview.trim()}`]),
+        ...(keepsChecks && preview ? [] : ofChecks),
+        ...(preview === undefined ? [] : [`# preview\n${preview.start.trim()}`]),
+        ...(preview?.seed === undefined ? [] : [`# seed\n${preview.seed.trim()}`]),
       ],
+      ...(keepsChecks && preview && { keeps_checks: true }),
+      ...(script && {
+        seed_script: {
+          path: beginningOf(script.path, work.SETUP_ITEM_CHARACTERS_MAX),
+          text: beginningOf(script.text, work.SEED_CHARACTERS_MAX),
+          is_cut: script.text.length > work.SEED_CHARACTERS_MAX,
+        },
+      }),
       tests: reach.tests,
       files: reach.files,
       unrun_files: [...reach.unrunFiles],

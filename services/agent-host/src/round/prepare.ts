@@ -14,6 +14,7 @@ import { Guards } from '../rules/guards.ts';
 import { withProposals } from '../rules/proposals.ts';
 import { whyHeldBack, whyHeldBackInSetup } from '../rules/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
+import { findSeedScript } from '../rules/seed-script.ts';
 import { SetupFailure } from '../results/round-failure.ts';
 import { stoppingFailure } from '../prompts/steps.ts';
 import { checkImage } from '../machine/image.ts';
@@ -103,6 +104,9 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     whyHeldBack: kind.writesEnvironment
       ? whyHeldBackInSetup
       : (path) => whyHeldBack(path, rules, task.project !== undefined, guards.ownerOf(path)),
+    findException: kind.writesEnvironment
+      ? (tree) => findSeedScript(repository, parts.base.tip, tree, rules)
+      : undefined,
     secrets: round.secrets,
     pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: kind.pushesTo !== null },
   };

@@ -1,7 +1,8 @@
 /** Checks a later head of the pull request of a setup. The environment of its base does not work, so that of the head itself counts. */
+import { join } from 'node:path';
 import { type environments } from '@whoosh/contracts';
 import { RULES_FILE } from '@whoosh/repository-rules';
-import { verifySetup } from '@whoosh/verifier';
+import { SetupVerifier } from '@whoosh/verifier';
 import { readCommitRules } from '@whoosh/workspace';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { setupEvidence } from '../results/setup-evidence.ts';
@@ -9,15 +10,16 @@ import { type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 
 export async function checkSetup(
-  { pipeline: { options, rules } }: OpenRun,
+  { pipeline }: OpenRun,
   repository: WorkRepository,
   commit: string,
   report: environments.RunReport,
 ): Promise<RunResult> {
   const read = await readCommitRules(repository, commit);
   if (typeof read === 'string') return refused(report, `The file is invalid: ${read}.`);
-  const verdict = await verifySetup({ ...options, repository, plan: read.plan }, commit);
-  const { checks, notices, proof } = setupEvidence(rules.plan, read.plan, verdict);
+  const verifier = new SetupVerifier(pipeline, join(pipeline.options.folder, 'setup'));
+  const verdict = await verifier.verify(read);
+  const { checks, notices, proof } = setupEvidence(pipeline.rules.plan, verifier.planOf(read), verdict);
   const found = { ...report, checks, notices, proof };
   if (verdict.problems.length === 0) return { outcome: 'passed', reason: null, report: found };
   return refused(

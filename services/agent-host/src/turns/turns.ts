@@ -55,6 +55,8 @@ export class Turns implements AsyncDisposable {
   #progress: number | null = null;
   #begun = 0;
   #isInTurn = false;
+  /** The session with which the next turn starts the agent again. */
+  #suspended: string | undefined;
   #refusal: Failure | undefined;
 
   private constructor(round: TurnsOptions, limits: TurnLimits, state: Activity['state']) {
@@ -121,6 +123,15 @@ export class Turns implements AsyncDisposable {
     if (!(await this.steer(note))) this.#untold.push(note);
   }
 
+  /** Ends the agent and all that it has started, between two turns. */
+  async suspend(): Promise<void> {
+    if (this.#suspended === undefined && this.sessionId !== undefined) {
+      this.#suspended = this.sessionId;
+      await this.#agent?.[Symbol.asyncDispose]();
+    }
+    await this.#round.endPrograms();
+  }
+
   noteActivity(): void {
     this.#activeAtMs = this.#workMs;
   }
@@ -130,7 +141,11 @@ export class Turns implements AsyncDisposable {
    * continues after a wait. This time counts as no work.
    */
   async take(request: string): Promise<string> {
-    const prompt = [request, ...this.#untold.splice(0)].join('\n\n');
+    const asked = [request, ...this.#untold.splice(0)].join('\n\n');
+    const session = this.#suspended;
+    this.#suspended = undefined;
+    if (session !== undefined) await this.#start(session);
+    const prompt = session === undefined ? asked : this.#withForgotten(asked);
     this.#firstPrompt ??= prompt;
     // The to-do list of an earlier prompt says nothing about this one.
     this.#progress = null;
@@ -144,7 +159,7 @@ export class Turns implements AsyncDisposable {
         } catch (cause) {
           if (!(cause instanceof ProviderUnavailable)) throw cause;
           await this.#pause(cause.failure);
-          next = repeatedPrompt(this.#withForgotten(prompt));
+          next = repeatedPrompt(this.#withForgotten(asked));
         }
       }
     } finally {

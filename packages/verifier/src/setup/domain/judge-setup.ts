@@ -78,6 +78,26 @@ export function judgeSetup(
   return { problems, warnings, isWeak, steps, checks: results, reach };
 }
 
+/** A preview does not depend on tests that the repository lacks, or that do not run without it either. New checks must still be verified. */
+export function excuseForPreview(
+  verdict: SetupVerdict,
+  plan: Plan,
+  base: SetupVerdict,
+  basePlan: Plan,
+): SetupVerdict {
+  const { problems, warnings, steps, reach } = verdict;
+  const hasTests = reach.files.found > 0;
+  const isExcused =
+    findBlockingStep(steps.filter(({ status }) => status === 'failed')) === undefined &&
+    plan.checks.every(({ run, isLinter }) => isLinter || basePlan.checks.some((old) => old.run === run)) &&
+    problems.every((problem) => base.problems.includes(problem) || (problem === NO_NAMED_TEST && !hasTests));
+  if (!isExcused) return verdict;
+  const known = problems.flatMap((problem) =>
+    problem === NO_NAMED_TEST ? [] : `${problem} It is the same without this change.`,
+  );
+  return { ...verdict, problems: [], warnings: [...known, ...warnings], isWeak: hasTests };
+}
+
 function sortNames(check: Check, { inFiles, inOutput }: Outcome, control: Outcome | undefined) {
   const tests = inFiles ?? inOutput;
   const unmoved = new Set([control?.inFiles, control?.inOutput].flatMap((report) => report?.names ?? []));

@@ -17,6 +17,8 @@ import { saveEntry, type Saving, takeSnapshot } from './save-entry.ts';
 export interface InstallBuild extends ToolingOptions {
   /** A commit of the default branch. `plan` is its environment plan. */
   readonly commit: string;
+  /** Replaces "on the default branch" in the transcript. */
+  readonly label?: string;
   /** By their names. Only the command `install` gets them. */
   readonly secrets: Readonly<Record<string, string>>;
   /** The key that a workspace has asked for. Nothing is installed when the files give another one. */
@@ -72,7 +74,8 @@ async function openFolders(
   );
   const checkout = join(folder, 'checkout');
   const missing = await options.source.checkOut(checkout, options.commit);
-  const request = { checkout, home: join(folder, 'home'), label: 'on the default branch', services: {} };
+  const { label = 'on the default branch' } = options;
+  const request = { checkout, home: join(folder, 'home'), label, services: {} };
   return { tooled: await equipCheckout(options, tools, request), missing };
 }
 
@@ -92,7 +95,11 @@ async function install(
 ): Promise<Entry | CommandResult> {
   const { commit, secrets, logins, timeoutMs, report, isolation } = options;
   const { tooled } = target;
-  report({ state: 'planning', step: 'installing', notes: 'installs the dependencies of the default branch' });
+  report({
+    state: 'planning',
+    step: 'installing',
+    notes: `installs the dependencies ${options.label ?? 'of the default branch'}`,
+  });
   const files = logins?.files ?? [];
   const mask = new SecretMask([...Object.values(secrets), ...files.flatMap((file) => file.secrets)]);
   for (const { path, text } of files)

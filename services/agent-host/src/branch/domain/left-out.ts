@@ -7,7 +7,7 @@ import { isInstruction } from '../../rules/protected-files.ts';
 
 const REASONS = {
   protected: `a person must make this change. \`paths.allowed\` in \`${RULES_FILE}\` can allow it, unless \`paths.protected\` names it`,
-  beyondSetup: `a setup changes only \`${RULES_FILE}\``,
+  beyondSetup: `a setup changes only \`${RULES_FILE}\`, and adds at most one script, which \`preview.seed\` names`,
   upkeep: 'only a person may change `upkeep`',
   plan: 'no step may change a plan or its acceptance tests',
   guard: 'they belong to the plan of a finished project',

@@ -28,10 +28,19 @@ export function commandsIn(body: string, names: readonly string[]): IssueCommand
     });
 }
 
-const SETUP_LINE = /^(@[\w.-]*\w)[,:]?\s+set[ -]?up[.!]?$/i;
+const SETUP_LINE = /^(@[\w.-]*\w)[,:]?\s+set([ -]?)up(?:([.!,:;]| +[-–—])(?:\s+|$)|\s+|$)/i;
+/** "setup a cache" asks for a change, and "setup is slow" for nothing. */
+const SENTENCE =
+  /^(?:an?|the|some|my|our|is|isn't|was|has|does|doesn't|did|fails|failed|takes|seems|should|of)\b/i;
+const SCREENSHOTS = /^(?:the )?(?:screenshots?|previews?)\b/i;
 
-function isSetupLine(line: string, names: readonly string[]): boolean {
-  return line.length <= LINE_CHARACTERS_MAX && mentions(SETUP_LINE.exec(line.trim())?.[1] ?? '', names);
+/** Returns what follows the command in its line, or undefined for any other line. */
+function readSetupLine(line: string, names: readonly string[]): string | undefined {
+  const [command = '', to = '', gap, mark] = SETUP_LINE.exec(line.trim().slice(0, LINE_CHARACTERS_MAX)) ?? [];
+  if (!mentions(to, names)) return undefined;
+  const hint = line.trim().slice(command.length);
+  const isHint = gap === '' && !SENTENCE.test(hint) && !hint.endsWith('?');
+  return hint === '' || mark !== undefined || isHint || SCREENSHOTS.test(hint) ? hint : undefined;
 }
 
 /** Unlike the other commands, `setup` is about the repository, and leaves the work on its issue alone. */
@@ -40,14 +49,14 @@ export function asksForSetup(body: string, names: readonly string[]): boolean {
     mentions(body, names) &&
     ownWords(body)
       .split('\n')
-      .some((line) => isSetupLine(line, names))
+      .some((line) => readSetupLine(line, names) !== undefined)
   );
 }
 
 export function withoutSetupCommand(body: string, names: readonly string[]): string {
   return body
     .split('\n')
-    .filter((line) => !isSetupLine(line, names))
+    .map((line) => readSetupLine(line, names) ?? line)
     .join('\n')
     .trim();
 }

@@ -1,6 +1,7 @@
 /** Opens the issue in which an agent sets a repository up. A comment, the page and the command line all end here. */
 import { type HandlerOf } from '@whoosh/bus';
 import { CallError, type environments, upkeep, usage } from '@whoosh/contracts';
+import { isWebApplication } from '@whoosh/environment-plan';
 import { ForgeError, isForgeError } from '@whoosh/forge';
 import { readRulesFile, RULES_FILE } from '@whoosh/repository-rules';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
@@ -48,7 +49,7 @@ export async function requestSetup(
   const { id: repositoryId, giteaId, fullName } = repository;
   if (!isMonitored(repository))
     return refusedSetup(`WHOOSH does not monitor ${fullName}. An administrator can enable it.`);
-  const facts = await readFacts(deps, repository);
+  const facts = await readFacts(deps, repository, hint);
   const [id, at] = [deps.newId(), clock.now()];
   const { answer, former } = await db.transaction().execute(async (trx) => {
     const earlier = await requestedIssueStore.lockNewestSetup(trx, repositoryId);
@@ -91,7 +92,11 @@ export async function requestSetup(
   }
 }
 
-async function readFacts({ bus, db, forge }: SetupDeps, repository: Repository): Promise<SetupFacts> {
+async function readFacts(
+  { bus, db, forge }: SetupDeps,
+  repository: Repository,
+  hint: string,
+): Promise<SetupFacts> {
   const { id: repositoryId, giteaId, fullName, defaultBranch } = repository;
   const remote = forge.repository(giteaId);
   const [settings, file, run, { is_isolated: isIsolated }, { budgets }] = await Promise.all([
@@ -105,6 +110,11 @@ async function readFacts({ bus, db, forge }: SetupDeps, repository: Repository):
   const hasOwnChecks = typeof file !== 'string' && (file.checks?.length ?? 0) > 0;
   const hasRunTests =
     run?.status === 'passed' && run.report?.checks.some(({ tests }) => tests?.passed) === true;
-  const isSetUp = hasOwnChecks && hasRunTests && repository.problems.setup === undefined;
+  const isTested = hasOwnChecks && hasRunTests && repository.problems.setup === undefined;
+  const lacksPreview = async () => {
+    const paths = await remote.branches.listPaths(run?.report?.commit ?? defaultBranch);
+    return paths === undefined || isWebApplication(paths);
+  };
+  const isSetUp = hint === '' && isTested && (file.preview !== undefined || !(await lacksPreview()));
   return { fullName, obstacle: findObstacle(settings), isSetUp, isIsolated, budgets };
 }

@@ -17,6 +17,7 @@ import { type Shared } from '../../tasks/shared.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueProblem } from '../issue-problems.ts';
+import { setupHints } from '../requested-issues/domain/setup-request.ts';
 import { ofIssue } from '../requested-issues/store.ts';
 import {
   type ReaderDeps,
@@ -220,6 +221,7 @@ export class TriggerChecker {
     const asked = requested?.command === 'setup' ? WORK_KINDS.setup : WORK_KINDS.change;
     const request = {
       ...(stepKind === undefined ? asked : STEP_RULES[stepKind]).request,
+      ...(requested?.command === 'setup' && setupHints(requested.body)),
       gesture: 'label',
       by: isOwn ? loginOf(requester) : user,
     } as const;

@@ -1,9 +1,10 @@
 /** What pull requests say about a setup by an agent. */
 import { type work } from '@whoosh/contracts';
-import { codeBlock, foldedSection, shortCommit } from '@whoosh/pull-request-text';
+import { codeBlock, codeSpan, foldedSection, shortCommit } from '@whoosh/pull-request-text';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 
 const FILES_SHOWN_MAX = 10;
+const PATH_CHARACTERS_MAX = 200;
 
 /** Empty for the result of other work. */
 export function setupText({
@@ -14,19 +15,48 @@ export function setupText({
   readonly head: string;
 }): string {
   if (setup === undefined) return '';
-  const { commands, tests, files, unrun_files: unrun } = setup;
+  const { commands, keeps_checks: keepsChecks, seed_script: seed } = setup;
+  return [
+    ...(commands.length === 0
+      ? []
+      : [
+          `WHOOSH has used these commands for commit ${shortCommit(head)}, in a fresh sandbox without secrets:`,
+          block(commands),
+        ]),
+    ...(seed === undefined ? [] : describeSeed(seed)),
+    [...(keepsChecks ? ['The install and the checks stay as they are.'] : []), describeReach(setup)].join(
+      ' ',
+    ),
+    ...listUnrun(setup.unrun_files),
+    `Read the commands${seed ? ' and the script' : ''} before you merge, because they will run for later tasks. WHOOSH then checks its open pull requests again.`,
+  ].join('\n\n');
+}
+
+function describeSeed({
+  path,
+  text,
+  is_cut: isCut,
+}: NonNullable<work.VerifiedSetup['seed_script']>): string[] {
+  const rest = isCut ? '\n\nThis is its beginning. *Files changed* has all of it.' : '';
+  return [
+    `The seed script ${codeSpan(path, PATH_CHARACTERS_MAX)} is new.`,
+    foldedSection('The seed script', block([text.trimEnd()]) + rest),
+  ];
+}
+
+function describeReach({ tests, files }: work.VerifiedSetup): string {
+  if (files.found === 0) return 'WHOOSH finds **no tests** in this repository.';
   const ofTests =
     tests.found === 0 ? '' : `, and **${tests.run} of ${tests.found} tests** that WHOOSH finds in them`;
+  return `The checks report **${files.run} of ${files.found} test files**${ofTests}.`;
+}
+
+function listUnrun(paths: readonly string[]): string[] {
+  if (paths.length === 0) return [];
   const title = 'Test files that still do not run';
-  const list =
-    unrun.length > FILES_SHOWN_MAX ? foldedSection(title, block(unrun)) : `${title}:\n\n${block(unrun)}`;
   return [
-    `WHOOSH has run this for commit ${shortCommit(head)}, in a fresh sandbox without secrets:`,
-    block(commands),
-    `The checks report **${files.run} of ${files.found} test files**${ofTests}.`,
-    ...(unrun.length === 0 ? [] : [list]),
-    'Read the commands before you merge, because they will run for every task. WHOOSH then checks its open pull requests again.',
-  ].join('\n\n');
+    paths.length > FILES_SHOWN_MAX ? foldedSection(title, block(paths)) : `${title}:\n\n${block(paths)}`,
+  ];
 }
 
 /** Empty unless a better `.whoosh.yaml` could check more of the change. */

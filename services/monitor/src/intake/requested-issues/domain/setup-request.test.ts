@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { asksForSetup } from '../../../conversation/domain/commands.ts';
-import { type EarlierSetup, type SetupFacts, whyNoSetup } from './setup-request.ts';
+import { asksForSetup, withoutSetupCommand } from '../../../conversation/domain/commands.ts';
+import { type EarlierSetup, type SetupFacts, setupHints, setupIssue, whyNoSetup } from './setup-request.ts';
 
 const FACTS: SetupFacts = {
   fullName: 'acme/shop',
@@ -49,9 +49,25 @@ test.each([
   ['@whoosh setup', true],
   ['It needs Redis.\r\n@WHOOSH: set up!', true],
   ['@whoosh set up a cache', false],
+  ['@whoosh setup a cache', false],
+  ['@whoosh setup is slow', false],
+  ['@whoosh setup.py needs a version', false],
+  ['@whoosh setup worked, but why?', false],
+  ['@whoosh set up screenshots', true],
+  ['@whoosh setup use Python 3.12', true],
+  ['@whoosh setup: the login is at `/auth`', true],
   ['> @whoosh setup', false],
   ['Comment `@whoosh setup`', false],
   ['@maria setup', false],
 ])('%j asks for a setup: %s', (body, isCommand) => {
   expect(asksForSetup(body, ['whoosh'])).toBe(isCommand);
+});
+
+test.each([
+  ['@whoosh setup!', undefined],
+  ['@whoosh setup screenshots', 'screenshots'],
+  ['@whoosh setup, the login is at `/auth`\nUse Redis.', 'the login is at `/auth`\nUse Redis.'],
+  [`@whoosh setup with ${'x'.repeat(400)}`, `with ${'x'.repeat(400)}`],
+])('the hints of %j reach the request', (comment, hints) => {
+  expect(setupHints(setupIssue(withoutSetupCommand(comment, ['whoosh'])).body).hints).toBe(hints);
 });

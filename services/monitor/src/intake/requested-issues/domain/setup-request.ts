@@ -20,7 +20,7 @@ export interface SetupFacts {
   readonly fullName: string;
   /** Why no work at all can start in the repository. */
   readonly obstacle: string | undefined;
-  /** False also when nobody knows. Then the agent host finds it out before any model call. */
+  /** Nothing is left to do. False also when nobody knows: then the agent host finds it out before any model call. */
   readonly isSetUp: boolean;
   readonly isIsolated: boolean;
   readonly budgets: readonly Pick<usage.BudgetView, 'scope' | 'spent_usd' | 'limit_usd'>[];
@@ -40,7 +40,7 @@ export function whyNoSetup(facts: SetupFacts, earlier: EarlierSetup | undefined)
   const open = earlier && describeOpen(earlier);
   if (open !== undefined) return open;
   if (facts.isSetUp) {
-    const text = `This repository is set up already: its tests ran in the last setup run. \`whoosh repos setup ${facts.fullName}\` tries them again, without a model.`;
+    const text = `This repository is set up already: its tests ran in the last setup run. \`whoosh repos setup ${facts.fullName}\` tries them again, without a model. To change the setup, comment \`@whoosh setup\` with what you need.`;
     return { state: 'set_up', text, url: null };
   }
   if (!facts.isIsolated)
@@ -80,18 +80,25 @@ export function startedSetup({
   readonly number: number;
   readonly url: string;
 }): SetupAnswer {
-  const text = `Issue #${number} shows the progress. Unless the tests run already, an agent proposes a \`.whoosh.yaml\`, within the budget of one task.`;
+  const text = `Issue #${number} shows the progress. An agent proposes what \`.whoosh.yaml\` lacks, within the budget of one task.`;
   return { state: 'started', text, url };
 }
+
+const ORDER = [
+  'Write a `.whoosh.yaml` with which the tests of this repository run, and with which a web application gets screenshots. Keep what works. Besides this file, add at most one seed script, and no test.',
+  'WHOOSH verifies the file in a fresh sandbox. In other checkouts, it takes effect after a person has merged it.',
+].join('\n\n');
+const BEFORE_HINTS = `${ORDER}\n\n## Hints\n\n`;
 
 /** @param hint what the person has written beside the command */
 export function setupIssue(hint: string): { readonly title: string; readonly body: string } {
   const { text, truncated } = truncateUtf8(hint, HINT_BYTES_MAX);
-  const parts = [
-    'Write a `.whoosh.yaml` with which the tests of this repository run. Change no other file, and add no test.',
-    'WHOOSH verifies the file in a fresh sandbox. In other checkouts, it takes effect after a person has merged it.',
-    text,
-    truncated ? `[The comment is longer than ${HINT_BYTES_MAX / 1024} KiB, and its rest is left out.]` : '',
-  ];
-  return { title: 'Set up this repository for WHOOSH', body: parts.filter(Boolean).join('\n\n') };
+  const note = `\n\n[The comment is longer than ${HINT_BYTES_MAX / 1024} KiB, and its rest is left out.]`;
+  const body = text === '' ? ORDER : BEFORE_HINTS + text + (truncated ? note : '');
+  return { title: 'Set up this repository for WHOOSH', body };
+}
+
+/** @param body the stored text of {@link setupIssue} */
+export function setupHints(body: string): Pick<tasks.TaskRequest, 'hints'> {
+  return body.startsWith(BEFORE_HINTS) ? { hints: body.slice(BEFORE_HINTS.length) } : {};
 }

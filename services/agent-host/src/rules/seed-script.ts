@@ -1,0 +1,43 @@
+/** The one file that a setup may add beside `.whoosh.yaml`. */
+import { readRulesFile, RULES_FILE } from '@whoosh/repository-rules';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
+import { type Repository } from '@whoosh/workspace/git';
+import { isHeldBack, isInstruction } from './protected-files.ts';
+import { type RepositoryRules } from './repository-rules.ts';
+
+/** A database or a log that the command names is no script. */
+const SCRIPT = /\.(?:py|[cm]?[jt]s|rb|php|sh|sql|go|exs|java|kts|csx?|fsx|pl|json|ya?ml)$/;
+
+/** @param added the paths of the regular files that the base lacks */
+export function chooseSeedScript(
+  command: string,
+  added: readonly string[],
+  rules: Pick<RepositoryRules, 'paths'>,
+): string | undefined {
+  const allowed = added.filter(
+    (path) => SCRIPT.test(path) && !isHeldBack(path, rules) && !isInstruction(path) && !isPlanFile(path),
+  );
+  const words = command.split(/[\s'"`;&|<>()=]+/).map((word) => word.replace(/^(?:\$PWD|\.)\//, ''));
+  // After `cd`, the command has only the end of the path.
+  const named = words.flatMap(
+    (word) => allowed.find((path) => path === word) ?? allowed.filter((path) => path.endsWith(`/${word}`)),
+  );
+  return named.find((path) => path !== RULES_FILE);
+}
+
+/** Returns the new file of a tree that its `preview.seed` names. */
+export async function findSeedScript(
+  repository: Repository,
+  base: string,
+  tree: string,
+  rules: Pick<RepositoryRules, 'paths'>,
+): Promise<string | undefined> {
+  const file = readRulesFile(await repository.read(tree, RULES_FILE));
+  const command = typeof file === 'string' ? undefined : file.preview?.seed;
+  if (command === undefined) return undefined;
+  const known = new Set(await repository.paths(base));
+  const added = (await repository.changes(base, tree)).flatMap(({ path, after }) =>
+    after.mode.startsWith('100') && !known.has(path) ? path : [],
+  );
+  return chooseSeedScript(command, added, rules);
+}
