@@ -47,7 +47,7 @@ export function findRegions(before: Bitmap, after: Bitmap): Region[] {
   const locate = (hunks: readonly Hunk[]): Region[] =>
     joinHunks(hunks, GAP_PIXELS).flatMap((hunk) => {
       const columns = changedColumns(before, after, hunk);
-      return columns ? [{ ...hunk, columns }] : [];
+      return columns ? [{ before: hunk.before, after: hunk.after, columns }] : [];
     });
   // New content takes its room from a gap elsewhere, which is no change of its own.
   const found = locate(content);
