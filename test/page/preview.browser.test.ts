@@ -66,10 +66,14 @@ test.runIf(await findTestBubblewrap())(
     await page.setViewportSize({ width: 1280, height: 900 });
     const description = page.locator('.first.comment .markup').first();
     const boxes = await Array.fromAsync(
-      [/^The script has run/, /Ready for review.* merge it/].map((text) => description.getByText(text).boundingBox()),
+      [/^The script has run/, /Ready for review.* merge it/].map((text) =>
+        description.getByText(text).boundingBox(),
+      ),
     );
     const bottoms = [...boxes.map((box) => box!.y + box!.height), 900];
-    expect(bottoms, 'the first screen has the change, then the verdict').toEqual(bottoms.toSorted((a, b) => a - b));
+    expect(bottoms, 'the first screen has the change, then the verdict').toEqual(
+      bottoms.toSorted((a, b) => a - b),
+    );
     const pictures = await page.evaluate<{ source: string; width: number; colour: string }[]>(READ_PICTURES);
     expect(pictures).toMatchObject(
       [1280, 390, 200].flatMap((width) => ['204,0,0', '0,0,204'].map((colour) => ({ width, colour }))),

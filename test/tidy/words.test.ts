@@ -55,10 +55,14 @@ test.each([
 const USER_WORDS = /\b(?:pictures?|recognis(?:e|es|ed)|undo(?:es|ne)?|an? notice)\b/i;
 
 test('the manual says screenshot, detected, revert and warning', () => {
-  const pages = trackedFiles().filter((name) => /^(?:README|docs\/.*)\.md$/.test(name) && existsSync(join(ROOT, name)));
+  const pages = trackedFiles().filter(
+    (name) => /^(?:README|docs\/.*)\.md$/.test(name) && existsSync(join(ROOT, name)),
+  );
   const found = pages.flatMap((name) => {
     const text = readFileSync(join(ROOT, name), 'utf8');
-    const word = text.startsWith(GENERATED) ? null : USER_WORDS.exec(text.replaceAll(/`[^`\n]*`|\]\([^)]*\)/g, ''));
+    const word = text.startsWith(GENERATED)
+      ? null
+      : USER_WORDS.exec(text.replaceAll(/`[^`\n]*`|\]\([^)]*\)/g, ''));
     return word === null ? [] : [`${name}: ${word[0]}`];
   });
   expect(found).toEqual([]);

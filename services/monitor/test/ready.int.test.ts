@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { usage } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { REPO, untilInForge } from './running-monitor.ts';
-import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
+import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 import { asked, GOOD, reconcile, statuses, untilSaid } from './watch-pull-request.ts';
 
 let on: WorkEnvironment;
@@ -70,7 +70,11 @@ test('a change of a template offers screenshots, until the base has a preview', 
   const files = { 'templates/cart.html': '<p>Cart</p>' };
   await on.submit({ ...GOOD, head: await dev.commit(REPO, { branch: BRANCH, message: 'Show it', files }) });
   expect((await untilSaid(on, 'is ready')).body).toContain('`@whoosh setup screenshots`');
-  await dev.commit(REPO, { branch: 'main', message: 'Set up', files: { '.whoosh.yaml': 'preview: {start: make serve}' } });
+  await dev.commit(REPO, {
+    branch: 'main',
+    message: 'Set up',
+    files: { '.whoosh.yaml': 'preview: {start: make serve}' },
+  });
   await reconcile(on);
   await untilInForge(async () => !(await on.pulls())[0]!.body.includes('setup screenshots'));
 });

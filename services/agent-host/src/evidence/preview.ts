@@ -6,7 +6,13 @@ import { cropScreenshots, takePictures } from '@whoosh/verifier';
 import { type Environment } from '@whoosh/workspace';
 import { hasNoCode } from '@whoosh/workspace/domain';
 import { openAssetProxy } from '../machine/open-isolation.ts';
-import { choosePages, type Compared, describePreview, type Side, type StoredShot } from '../results/describe-preview.ts';
+import {
+  choosePages,
+  type Compared,
+  describePreview,
+  type Side,
+  type StoredShot,
+} from '../results/describe-preview.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
@@ -86,16 +92,22 @@ export async function takePreview(
   return await round.timer.measure('checks', async () => {
     const head = await take(wanted.head, 'after');
     const base = wanted.base === undefined || head.problem ? undefined : await take(wanted.base, 'before');
-    const compared = await Array.fromAsync(pages, async (path) => [path, await compare(round, path, head, base)] as const);
+    const compared = await Array.fromAsync(
+      pages,
+      async (path) => [path, await compare(round, path, head, base)] as const,
+    );
     return describePreview(named, head, base, new Map(compared));
   });
 }
 
 /** Without its crops, a page is shown whole. */
 async function compare(round: Round, path: string, head: Side, base: Side | undefined): Promise<Compared> {
-  const [before = [], after = []] = [base, head].map((side) => side?.shots.filter((shot) => shot.path === path && shot.id));
+  const [before = [], after = []] = [base, head].map((side) =>
+    side?.shots.filter((shot) => shot.path === path && shot.id),
+  );
   const { difference, crops } = await cropScreenshots(before, after);
-  const store = (side: string, content: Uint8Array) => round.uploadScreenshot(fileName(`${side}-crop`, path), content);
+  const store = (side: string, content: Uint8Array) =>
+    round.uploadScreenshot(fileName(`${side}-crop`, path), content);
   try {
     const stored = await Array.fromAsync(crops, async ({ device, width, ...crop }) => ({
       device,

@@ -16,7 +16,7 @@ test('whatever an agent names and a page prints, the preview fits its contract a
   expect(preview.pages[0]?.errors.at(-1)).toBe('… and 21 more');
 });
 
-const SHOT = { path: '/orders', device: 'desktop', status: 200, errors: [], blocked: [] } as const;
+const SHOT = { path: '/orders' as const, device: 'desktop' as const, status: 200, errors: [], blocked: [] };
 const pageOf = (shot: object) =>
   describePreview(['/orders'], { commit: 'a'.repeat(40), shots: [{ ...SHOT, ...shot }] }).pages[0];
 

@@ -14,12 +14,10 @@ export async function savePictures(round: Round, commit: string): Promise<string
   const preview = results.findLast((result) => result.preview)?.preview;
   const own = results.findLast((result) => result.screenshots)?.screenshots ?? [];
   const all = [
-    ...previews
-      .listPictures(preview)
-      .map(({ id, path, side, device, isCrop }) => ({
-        id,
-        about: `by WHOOSH: ${path} ${side}, ${device}${isCrop ? ', cropped' : ''}`,
-      })),
+    ...previews.listPictures(preview).map(({ id, path, side, device, isCrop }) => ({
+      id,
+      about: `by WHOOSH: ${path} ${side}, ${device}${isCrop ? ', cropped' : ''}`,
+    })),
     ...own.map(({ id, name }) => ({ id, about: `by the author: ${JSON.stringify(name)}` })),
   ];
   const files = await Array.fromAsync(all, async ({ id, about }, index): Promise<IssueFile> => {

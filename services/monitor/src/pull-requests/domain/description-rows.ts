@@ -46,7 +46,8 @@ export function shownRows(sources: RowSources): NamedRow[] {
       : row,
   );
   // The line of the passed rows does not name them.
-  const named = review.state === 'success' ? { ...review, lines: [`Review: ${review.lines.join('. ')}`] } : review;
+  const named =
+    review.state === 'success' ? { ...review, lines: [`Review: ${review.lines.join('. ')}`] } : review;
   const isUnreviewed =
     review.state === 'success' && !evidence.equivalent.includes(evidence.review?.commit ?? '');
   return [
