@@ -2,7 +2,7 @@ import type { environments, work } from '@whoosh/contracts';
 import { planText } from '@whoosh/contracts/plan-words';
 import { words } from './words.ts';
 
-/** Tells what a setup run has recognised and run. Only a failure shows its output. */
+/** Tells what a setup run has detected and run. Only a failure shows its output. */
 export function reportText(report: environments.RunReport): string {
   const { branch, commit, recognised, steps, checks, notices } = report;
   const file = report.has_rules_file ? 'with' : 'without';

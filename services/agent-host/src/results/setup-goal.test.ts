@@ -1,5 +1,6 @@
+import { type previews } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { findSetupGoal, needsAgent } from './setup-goal.ts';
+import { findSetupGoal, listPreviewProblems, needsAgent } from './setup-goal.ts';
 
 test.each<[string | undefined, string, { hasPreview?: boolean; hasBrowser?: boolean }, boolean]>([
   [undefined, 'lib/sum.py', {}, false],
@@ -20,4 +21,14 @@ test.each<[string | undefined, string, { hasPreview?: boolean; hasBrowser?: bool
     { paths: [path], hasPreview: false, hasBrowser: true, ...facts },
   );
   expect(needsAgent(goal)).toBe(isNeeded);
+});
+
+test.each<[previews.View[], string[]]>([
+  [[{}, { asks_for_password: true }], []],
+  [[{ asks_for_password: true }], [expect.stringContaining('Set `login`') as string]],
+  [[{ missing_styles: ['/app.css'] }], ['/0: /app.css did not load.']],
+  [[{ missing_styles: ['https://cdn.example/app.css'] }], []],
+])('the pages %j go back to the agent with %j', (views, problems) => {
+  const pages = views.map((after, index) => ({ path: `/${index}`, after, errors: [] }));
+  expect(listPreviewProblems({ commit: 'a', pages })).toEqual(problems);
 });

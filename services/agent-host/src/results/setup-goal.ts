@@ -40,9 +40,17 @@ export function needsAgent({ hasWish, preview, hasBrowser }: SetupGoal): boolean
 /** What keeps the screenshots from showing the pages, in sentences. */
 export function listPreviewProblems(preview: previews.Preview | undefined): string[] {
   if (preview?.problem) return [preview.problem.text];
-  return (preview?.pages ?? []).flatMap(({ path, after }) =>
-    after.problem ? `${path}: ${after.problem}` : [],
-  );
+  const pages = preview?.pages ?? [];
+  const problems = pages.flatMap(({ path, after }) => {
+    // Only an operator can allow the stylesheets of other hosts.
+    const styles = after.missing_styles?.filter((address) => address.startsWith('/')) ?? [];
+    const problem = after.problem ?? (styles.length > 0 && `${styles.join(', ')} did not load.`);
+    return problem ? `${path}: ${problem}` : [];
+  });
+  const hasOnlyLogins = pages.length > 0 && pages.every(({ after }) => after.asks_for_password);
+  return hasOnlyLogins
+    ? [...problems, 'Each page asks for a password. Set `login`, and name the pages behind it.']
+    : problems;
 }
 
 /** The warning of a pull request that lacks the expected screenshots. */

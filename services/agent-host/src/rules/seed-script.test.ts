@@ -6,6 +6,7 @@ const ADDED = [
   'api/seed.js',
   'seed.sql',
   'data.json',
+  'a.test.js',
   '.github/workflows/ci.yml',
   '.whoosh.yaml',
   'vault/seed.sh',
@@ -17,6 +18,7 @@ test.each([
   ['sqlite3 app.db <seed.sql', 'seed.sql'],
   ['node api/seed.js data.json', 'api/seed.js'],
   ['npm run seed', undefined],
+  ['node a.test.js', undefined],
   ['cat .github/workflows/ci.yml .whoosh.yaml', undefined],
   ['sh vault/seed.sh', undefined],
 ])('the seed script of %j is %s', (command, path) => {

@@ -1,4 +1,6 @@
 /** The one file that a setup may add beside `.whoosh.yaml`. */
+import { basename } from 'node:path/posix';
+import { isTestName } from '@whoosh/ecosystems/languages';
 import { readRulesFile, RULES_FILE } from '@whoosh/repository-rules';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { type Repository } from '@whoosh/workspace/git';
@@ -22,7 +24,8 @@ export function chooseSeedScript(
   const named = words.flatMap(
     (word) => allowed.find((path) => path === word) ?? allowed.filter((path) => path.endsWith(`/${word}`)),
   );
-  return named.find((path) => path !== RULES_FILE);
+  // A new test would let a repository without tests pass the verification.
+  return named.find((path) => path !== RULES_FILE && !isTestName(basename(path)));
 }
 
 /** Returns the new file of a tree that its `preview.seed` names. */

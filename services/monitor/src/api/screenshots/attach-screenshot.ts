@@ -38,7 +38,7 @@ export function attachScreenshot(deps: ScreenshotDeps) {
         throw new CallError('failed_precondition', `This work has ${attached.length} screenshots already.`);
       const id =
         comment?.id ??
-        (await issues.createComment(number, `This comment stores the pictures of this work.\n\n${mark}`));
+        (await issues.createComment(number, `This comment stores the screenshots of this work.\n\n${mark}`));
       return { id: await issues.attachToComment(id, { name: file.name, content }) };
     });
   };
