@@ -52,13 +52,15 @@ export async function prepareHost(gateway: TestGateway, options: RoundOptions) {
   const cache = join(directory, 'work/cache');
   const python = sharePythonLayer(cache);
   const attempt = `${gateway.task.task_id}.${gateway.task.attempt}`;
+  const runId = options.env?.['WHOOSH_AGENT_RUN_ID'];
   const hasSandbox = [options.env?.['WHOOSH_SANDBOX'], options.env?.['WHOOSH_DOCKER_SANDBOX']].includes('on');
   const folder = join(workFolder, attempt, role, hasSandbox ? 'sandbox' : '');
   return {
     directory,
     settings: {
       CHORUS_AGENT_NAME: role,
-      CHORUS_AGENT_ID: `team-${role}`,
+      // A run kills all processes that carry the id of its agent, also those of another test.
+      CHORUS_AGENT_ID: runId === undefined ? `team-${role}` : `run-${runId}`,
       CHORUS_TASK_ID: gateway.task.task_id,
       ...(gateway.council === undefined
         ? { CHORUS_TEAM_ID: '00000000-0000-4000-8000-000000000002' }
