@@ -1,4 +1,4 @@
-/** Pictures in a whole WHOOSH: a real Gitea, a real Chromium in the sandbox, and scripts as author and reviewer. */
+/** Screenshots in a whole WHOOSH: a real Gitea, a real Chromium in the sandbox, and scripts as author and reviewer. */
 import { createHash } from 'node:crypto';
 import { browserOptions, findTestBubblewrap, until } from '@whoosh/testkit';
 import { chromium } from 'playwright-core';
@@ -56,7 +56,7 @@ test.runIf(await findTestBubblewrap())(
     expect(body).toContain(
       '**New errors in the console** of `/`:\n\n```text\nUncaught ReferenceError: paint is not defined\n```',
     );
-    expect(body).toMatch(/Pictures by WHOOSH.*Screenshots by the agent/s);
+    expect(body).toMatch(/\*\*Before:.*<summary>Whole pages.*Screenshots by the agent/s);
     expect(draft).toBe(false);
 
     await repository.api('PATCH', '', { private: false });
@@ -76,8 +76,11 @@ test.runIf(await findTestBubblewrap())(
     );
     const pictures = await page.evaluate<{ source: string; width: number; colour: string }[]>(READ_PICTURES);
     expect(pictures).toMatchObject(
-      [1280, 390, 200].flatMap((width) => ['204,0,0', '0,0,204'].map((colour) => ({ width, colour }))),
+      [1280, 1280, 390, 200].flatMap((width) => ['204,0,0', '0,0,204'].map((colour) => ({ width, colour }))),
     );
+    expect(await page.getByAltText('Screenshot after').isVisible()).toBe(true);
+    expect(await page.getByAltText('Desktop, after').isVisible()).toBe(false);
+    await page.getByText('Whole pages, on a desktop').click();
     for (const device of ['Desktop', 'Phone']) {
       const before = await page.getByAltText(`${device}, before`).boundingBox();
       const after = await page.getByAltText(`${device}, after`).boundingBox();
