@@ -6,10 +6,11 @@ import { type IncomingHttpHeaders } from 'node:http';
 import { createServer } from 'node:https';
 import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { browserPath, findTestBubblewrap } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { DONE, playRound, TASK } from './play-round.ts';
+import { scriptedProfile } from './start-host.ts';
 import { TestGateway } from './test-gateway.ts';
 
 const NODE = process.execPath;
@@ -28,7 +29,7 @@ require('http').createServer(async (request, response) => {
   if (url === '/seed') return response.end(account = 'csrf=7&name=susan&secret=1234');
   if (url === '/app') return show(read('app.html'));
   if (method === 'POST') return body === account ? go('/orders', { 'set-cookie': 'in=1' }) : show('Wrong password' + read('login.html'));
-  if (url === '/login') return headers.cookie ? go('/orders') : show(read('login.html'));
+  if (url.startsWith('/login')) return headers.cookie ? go('/orders') : show(read('login.html'));
   return headers.cookie ? show(read('orders.html')) : go('/login?next=' + url);
 }).listen(process.env.PORT, '127.0.0.1');`;
 
@@ -105,11 +106,19 @@ async function play(
       'orders.html': orders,
     },
   );
-  const options = { hasOwnProcess: true, env: { CHROMIUM_BIN: browserPath() ?? '', ...env } };
-  return (await playRound(gateway, [{ files, says: { ...DONE, pages } }], options)).preview;
+  const scripted = scriptedProfile([{ files, says: { ...DONE, pages } }]);
+  const result = await playRound(gateway, [], {
+    hasOwnProcess: true,
+    profile: { ...scripted, sandbox: { paths: [dirname(scripted.command[1] ?? '')] } },
+    env: { CHROMIUM_BIN: browserPath() ?? '', ...env },
+  });
+  expect(result.outcome, result.summary).toBe('done');
+  return result.preview;
 }
 
-test.runIf(await findTestBubblewrap())(
+const bubblewrap = await findTestBubblewrap();
+
+test.runIf(bubblewrap)(
   'behind a login, a change in an inner scroll area is cropped, with the files of an asset host',
   async () => {
     using assets = await serveAssets();
@@ -122,7 +131,7 @@ fetch('https://${assets.host}/data').catch(() => {})</script>`;
       orders('Total: 5'),
       { 'orders.html': orders('Total: 7') + probe },
       ['/orders', '/login'],
-      { ...assets.env, WHOOSH_SANDBOX: 'on' },
+      { ...assets.env, WHOOSH_SANDBOX: 'on', WHOOSH_SANDBOX_PROGRAM: bubblewrap },
     );
     const [page, login] = preview?.pages ?? [];
     expect(page).toMatchObject({
