@@ -45,16 +45,17 @@ const WORKFLOW = {
   }),
 };
 
+type Commands = readonly { text?: string | undefined }[];
+
 /** The commands that have run stand for the plan. */
-function summary(
-  { checks, proof }: RowEvidence,
-  runs: readonly RunRecord[],
-  commands: readonly { text?: string | undefined }[],
-) {
+const planOf = (commands: Commands) =>
+  new Set(commands.flatMap(({ text = '' }) => /^\$ .*/.exec(text)?.[0] ?? []));
+
+function summary({ checks, proof }: RowEvidence, runs: readonly RunRecord[], commands: Commands) {
   // The checks begin again after a repair, and after a further turn of an agent.
   const last = runs.findLastIndex(({ reason }) => reason === 'checks');
   return {
-    plan: new Set(commands.flatMap(({ text = '' }) => /^\$ .*/.exec(text)?.[0] ?? [])),
+    plan: planOf(commands),
     runs: runs
       .slice(last)
       .map(({ side, reason, checks: names, tests, preparation_ms: ms }) => [
@@ -68,7 +69,7 @@ function summary(
   };
 }
 
-async function inHost(base: Record<string, string>, files: Files, author: 'agent' | 'person') {
+async function inHost(base: Record<string, string>, files: Files, author: 'agent' | 'person', planSize = 0) {
   await using gateway = await TestGateway.start({ title: TITLE, body: 'It is 5.', ...REVIEWED }, base);
   const id = randomUUID();
   if (author === 'person') {
@@ -95,7 +96,9 @@ async function inHost(base: Record<string, string>, files: Files, author: 'agent
     env: { WHOOSH_AGENT_ISOLATED: 'true', ...(author === 'person' && { WHOOSH_AGENT_RUN_ID: id }) },
   });
   const result = () => gateway.results[0] ?? gateway.runResults[0]?.report;
-  await until(() => Boolean(result()), { timeoutMs: 100_000, describe: () => host.log() });
+  // The end of the transcript can arrive after the result.
+  const hasEnded = () => Boolean(result()) && planOf(gateway.transcript).size >= planSize;
+  await until(hasEnded, { timeoutMs: 100_000, describe: () => host.log() });
   const runs = (host.log().match(/.*"checks ran".*/g) ?? []).map(
     (line) => (JSON.parse(line) as { record: RunRecord }).record,
   );
@@ -166,7 +169,7 @@ test.each<[string, Record<string, string>, Files, string]>([
   const local = await inCheckout(base, files);
   expect(local.rows.flatMap(({ state }) => (state === 'info' ? [] : state)).join(' ')).toBe(states);
   expect(local.plan.size).toBeGreaterThan(1);
-  expect(await inHost(base, files, 'agent')).toEqual(local);
+  expect(await inHost(base, files, 'agent', local.plan.size)).toEqual(local);
   // A run keeps its commands out of the transcript. Its checks and preparations are in `runs`.
   expect({ ...(await inHost(base, files, 'person')), plan: local.plan }).toEqual(local);
 });
