@@ -80,7 +80,7 @@ test.runIf(await findTestBubblewrap())(
     );
     expect(await page.getByAltText('Screenshot after').isVisible()).toBe(true);
     expect(await page.getByAltText('Desktop, after').isVisible()).toBe(false);
-    await page.getByText('Whole pages, on a desktop').click();
+    await description.getByText('Whole pages, on a desktop').click();
     for (const device of ['Desktop', 'Phone']) {
       const before = await page.getByAltText(`${device}, before`).boundingBox();
       const after = await page.getByAltText(`${device}, after`).boundingBox();
