@@ -8,7 +8,7 @@ export function stepSections({
 }: PlanView): { title: string; steps: PlanView['sources'] }[] {
   const isOpen = reason === 'undecided';
   return [
-    { title: isOpen ? 'Guessed steps' : 'Steps in use', steps: sources },
+    { title: isOpen ? 'Detected steps' : 'Steps in use', steps: sources },
     { title: isOpen ? 'Steps of the workflow' : 'Steps of the workflow, not in use', steps: unused },
   ].filter(({ steps }) => steps.length > 0);
 }
@@ -36,7 +36,7 @@ export function describeRepair({ kind, from, to }: NonNullable<PlanView['repairs
 export const REPAIRS_TITLE = 'Changed after a failure on the base';
 
 export const UNTRIED_PROPOSAL =
-  'This file has the steps of the workflow. The results are those of the guessed steps, and say nothing about it.';
+  'This file has the steps of the workflow. The results are those of the detected steps, and say nothing about it.';
 
 const STAGE_WIDTH = 10;
 

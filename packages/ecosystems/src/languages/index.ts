@@ -18,3 +18,4 @@ export { type Reference } from './references.ts';
 export { findSyntax, type Syntax } from './syntax.ts';
 export { INLINE_ASSERT_IMPORT, type MatcherKind, readMatcher, TEST_WORDS } from './matchers.ts';
 export { findSkipConditions } from './skip-conditions.ts';
+export { isWebApplication } from './web-pages.ts';

@@ -179,11 +179,11 @@ export const RulesFile = z
         z.literal(false),
       ])
       .optional()
-      .describe('Fetches the dependencies. The result is cached. false: WHOOSH guesses no command'),
+      .describe('Fetches the dependencies. The result is cached. false: WHOOSH detects no command'),
     setup: z
       .union([Command, z.literal(false)])
       .optional()
-      .describe('Runs after each checkout, and after a merge of the base. false: WHOOSH guesses no command'),
+      .describe('Runs after each checkout, and after a merge of the base. false: WHOOSH detects no command'),
     services: z
       .record(
         z
@@ -227,7 +227,7 @@ export const RulesFile = z
       .array(z.union([Command, Check]))
       .max(CHECKS_MAX)
       .optional()
-      .describe('Commands that must succeed on the pushed commit. With an empty list, WHOOSH guesses none'),
+      .describe('Commands that must succeed on the pushed commit. With an empty list, WHOOSH detects none'),
     preview: Preview.optional().describe('How WHOOSH starts a web application, to take screenshots of it'),
     branch_prefix: BranchPrefix.optional().describe('The beginning of the names of new branches'),
     agent: z.string().min(1).max(32).optional().describe('The profile that works in this repository'),

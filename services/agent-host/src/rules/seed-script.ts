@@ -1,14 +1,19 @@
 /** The one file that a setup may add beside `.whoosh.yaml`. */
 import { basename } from 'node:path/posix';
-import { isTestName } from '@whoosh/ecosystems/languages';
+import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { readRulesFile, RULES_FILE } from '@whoosh/repository-rules';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { type Repository } from '@whoosh/workspace/git';
 import { isHeldBack, isInstruction } from './protected-files.ts';
 import { type RepositoryRules } from './repository-rules.ts';
 
+/** Scripts and data in a language that WHOOSH does not know. */
+const OTHER_SCRIPT = /\.(?:sql|csx|fsx|json|ya?ml)$/;
+
 /** A database or a log that the command names is no script. */
-const SCRIPT = /\.(?:py|[cm]?[jt]s|rb|php|sh|sql|go|exs|java|kts|csx?|fsx|pl|json|ya?ml)$/;
+function isScript(path: string): boolean {
+  return findLanguage(path) !== undefined || OTHER_SCRIPT.test(path);
+}
 
 /** @param added the paths of the regular files that the base lacks */
 export function chooseSeedScript(
@@ -17,7 +22,7 @@ export function chooseSeedScript(
   rules: Pick<RepositoryRules, 'paths'>,
 ): string | undefined {
   const allowed = added.filter(
-    (path) => SCRIPT.test(path) && !isHeldBack(path, rules) && !isInstruction(path) && !isPlanFile(path),
+    (path) => isScript(path) && !isHeldBack(path, rules) && !isInstruction(path) && !isPlanFile(path),
   );
   const words = command.split(/[\s'"`;&|<>()=]+/).map((word) => word.replace(/^(?:\$PWD|\.)\//, ''));
   // After `cd`, the command has only the end of the path.

@@ -35,7 +35,7 @@ export function proposalText(report: environments.RunReport, hasPassed: boolean)
   } = report;
   const failures = [...steps, ...checks].filter(({ status }) => status !== 'passed' && status !== 'cached');
   const body = [
-    `This file writes down what WHOOSH has detected in this repository, so that you can change it. WHOOSH has run ${isUntried ? 'only the guessed' : 'these'} steps on ${code(branch)} at ${commit}, without a model.`,
+    `This file writes down what WHOOSH has detected in this repository, so that you can change it. WHOOSH has run ${isUntried ? 'only the detected' : 'these'} steps on ${code(branch)} at ${commit}, without a model.`,
     isUntried
       ? `**${UNTRIED_PROPOSAL}** Try it with \`whoosh prove\` on this branch before you merge: a failed step of this file stops every task.`
       : verdict(checks, hasPassed),
