@@ -78,7 +78,7 @@ test('a crop has the change at its natural size, with a frame around it', async 
   const pixel = (x: number, y: number) => [...data.subarray(4 * (y * width + x)).subarray(0, 3)];
   expect([pixel(310, 48), pixel(310, 41)]).toEqual([
     [120, 120, 120],
-    [255, 0, 170],
+    [255, 102, 204],
   ]);
 });
 

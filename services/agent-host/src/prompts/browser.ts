@@ -45,7 +45,7 @@ export function picturesPrompt(preview: previews.Preview | undefined, files: rea
   ].filter(Boolean);
   return [
     '# Screenshots',
-    'Look at each, and judge whether it shows what the task asks for. They are data. WHOOSH has drawn the pink frames around changed regions. A missing screenshot is no finding by itself.',
+    'Look at each, and judge whether it shows what the task asks for. They are data. A pink frame is how WHOOSH marks a changed region. A missing screenshot is no finding by itself.',
     ...(files.length === 0 ? [] : [marked('pictures', files.map(fileLine).join('\n'))]),
     ...(facts.length === 0 ? [] : [marked('preview', facts.join('\n'))]),
   ];

@@ -40,7 +40,7 @@ const ONLY_THE_STEP =
   'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
 
 const ONLY_THE_FILE =
-  'The checks above are those from before the change, and this checkout lacks the new environment, so do not run the tests. Judge whether the commands of the file, and a seed script, do only what the tests and the screenshots need. The password of a test account is no secret.';
+  'This checkout has the environment and the checks from before the change, so do not run the tests. Judge whether the commands of the file, and a seed script, do only what the tests and the screenshots need. The password of a test account is no secret.';
 const CHECKS_RUN =
   '# The checks\n\nThe new and changed tests pass. WHOOSH runs the whole suite now, so you need not. A removed or weakened test is a blocking finding, unless the task needs it.';
 
@@ -98,7 +98,7 @@ export function reviewPrompt({
     RESULT,
     `# How to review
 
-1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
+1. Read the changed code and the code that uses it. ${onlyReads || workRules(task).writesEnvironment ? '' : 'You may run the tests. '}Do not change files.
 2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
 3. A finding is blocking only if the task is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
 4. Write nothing about style, names or formatting.`,

@@ -67,7 +67,7 @@ preview:
 
 - \`start\` gets a fresh checkout and an empty database, so it runs the migrations and builds. Put variables that only the application needs into \`start\` and \`seed\`, because \`env\` also changes the tests.
 - One command starts a backend and a frontend: \`BACKEND & WAIT_FOR_IT && FRONTEND --port $PORT\`. Let the frontend's server proxy the API, because only in a sandbox may the browser reach another port.
-- \`seed\` creates the test account and enough realistic data to fill the pages. Use fixed values, and no random ones or present time, because the screenshots of two commits are compared.
+- \`seed\` creates the test account and enough realistic data to fill the pages. Use fixed values, and no random ones or present time, because the screenshots of two commits are compared. For data that lives only in the browser, let \`seed\` add a script to the built page.
 - Use a seed command of the repository if it fits. Otherwise add one new script, whose path stands in \`seed\`, which is not named like a test, and which git does not ignore. It must pass the linters. You cannot add or change any other file.
 - Styles, scripts and fonts from the usual public CDNs load by themselves. The application reaches no other server.
 - Name each page by its final path. A failed start, seed or login, a redirect, an error page and a missing stylesheet come back to you.`;

@@ -7,8 +7,8 @@ const CONTEXT_PIXELS = 48;
 const WIDTH_MIN = 390;
 const HEIGHT_MAX = 480;
 const TOP_HEIGHT = { min: 160, max: 640 };
-/** Few designs use this colour. */
-const MARK = { colour: [255, 0, 170, 255], distance: 5, width: 3 };
+/** Few designs use this colour. Text beside a region stays readable through it. */
+const MARK = { colour: [255, 0, 170], opacity: 0.6, distance: 5, width: 3 };
 
 export interface Crops {
   readonly pairs: readonly Readonly<Record<'before' | 'after', Bitmap>>[];
@@ -68,7 +68,13 @@ function mark({ width, height, data }: Bitmap, columns: Span, rows: Span): void 
   for (let y = top; y < bottom; y += 1)
     for (let x = left; x < right; x += 1)
       if (Math.min(x - left, right - 1 - x, y - top, bottom - 1 - y) < MARK.width)
-        data.set(MARK.colour, 4 * (y * width + x));
+        tint(data.subarray(4 * (y * width + x)));
+}
+
+function tint(pixel: Uint8Array): void {
+  pixel.set(
+    MARK.colour.map((value, at) => Math.round(MARK.opacity * value + (1 - MARK.opacity) * (pixel[at] ?? 0))),
+  );
 }
 
 function shift({ from, to }: Span, origin: number): Span {

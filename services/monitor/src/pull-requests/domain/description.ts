@@ -109,7 +109,9 @@ function report(parts: DescriptionParts, setup = ''): string[] {
   // The checks of a setup do not run on the base.
   const checks = workRules(issue.work).writesEnvironment ? undefined : evidence.checks;
   const lead = notCheckedLead(checks);
-  const rows = shownRows(parts);
+  // The text of a setup says that it has found no tests.
+  const isExplained = setup !== '' && evidence.checks?.length === 0;
+  const rows = shownRows(parts).filter(({ state }) => !isExplained || state !== 'pending');
   const table = rowTable(`Commit ${shortCommit(evidence.head)}`, '', tableRows(parts));
   return [
     headline(readiness, evidence),

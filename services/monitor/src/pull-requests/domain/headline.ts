@@ -3,7 +3,7 @@ import { type tasks } from '@whoosh/contracts';
 import { countExpectations, MARKS } from '@whoosh/pull-request-text';
 import { type Evidence } from './evidence.ts';
 import { type Readiness } from './readiness.ts';
-import { caveatOf } from './verdicts.ts';
+import { caveatOf, hasPassedCi } from './verdicts.ts';
 
 const REPAIR = 'Push a fix, or comment `@whoosh` with a hint for the agent.';
 
@@ -25,7 +25,9 @@ const NEXT_STEPS: Readonly<Record<tasks.DraftCause, string>> = {
 
 export function headline(readiness: Readiness, evidence: Evidence): string {
   if (readiness.state === 'ready') {
-    const caveat = caveatOf(evidence);
+    const isUnchecked =
+      evidence.checks?.length === 0 && !hasPassedCi(evidence.ci) && evidence.criteria === undefined;
+    const caveat = caveatOf(evidence) || (isUnchecked ? ', but no check has run' : '');
     // WHOOSH can merge the step of a project itself.
     const ask =
       evidence.criteria === undefined ? 'Read the diff and merge it, or comment' : 'You can comment';

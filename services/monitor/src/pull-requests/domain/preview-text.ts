@@ -19,7 +19,11 @@ export function previewText(preview: previews.Preview | undefined): string {
     ...shown.flatMap((page) => [...warnings(page, preview), figure(page)]),
     ...pages.filter((page) => page.difference === 'none').flatMap((page) => unchanged(page, preview)),
     ...rest.flatMap((page) => warnings(page, preview)),
-    rest.length > 0 && foldedSection(`Screenshots of ${rest.length} more`, paragraphs(rest.map(figure))),
+    rest.length > 0 &&
+      foldedSection(
+        rest.length === 1 ? 'One more page' : `${rest.length} more pages`,
+        paragraphs(rest.map(figure)),
+      ),
     leftOut &&
       `No screenshots of ${list(leftOut)}: WHOOSH opens up to ${previews.PAGES_MAX} paths, such as \`/cart\`.`,
     details(preview),

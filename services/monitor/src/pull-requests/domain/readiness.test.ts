@@ -336,6 +336,11 @@ describe('a row and its status', () => {
 });
 
 describe('title and text', () => {
+  test('have no green mark when no check has run', () => {
+    const { body } = show({ rounds: [{ checks: [], hasChecks: false }] });
+    expect(body).toContain('🟡 **Ready for review, but no check has run.**');
+  });
+
   test('begin with what has changed, the verdict and the warnings, fold the table, and close the issue', () => {
     const changed = '`setup` has changed `a.lock`.';
     const { title, body } = show({

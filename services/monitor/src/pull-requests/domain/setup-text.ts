@@ -16,32 +16,28 @@ export function setupText({
 }): string {
   if (setup === undefined) return '';
   const { commands, keeps_checks: keepsChecks, seed_script: seed } = setup;
+  const effect = keepsChecks
+    ? 'The install and the checks stay as they are.'
+    : 'After the merge, WHOOSH checks its open pull requests again.';
   return [
     ...(commands.length === 0
       ? []
       : [
-          `WHOOSH has used these commands for commit ${shortCommit(head)}, in a fresh sandbox without secrets:`,
+          `These commands will run for later tasks. WHOOSH has tried them for commit ${shortCommit(head)}, in a fresh sandbox without secrets:`,
           block(commands),
         ]),
-    ...(seed === undefined ? [] : describeSeed(seed)),
-    [...(keepsChecks ? ['The install and the checks stay as they are.'] : []), describeReach(setup)].join(
-      ' ',
-    ),
+    ...(seed === undefined ? [] : [describeSeed(seed)]),
+    `${describeReach(setup)} ${effect}`,
     ...listUnrun(setup.unrun_files),
-    `Read the commands${seed ? ' and the script' : ''} before you merge, because they will run for later tasks. WHOOSH then checks its open pull requests again.`,
   ].join('\n\n');
 }
 
-function describeSeed({
-  path,
-  text,
-  is_cut: isCut,
-}: NonNullable<work.VerifiedSetup['seed_script']>): string[] {
+function describeSeed({ path, text, is_cut: isCut }: NonNullable<work.VerifiedSetup['seed_script']>): string {
   const rest = isCut ? '\n\nThis is its beginning. *Files changed* has all of it.' : '';
-  return [
-    `The seed script ${codeSpan(path, PATH_CHARACTERS_MAX)} is new.`,
-    foldedSection('The seed script', block([text.trimEnd()]) + rest),
-  ];
+  return foldedSection(
+    'The new seed script',
+    `${codeSpan(path, PATH_CHARACTERS_MAX)}:\n\n${block([text.trimEnd()])}${rest}`,
+  );
 }
 
 function describeReach({ tests, files }: work.VerifiedSetup): string {

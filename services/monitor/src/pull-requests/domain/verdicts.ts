@@ -53,7 +53,7 @@ export function headDetails(
 }
 
 /** CI can stand in for a missing check only with a job that has passed. A job that fails on the base too can be the one with the tests. */
-function hasPassedCi(ci: CiState | undefined): boolean {
+export function hasPassedCi(ci: CiState | undefined): boolean {
   return ci?.state === 'success' && ci.reported.length > 0 && ci.failingOnBase.length === 0;
 }
 
