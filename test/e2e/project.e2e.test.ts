@@ -35,15 +35,16 @@ test('a project gets the change that a review of its plan requests, and is done 
   // The eng-lead passes the point on, and the new criterion gives the other authors a turn.
   const revisers = ['product-manager', 'eng-lead', 'qa-lead'].map((role) => `${role}/revise`);
   expect(await newTurns()).toEqual(['eng-lead/propose', ...revisers, 'eng-lead/vote']);
-  const reviews = await project.said(project.issue, /need_plan_review_3/);
-  expect(reviews.filter((body) => body.includes('need_plan_review_'))).toHaveLength(2);
+  const reviews = await project.said(project.issue, /Read it again/);
+  expect(reviews.filter((body) => body.includes('need_plan_review_'))).toHaveLength(1);
   expect(await project.said(plan, /plan_answers_3/)).toHaveLength(2);
   expect((await project.pull(plan)).head.sha).not.toBe(first.head.sha);
 
   // No word of this comment names the manifest, so the eng-lead gets it first.
   await project.setScript({ ...revised, assumption: 'It runs in dash.' });
   await project.say(plan, 'We have only dash.');
-  await project.said(project.issue, /need_plan_review_4/);
+  await project.said(plan, /plan_answers_4/);
+  await project.inStage('plan_in_review');
   expect(await newTurns()).toEqual(['eng-lead/propose', 'product-manager/revise']);
   expect((await project.pull(plan)).body).toContain('It runs in dash.');
 

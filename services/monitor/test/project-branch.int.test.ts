@@ -32,6 +32,7 @@ test('steps are merged into the project branch, and the project is done when a p
     ),
   });
   expect(await on.dev.askedReviewers(REPO, result!.number)).toEqual(['dev']);
+  expect(await on.dev.tipOf(REPO, a.branch)).toBeUndefined();
 
   await on.dev.setStatus(REPO, await project.tipOf(BRANCH), 'ci/build', 'failure');
   await project.makeDue();

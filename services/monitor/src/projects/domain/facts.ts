@@ -13,6 +13,10 @@ export interface Need {
   readonly issues?: readonly number[];
   /** The finished result, when the need is its review. */
   readonly review?: { readonly number: number; readonly url: string };
+  /** The pull request of the plan or of an amendment, when the need is its review. */
+  readonly planPull?: number;
+  /** A comment or a review request on its pull request has notified the person, so the brief gets no comment for it. */
+  readonly isAnnounced?: boolean;
 }
 
 export interface PartFacts {

@@ -88,7 +88,9 @@ export class ShownResult {
     const waitMs = isChecking === true || !isSameHead ? PENDING_INTERVAL_MS : ci.recheckMs;
     const dueAt = waitMs === undefined ? undefined : clock.now() + Math.ceil(waitMs);
     return {
-      needs: isReady ? [mergeNeed(pull, verdict)] : needs,
+      needs: isReady
+        ? [{ ...mergeNeed(pull, verdict), isAnnounced: this.#stored.isAnnounced === true }]
+        : needs.map((need) => ({ ...need, isAnnounced: true })),
       view,
       product,
       dueAt,
@@ -145,12 +147,14 @@ export class ShownResult {
     const { reviewers, product } = this.#outcome;
     if (this.#stored.asked === product.commit) return;
     const reviews = await pulls.listReviews(number);
+    let isAnnounced = false;
     for (const login of new Set(reviewers)) {
       // A request would take back what this person has said about the present commit.
-      if (!reviews.some(({ author, commit }) => author?.login === login && commit === product.commit))
-        await pulls.requestReview(number, login);
+      if (reviews.some(({ author, commit }) => author?.login === login && commit === product.commit))
+        continue;
+      if (await pulls.requestReview(number, login)) isAnnounced = true;
     }
-    await this.#save({ asked: product.commit });
+    await this.#save({ asked: product.commit, isAnnounced });
   }
 
   /** Nothing is stored before the pull request exists. */

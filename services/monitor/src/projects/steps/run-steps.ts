@@ -5,6 +5,7 @@ import { type JudgedStep, stepViews } from '../progress/domain/progress.ts';
 import { findMilestone } from '../progress/milestone.ts';
 import { findHolds, openAmendment, reportFailures } from './amendments.ts';
 import { createIssues, linkTasks } from './create-issues.ts';
+import { deleteMergedBranches } from './delete-branches.ts';
 import { followDisputes } from './disputes.ts';
 import { stepNeeds } from './domain/needs.ts';
 import { closeEndedSteps, confirmRemovals, findPeoplesMerges } from './end-steps.ts';
@@ -61,6 +62,7 @@ async function advance(run: StepRun, planning: PlanningFacts): Promise<Advance> 
   await findPeoplesMerges(run);
   if (mayStart) await updateIssues(run);
   await closeEndedSteps(run);
+  await deleteMergedBranches(run);
   if (!mayStart) {
     const reason = run.isActive
       ? 'It waits for its branch.'

@@ -55,6 +55,8 @@ export interface ResultPull {
   readonly statuses?: string | undefined;
   /** The commit for which people were last asked for a review. */
   readonly asked?: string | undefined;
+  /** Whether a person has got that request. */
+  readonly isAnnounced?: boolean | undefined;
   readonly merge?: { readonly commit: string | null; readonly by: string | null } | undefined;
 }
 

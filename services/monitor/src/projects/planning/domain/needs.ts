@@ -25,7 +25,9 @@ export function pullNeeds({ pulls, withoutPull, council }: Planning): Need[] {
     }
     if (!isOpen(pull) || council?.pull === view.number) return [];
     const key = `${at === 0 ? 'plan' : 'amendment'}_review_${planNumber}${timesClosed > 0 ? `_${timesClosed}` : ''}`;
-    return [{ key, text: reviewText(pull, at === 0) }];
+    // The answers of the council announce a revision.
+    const isAnnounced = pull.revisions > 0;
+    return [{ key, text: reviewText(pull, at === 0), planPull: view.number, isAnnounced }];
   });
 }
 

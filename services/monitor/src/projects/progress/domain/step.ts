@@ -70,6 +70,8 @@ export interface Marks {
   /** WHOOSH has looked for a person's pull request that has closed the issue in this attempt. */
   readonly searchedAttempt?: number;
   readonly mergedByPerson?: number;
+  /** The merged pull request whose branch WHOOSH has deleted, or keeps for good. */
+  readonly cleanedPull?: number;
   /** The `removedAt` of its task for which Gitea has confirmed that the issue is deleted. */
   readonly confirmedRemoval?: number;
   readonly dispute?: Dispute;

@@ -40,6 +40,18 @@ test('a need gets one comment, which is settled when the need is gone', () => {
   expect(written.get('need_plan_review_2')?.notice).toEqual({ code: 'settled' });
 });
 
+test('a plan that waits is said once, and its revision gets no further comment on the brief', () => {
+  const written = new Map<string, CommentText>();
+  const plan = { number: 2, url: '', state: 'open', checks: 'none' } as const;
+  const view = { stage: 'plan_in_review', text: 'the plan waits for its review', plan } as const;
+  const need = { ...REVIEW, planPull: 2 };
+  expect(show(written, view, { needs: [need] })).toEqual(['brief_status', 'need_plan_review_2']);
+  expect(written.get('brief_status')?.body).toBe('**Plan in review**: #2.');
+  show(written, view, { needs: [{ ...need, key: 'plan_review_3', isAnnounced: true }] });
+  expect([...written.keys()]).toEqual(['brief_status', 'need_plan_review_2']);
+  expect(written.get('brief_status')?.body).toBe('**Plan in review**.\n\n**For you**\n\n- Review #2.');
+});
+
 test('the status comment keeps the list that belongs to a need', () => {
   const needs = [{ key: 'merge', text: 'Merge these.\n\n- #5\n- #6\n\nDetails.' }];
   expect(statusOf({}, { needs })).toMatch(/- Merge these\.\s+- #5\n  - #6$/);

@@ -34,20 +34,22 @@ const FINAL_MARK = '**The agents have finished.**';
 
 /** Returns the comments that are new or changed. */
 export function changedComments(shown: Shown, written: Written): StatusComment[] {
-  const { brief, finalKeys, wait, isComplete } = shown;
+  const { brief, needs, finalKeys, wait, isComplete } = shown;
   const statusTopic = written.has('kickoff_steps') ? 'kickoff_steps' : 'brief_status';
   const hasStatus = written.has(statusTopic) || brief.stage !== 'cancelled';
   const isDone = brief.stage === 'done';
+  const commented = needs.filter(({ key, isAnnounced }) => !isAnnounced || written.has(`need_${key}`));
+  // The link to its pull request is enough for a review that has a comment of its own.
+  const listed = needs.filter((need) => need.planPull === undefined || !commented.includes(need));
+  const status = {
+    wait,
+    needs: listed,
+    hasFinalComment: isDone || commented.some(({ key }) => finalKeys.includes(key)),
+    label: shown.label,
+  };
   const wanted: StatusComment[] = [
-    ...(hasStatus
-      ? [
-          {
-            topic: statusTopic,
-            body: statusText(brief, wait, isDone || finalKeys.length > 0, shown.label),
-          } as const,
-        ]
-      : []),
-    ...needComments(shown, written),
+    ...(hasStatus ? [{ topic: statusTopic, body: statusText(brief, status) } as const] : []),
+    ...needComments({ ...shown, needs: commented }, written),
     ...(isDone ? [doneComment(brief)] : []),
   ];
   const outdated = [...written].flatMap(([topic, text]) => {

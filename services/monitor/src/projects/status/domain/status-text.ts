@@ -3,6 +3,7 @@ import { type briefs, type project, type tasks } from '@whoosh/contracts';
 import { stepWord } from '@whoosh/contracts/words';
 import { CELL, foldedSection } from '@whoosh/pull-request-text';
 import { waitComment } from '../../../tasks/domain/wait-text.ts';
+import { type Need } from '../../domain/facts.ts';
 import { type Content } from './brief.ts';
 import { costLine, criterionLine, LIST_BYTES_MAX, openList, TOO_LONG } from './result-text.ts';
 import { type Cut, fit } from './shorten.ts';
@@ -38,23 +39,35 @@ const AFTER_CANCEL =
   'No further step starts. A new plan starts when the issue is reopened, or gets its label again.';
 const NEEDS_BYTES_MAX = 4_000;
 
-/** @param hasFinalComment whether another comment lists the criteria */
+export interface StatusFacts {
+  readonly wait: tasks.TaskWait | null;
+  /** The needs to list. */
+  readonly needs: readonly Need[];
+  /** Whether another comment lists the criteria. */
+  readonly hasFinalComment: boolean;
+  readonly label: string | undefined;
+}
+
 export function statusText(
   brief: Content,
-  wait: tasks.TaskWait | null,
-  hasFinalComment: boolean,
-  label = '',
+  { wait, needs, hasFinalComment, label = '' }: StatusFacts,
 ): string {
   const { stage, text, council_activity: activity } = brief;
+  const named = needs.flatMap(({ planPull, review }) => planPull ?? review?.number ?? []);
+  const waiting = stage === 'plan_in_review' && brief.amendment === null ? brief.plan?.number : undefined;
+  const headline =
+    waiting === undefined
+      ? `**${STAGES[stage]}**: ${CELL.text(text).replace(/\.$/, '')}.`
+      : `**${STAGES[stage]}**${named.includes(waiting) ? '' : `: #${waiting}`}.`;
   const lists = (cut: Cut) =>
     [stepTable(brief.steps, cut), hasFinalComment ? '' : criteriaSection(brief, cut)].join('\n\n');
   const isCancelled = stage === 'cancelled';
   const parts = [
-    `**${STAGES[stage]}**: ${CELL.text(text).replace(/\.$/, '')}.`,
+    headline,
     activity === null || activity === text ? '' : `${CELL.text(activity).replace(/\.$/, '')}.`,
     wait === null ? '' : waitComment(0, wait).body,
-    needsList(brief.needs),
-    links(brief),
+    needsList(needs.map((need) => need.text)),
+    links(brief, [...named, waiting]),
     isCancelled || stage === 'done' ? '' : label,
     (fit(LIST_BYTES_MAX, lists) ?? TOO_LONG).trim(),
     isCancelled ? openList(brief.open) : '',
@@ -64,7 +77,7 @@ export function statusText(
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-/** Each need has a comment of its own, so its first paragraph is enough here, with the list that follows it. */
+/** A comment or a pull request has the details of each need, so its first paragraph is enough here, with the list that follows it. */
 function needsList(needs: readonly string[]): string {
   if (needs.length === 0) return '';
   const list = needs.map(
@@ -73,9 +86,15 @@ function needsList(needs: readonly string[]): string {
   return `**For you**\n\n${fit(NEEDS_BYTES_MAX, () => list.join('\n')) ?? 'The comments below say what to do.'}`;
 }
 
-function links({ plan, amendment, result, milestone_url: milestone }: Content): string {
+/** @param named the pull requests that the comment has named already */
+function links(
+  { plan, amendment, result, milestone_url: milestone }: Content,
+  named: readonly (number | undefined)[],
+): string {
   const pull = (what: string, view: tasks.PullRequestView | null) =>
-    view && `${what} #${view.number} ${PULL_STATES[view.state]}.`;
+    view === null || named.includes(view.number)
+      ? null
+      : `${what} #${view.number} ${PULL_STATES[view.state]}.`;
   return [
     pull('The plan', plan),
     pull('The amendment', amendment),

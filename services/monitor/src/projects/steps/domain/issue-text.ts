@@ -105,5 +105,5 @@ export function closingComment({ status }: JudgedStep, brief: number): StatusCom
     status === 'dropped'
       ? `**Dropped**: the plan for #${brief} no longer has this step, so WHOOSH closes this issue.`
       : `WHOOSH closes this issue, so that the project of #${brief} goes on. The criteria of this step must still be met. For another attempt, reopen it.`;
-  return { topic: 'step_closed', body };
+  return { topic: 'step_closed', body, notice: { code: 'progress' } };
 }

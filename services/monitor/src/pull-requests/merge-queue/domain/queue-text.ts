@@ -18,7 +18,14 @@ const NAMES_CHARACTERS_MAX = 1_000;
 /** @param line the entries of its base branch that have a position */
 export function queueComment(entry: Entry, line: readonly Entry[]): PlacedComment {
   const body = `**Merge queue** of ${code(entry.baseBranch)}: ${stateText(entry, line)}`;
-  return { topic: 'merge_queue', body, pullRequest: entry.pullRequest };
+  // Nobody waits for the merge of a step, so only its removal is worth a new comment.
+  const isQuiet = isOwnAdmission(entry.admission) && entry.state !== 'removed';
+  return {
+    topic: 'merge_queue',
+    body,
+    pullRequest: entry.pullRequest,
+    ...(isQuiet && { notice: { code: 'settled' } }),
+  };
 }
 
 function stateText(entry: Entry, line: readonly Entry[]): string {

@@ -57,7 +57,11 @@ export function requestComment(
     sanitizeMarkdown(result.summary),
     answerList(result.answers, feedback),
   ]);
-  return parts && { topic: `result_${result.round}`, body: parts.filter((part) => part !== '').join('\n\n') };
+  // The project acts on the report of a trial, unless a person has asked for it.
+  const isProgress = result.trial !== undefined && feedback.every(({ author }) => author === null);
+  const body = parts?.filter((part) => part !== '').join('\n\n');
+  if (body === undefined) return undefined;
+  return { topic: `result_${result.round}`, body, ...(isProgress && { notice: { code: 'progress' } }) };
 }
 
 function partsOf(

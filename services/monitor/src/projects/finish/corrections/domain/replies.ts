@@ -13,7 +13,7 @@ export const NO_CONSENT =
 export const TRUNCATED = `**Truncated**: this request is longer than ${REQUEST_CHARACTERS_MAX} characters, so the agent gets its beginning and its end. If the rest matters, attach it as a file.`;
 
 /**
- * The present news of a correction. Undefined for another step, and until it has an issue.
+ * The present news of a correction. Undefined for another step, and while its agents work: the text of the result says that.
  *
  * @param summary what its executor has said
  */
@@ -40,7 +40,12 @@ export function correctionReply(step: JudgedStep, brief: number, summary = ''): 
       said,
     );
   const pull = merged?.pullRequest?.number ?? marks.mergedByPerson;
-  if (status === 'merged') return news(`merged_${pull}`, `**Changed** in #${pull}, for ${subject}:`, said);
+  if (status === 'merged')
+    return {
+      ...news(`merged_${pull}`, `**Changed** in #${pull}, for ${subject}:`, said),
+      // Nobody has asked for the other corrections.
+      ...(cause !== 'request' && { notice: { code: 'progress' } }),
+    };
   if (status === 'unchanged')
     return news(
       `unchanged_${turn}`,
@@ -72,13 +77,7 @@ export function correctionReply(step: JudgedStep, brief: number, summary = ''): 
       `**The work on ${subject} has stopped.** ${sanitizeLine(reason ?? '', REASON_CHARACTERS_MAX)}`,
       `Continue it in #${issue}, or close that issue to drop it.`,
     );
-  return {
-    ...news(
-      'started',
-      `An agent gets ${subject} as #${issue}. A change arrives here after its checks, acceptance tests and review.`,
-    ),
-    notice: { code: 'progress' },
-  };
+  return undefined;
 }
 
 /** What the council reads about a request that an agent has handed over. */
