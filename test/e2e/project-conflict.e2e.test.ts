@@ -76,6 +76,7 @@ async function correctResult(project: ScriptedProject, number: number): Promise<
   expect((await project.pull(number)).body).toMatch(
     /^\*\*What was built[^]*\$ cat c.txt\nnew\n[^]*cat all.txt[^]*\| Checks[^]*no colours/,
   );
+  expect((await project.pull(number)).body).toMatch(/Amendments of the plan[^]*Changed step\*\* Build c/);
   const before = (await project.turns()).length;
   // The first turn breaks an acceptance test.
   const sh =

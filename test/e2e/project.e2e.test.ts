@@ -59,3 +59,30 @@ test('a project gets the change that a review of its plan requests, and is done 
       expect(prompt).toContain(text);
   expect((await project.said(project.issue, /brief_done/)).at(-1)).toContain('C2.sh');
 }, 900_000);
+
+test('two steps and a request for changes need four acts of a person, and few comments', async () => {
+  await using whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPTED_AGENT });
+  const project = await ScriptedProject.create(whoosh, 'quiet');
+  const migrates = { ...A, sh: `${A.sh}; mkdir -p migrations; echo 'create table a ();' > migrations/1.sql` };
+  await project.open(
+    { criteria: CRITERIA, steps: [migrates, { ...B, depends_on: ['a'] }] },
+    { hasProjectBranch: true },
+  );
+  await project.mergePlan();
+  const { number } = (await project.when('a result', ({ result }) => result?.state === 'open')).result!;
+  const body = 'Add c.txt\n\n```sh\necho c > c.txt\n```';
+  await project.repository.api('POST', `/pulls/${number}/reviews`, { event: 'REQUEST_CHANGES', body });
+  await project.said(number, /\*\*Changed\*\* in #\d+/);
+  await project.when(
+    'the corrected result',
+    ({ result, stage }) => result?.state === 'open' && stage === 'needs_you',
+  );
+  expect((await project.pull(number)).body).toMatch(/Warnings of the steps[^]*`migrations\/1.sql`/);
+  await project.merge(number);
+  await project.said(project.issue, /brief_done/);
+
+  const comments = await project.allComments();
+  expect(comments.length, comments.join('\n---\n')).toBeLessThanOrEqual(13);
+  const branches = await project.repository.api<{ name: string }[]>('GET', '/branches');
+  expect(branches.map(({ name }) => name).filter((name) => !/kickoff|brief_/.test(name))).toEqual(['main']);
+}, 900_000);

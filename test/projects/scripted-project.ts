@@ -156,6 +156,23 @@ export class ScriptedProject {
     return until(read, { timeoutMs: WAIT_MS, everyMs: 500, describe });
   }
 
+  /** The comments and reviews of WHOOSH on all issues and pull requests, each after its number. */
+  async allComments(): Promise<string[]> {
+    type Written = { readonly user: { readonly login: string } | null; readonly body: string };
+    const { repository } = this;
+    const issues = await repository.api<{ number: number; pull_request: object | null }[]>(
+      'GET',
+      '/issues?state=all&limit=50',
+    );
+    const lists = await Array.fromAsync(issues, async ({ number, pull_request: pull }) =>
+      [
+        ...(await repository.api<Written[]>('GET', `/issues/${number}/comments`)),
+        ...(pull ? await repository.api<Written[]>('GET', `/pulls/${number}/reviews`) : []),
+      ].flatMap(({ user, body }) => (user?.login === 'dev' ? [] : `#${number}: ${body}`)),
+    );
+    return lists.flat();
+  }
+
   fileOnMain(path: string): Promise<string> {
     return this.repository.sh(`git fetch -q origin main; git show FETCH_HEAD:${path}`);
   }

@@ -107,6 +107,14 @@ export const Product = z.object({
   remarks: z.array(
     Remark.extend({ is_settled: z.boolean().describe('The trial has found that it no longer applies') }),
   ),
+  warnings: z
+    .array(z.object({ text: z.string(), pull_requests: z.array(z.int()) }))
+    .optional()
+    .describe('Those of the merged steps, such as a migration'),
+  amendments: z
+    .array(z.object({ pull_request: z.int(), changes: z.array(z.string()).describe('Markdown') }))
+    .optional()
+    .describe('The merged ones, oldest first'),
 });
 export type Product = z.infer<typeof Product>;
 

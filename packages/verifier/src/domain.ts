@@ -1,5 +1,6 @@
 /** The pure part of the verifier: no I/O and no clock. */
 export { unmet } from './checks/acceptance/domain/results.ts';
+export { findObstacle } from './checks/domain/obstacle.ts';
 export { Outcome } from './checks/domain/outcome.ts';
 export { describeStep, findBlockingStep, nameMissingProgram } from './checks/domain/preparation.ts';
 export { judgeAlone } from './checks/domain/judge-alone.ts';

@@ -90,6 +90,47 @@ test('the qa-lead learns what is wrong with its tests, answers a point, and vote
   expect(council.votes.map(({ vote }) => vote)).toEqual(['yes', 'yes', 'yes', 'yes']);
 });
 
+test('a member has the install and the servers of an application, and only a test that cannot prepare itself goes back', async () => {
+  const serve = `require('http').createServer((_, out) => out.end('tea')).listen({port})`;
+  const rules = {
+    install: `mkdir -p node_modules/pot && echo 'exports.size = 2' > node_modules/pot/index.js`,
+    services: { stock: { run: `node -e "${serve}"` } },
+    env: { STOCK: 'http://127.0.0.1:{stock.port}' },
+    checks: ['true'],
+  };
+  const uses = `require('pot'); fetch(process.env.STOCK).then((got) => got.text())`;
+  const gates = ['a', 'b'].map((name) => ({ criterion: 'C1', run: `node ${TESTS}/${name}.cjs` }));
+  const right = `${uses}.then(() => require('../../../../shop.js'));`;
+  const profile = scriptedProfile([
+    {
+      files: {
+        [`${FOLDER}/gate-tests.yaml`]: writeGateTests(gates),
+        [`${TESTS}/a.cjs`]: right,
+        [`${TESTS}/b.cjs`]: `require('kettle'); ${right}`,
+      },
+      run: `node -e "${uses}.then(console.log)" > "$HOME/seen"`,
+      says: 'Written.',
+    },
+    { files: { [`${TESTS}/b.cjs`]: right }, says: 'Repaired.' },
+    { run: `node -e "${uses}.then(console.log)" >> "$HOME/seen"`, says: ALL_YES },
+  ]);
+  await using run = await start({ role: 'qa-lead', documents: EARLIER, input: {} }, profile, (_, gateway) => {
+    gateway.commit('main', {
+      '.whoosh.yaml': JSON.stringify(rules),
+      '.gitignore': 'node_modules\n',
+      'app.js': '',
+    });
+  });
+  await run.reach(() => run.council.isEnded);
+  const [first, second, critique, ...more] = run.host.prompts();
+  expect(first).toContain('WHOOSH has prepared the checkout: install, service stock.');
+  expect(second).toMatch(/b\.cjs" fails in its own preparation.*kettle is missing/);
+  expect(second).not.toContain('a.cjs');
+  expect([critique, more]).toEqual([expect.stringContaining('now: criticise'), []]);
+  expect(run.council.answers[0]?.text).not.toContain('still finds');
+  expect(readFileSync(join(run.host.folder, 'home/seen'), 'utf8')).toBe('tea\ntea\n');
+});
+
 test('the first author waits for its turn and a slot, asks, and writes again after the reply', async () => {
   const script = `cat "$0" >> "$HOME/all"; printf '{"criteria": []}' > ${FOLDER}/kickoff-manifest.json; echo '{"question": {"text": "Which tea?", "proposal": "Black"}}'`;
   const profile = scriptedProfile([], {

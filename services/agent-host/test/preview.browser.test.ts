@@ -108,6 +108,38 @@ test.each([
   expect(JSON.stringify(preview?.problem)).toMatch(reason);
 });
 
+test('a trial shows the application before and after the project', async () => {
+  const folder = 'docs/kickoff/1-shop';
+  const brief = { number: 1, title: 'Shop', body: '' };
+  const link = {
+    brief_id: '018f0000-0000-7000-8000-0000000000b1',
+    brief_attempt: 1,
+    step: 2,
+    kind: 'trial' as const,
+  };
+  await using gateway = await TestGateway.start(
+    { ...TASK, takes_preview: true },
+    { '.whoosh.yaml': RULES, 'server.js': serverOf({ '/': '<h1>Shop</h1>' }) },
+  );
+  gateway.task = {
+    ...gateway.task,
+    request: { goal: 'answer', gesture: 'label', by: null },
+    project: { ...link, brief, folder, decisions: '', criteria: [], own_criteria: [], steps: [] },
+  };
+  gateway.commit('main', { [`${folder}/plan.md`]: 'Likes' });
+  const base = gateway.git('rev-parse', 'main');
+  gateway.commit('main', { 'server.js': serverOf({ '/': '<h1>Shop</h1>3 likes' }) });
+  gateway.commit('main', { [`${folder}/plan.md`]: 'Amended' });
+  const { preview } = await playRound(gateway, [{ says: { summary: 'Tried.', criteria: [], gaps: [] } }], {
+    hasOwnProcess: true,
+    env: { CHROMIUM_BIN: browserPath() ?? '' },
+  });
+  expect(preview).toMatchObject({
+    base,
+    pages: [{ before: PICTURES, after: PICTURES, difference: 'shown' }],
+  });
+});
+
 test('another program on the fixed port gets no pictures', async () => {
   await using other = await listen();
   const rules = RULES.replace('}', `, port: ${other.port}}`);

@@ -65,6 +65,31 @@ test('a trial gets the environment and the brief without summaries, reports afte
   expect(gateway.git('branch', '--format=%(refname:short)')).toBe('main');
 });
 
+test('a trial gets the known way to start the application', async () => {
+  const gateway = await openTrial('touch ready\npreview: {start: sh serve.sh, seed: sh seed.sh}');
+
+  const { prompts } = await playRound(gateway, [{ says: REPORT }]);
+
+  expect(prompts[0]).toMatch(/# The known way to start it[^]*sh serve\.sh[^]*sh seed\.sh/);
+});
+
+test('a step warns of its migration, and of what its agent says', async () => {
+  const gateway = await openTrial("'true'");
+  gateway.task = { ...gateway.task, request: undefined, project: { ...PROJECT, kind: 'planned' } };
+
+  const { notices } = await playRound(gateway, [
+    {
+      files: { 'migrations/2.sql': 'select 1;\n', 'migrations/README.md': 'Notes\n' },
+      says: { outcome: 'done', title: 'Add likes', summary: 'Done.', warnings: ['Set LIKES_KEY.'] },
+    },
+  ]);
+
+  expect(notices?.slice(0, 2)).toEqual([
+    'A new migration must run when you deploy: `migrations/2.sql`.',
+    'The agent warns: Set LIKES_KEY.',
+  ]);
+});
+
 test('a trial starts after a failed setup, and fails without a report', async () => {
   const gateway = await openTrial('exit 3');
 

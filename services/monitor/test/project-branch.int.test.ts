@@ -45,6 +45,9 @@ test('steps are merged into the project branch, and the project is done when a p
   await project.pushToBase({ 'c.txt': 'other' });
   await project.untilNeed('conflicts with `main`** in `c.txt`. An agent resolves it once');
   await on.dev.commit(REPO, { branch: 'main', files: { 'c.txt': 'c' } });
+  // A reconciliation that has read the conflict would otherwise find merge commits allowed, and start a repair.
+  await project.makeDue();
+  await project.untilBrief(({ needs }) => !needs.some((need) => need.includes('conflicts with')));
   await on.admin.allowOnly(REPO, 'merge');
   await on.dev.setStatus(REPO, await project.tipOf(BRANCH), 'ci/build', 'success');
   await project.makeDue();

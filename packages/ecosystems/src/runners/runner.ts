@@ -93,6 +93,8 @@ export interface TestNames {
 export type RunnerMessage =
   /** A test file does not load, for any reason. */
   | 'unloadedFile'
+  /** The code that prepares a test has failed. */
+  | 'failedFixture'
   /** The runner compiles each test before it runs it, so a type error beside this message is no finding of a type check. */
   | 'compilesTests'
   /** A test of types has failed. */

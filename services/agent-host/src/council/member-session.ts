@@ -16,7 +16,8 @@ export class MemberSession {
   async begin(workplace: MemberWorkplace, prompt: CouncilPrompt, documents: Documents): Promise<string> {
     const isResumed = await workplace.start(this.#id);
     const changed = councils.ARTIFACT_KINDS.filter((kind) => documents[kind] !== this.#documents[kind]);
-    const sections = councilPrompt(prompt, isResumed ? { sections: this.#sections, changed } : undefined);
+    const told = isResumed ? { sections: this.#sections, changed } : undefined;
+    const sections = councilPrompt({ ...prompt, preparation: workplace.preparation }, told);
     this.#sections = new Set([...(isResumed ? this.#sections : []), ...sections]);
     return await workplace.prompt(sections.join('\n\n'));
   }

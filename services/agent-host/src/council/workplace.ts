@@ -1,57 +1,43 @@
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
-import { type Check, planRepository } from '@whoosh/environment-plan';
-import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
+import { type Check } from '@whoosh/environment-plan';
+import { readRulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
-import { recallPlan } from '@whoosh/verifier';
-import {
-  createEnvironment,
-  endsPreparation,
-  rulesWithFile,
-  runCommand,
-  showCommand,
-} from '@whoosh/workspace';
+import { endsPreparation, type Workspace } from '@whoosh/workspace';
+import { hasNoCode } from '@whoosh/workspace/domain';
 import { type Isolation } from '@whoosh/workspace/isolation';
-import { sharedProfileVariables } from '../coding-agent/domain/variables.ts';
 import { endAgentPrograms } from '../coding-agent/environment.ts';
 import { startAgent } from '../coding-agent/start-agent.ts';
-import { type OpenRepository, openRepository } from '../git/open-repository.ts';
-import { type HostWork } from '../host-work.ts';
+import { openRepository } from '../git/open-repository.ts';
 import { openCache } from '../machine/shared-resources.ts';
-import { type RoundFolder } from '../round/round-folder.ts';
+import { startPrompt } from '../prompts/browser.ts';
+import { failedStepsPrompt } from '../prompts/steps.ts';
 import { type WorkingTime } from '../round/working-time.ts';
-import { type Transcript } from '../transcript/transcript.ts';
 import { TurnLimit, Turns } from '../turns/turns.ts';
 import { type ArtifactKind } from './domain/documents.ts';
-import { doubtAbout, outputOf } from './domain/problems.ts';
-import { type CouncilPrompt } from './domain/prompts.ts';
+import { outputOf } from './domain/problems.ts';
+import { type CouncilPrompt, preparedPrompt } from './domain/prompts.ts';
+import {
+  type EnvironmentHost,
+  planOf,
+  PREPARATION_MINUTES_MAX,
+  prepareCheckout,
+  type Source,
+} from './environment.ts';
 import { writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
-import { openPlanChoices } from '../installs/plan-choices.ts';
+import { tryTests } from './try-tests.ts';
 
 /** After this time, the first council works without the files of the repository. */
 const CHECKOUT_WITHIN_MS = 300_000;
-const TOOLS_WITHIN_MS = 300_000;
-/** A test fails at once while the product is missing. */
-const TEST_WITHIN_MS = 20_000;
-const ALL_TESTS_WITHIN_MS = 120_000;
+const TOO_SLOW = `The install and the setup took more than ${PREPARATION_MINUTES_MAX} minutes, and were stopped.`;
 
 const GUIDES = ['AGENTS.md', 'CLAUDE.md', 'CONTRIBUTING.md'];
 
-export interface WorkplaceOptions extends Omit<HostWork, 'polls'> {
+export interface WorkplaceOptions extends EnvironmentHost {
   readonly repository: string | null;
-  readonly folder: RoundFolder;
-  readonly isolation: Isolation;
-  /** Marks all processes of the member. */
-  readonly run: string;
-  readonly transcript: Transcript;
   readonly workingTime: WorkingTime;
-}
-
-interface Source {
-  readonly git: OpenRepository;
-  readonly commit: string;
 }
 
 /** A new checkout and a new process of the coding agent for one turn. The agent starts only when it is needed. */
@@ -63,10 +49,13 @@ export class Workplace implements AsyncDisposable {
   rulesFile: string | undefined;
   guides: readonly string[] = [];
   checks: readonly Check[] = [];
+  /** What the agent reads about its checkout, once it has started. */
+  preparation: readonly string[] = [];
   readonly #options: WorkplaceOptions;
   readonly #input: Input;
   readonly #resources = new AsyncDisposableStack();
   #source: Source | undefined;
+  #workspace: Workspace | undefined;
   #turns: Turns | undefined;
 
   private constructor(options: WorkplaceOptions, input: Input) {
@@ -104,8 +93,9 @@ export class Workplace implements AsyncDisposable {
     return this.#turns?.sessionId;
   }
 
-  /** Starts the agent, and returns whether it has loaded this earlier session. */
+  /** Prepares the checkout, starts the agent, and returns whether it has loaded this earlier session. */
   async start(session: string | undefined): Promise<boolean> {
+    await this.#prepare();
     this.#turns = this.#resources.use(await this.#startAgent(session));
     return this.#turns.isResumed;
   }
@@ -121,40 +111,43 @@ export class Workplace implements AsyncDisposable {
     }
   }
 
-  /**
-   * Installs the tools, and runs the tests on the files as they will be committed. It skips install, setup and services: they need what the steps
-   * will build.
-   */
+  /** Prepares a second checkout with the files as they will be committed, and runs the tests there. */
   async tryOut(documents: Documents, kinds: readonly ArtifactKind[]): Promise<Problem[]> {
-    const { folder, run, signal, transcript, isolation } = this.#options;
+    const { folder, isolation } = this.#options;
     const { plan } = readPlan(documents);
     const hasTests = kinds.includes('gate_tests') && plan.tests.length > 0;
     const proposes =
       kinds.includes('scaffold_plan') && this.rulesFile === undefined && plan.rulesFile !== null;
-    if (!hasTests && !proposes) return [];
-    await using _sandbox = await isolation.openSandbox({ writable: [folder.checks] });
-    const checkout = join(folder.checks, 'checkout');
+    const file = readRulesFile(this.rulesFile ?? plan.rulesFile ?? '');
+    if ((!hasTests && !proposes) || typeof file === 'string') return [];
+    // A server of the setup may hold a fixed port.
+    if (!isolation.ownNetwork) await this.#workspace?.stopBackground();
+    await using resources = new AsyncDisposableStack();
+    resources.defer(() => this.#workspace?.resume());
+    resources.use(await isolation.openSandbox({ writable: [folder.checks] }));
+    const [checkout, home] = [join(folder.checks, 'checkout'), join(folder.checks, 'home')];
+    await isolation.files.remove(home);
     await this.#checkOut(checkout);
     await writePlan(isolation.files, checkout, this.#input.folder, documents);
-    await using environment = await this.#toolsOf(this.rulesFile ?? plan.rulesFile ?? '');
-    const workspace = await environment?.open({ checkout, home: join(folder.checks, 'home') });
-    const failed = workspace?.steps.find(endsPreparation);
-    if (failed !== undefined && proposes)
-      return [{ kind: 'scaffold_plan', text: `Its tools cannot be installed:\n${outputOf(failed.output)}` }];
-    if (workspace === undefined || !hasTests) return [];
-    const place = { folder: checkout, isolation, environment: workspace.variables, run, signal };
-    const facts = { ...this.#input, isBuilt: this.#input.steps.some(({ status }) => status === 'merged') };
-    const limit = AbortSignal.timeout(ALL_TESTS_WITHIN_MS);
-    const doubts: Problem[] = [];
-    for (const line of new Set(plan.tests.map((test) => test.run))) {
-      if (limit.aborted) break;
-      const shown = { name: 'acceptance test', run: line };
-      const display = { transcript, isolation, label: 'before its step is built' };
-      const result = await showCommand(display, shown, () => runCommand(line, place, TEST_WITHIN_MS));
-      const text = doubtAbout({ run: line, ...result }, facts);
-      if (text !== undefined) doubts.push({ kind: 'gate_tests', text });
+    const { workspace } = resources.use(
+      await prepareCheckout(this.#options, this.#source, { file, checkout, home }),
+    );
+    if (workspace === undefined)
+      return [
+        { kind: proposes ? 'scaffold_plan' : 'gate_tests', text: `WHOOSH could not try it. ${TOO_SLOW}` },
+      ];
+    const failed = workspace.steps.find(endsPreparation);
+    if (failed !== undefined && proposes) {
+      const what =
+        failed.name === 'tools'
+          ? 'Its tools cannot be installed'
+          : `Its ${failed.name} fails before the first step`;
+      return [{ kind: 'scaffold_plan', text: `${what}:\n${outputOf(failed.output)}` }];
     }
-    return doubts;
+    if (!hasTests) return [];
+    const isBuilt = this.#input.steps.some(({ status }) => status === 'merged');
+    const paths = this.#source?.paths ?? [];
+    return await tryTests(workspace, plan.tests, { folder: this.#input.folder, isBuilt, documents, paths });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -186,17 +179,18 @@ export class Workplace implements AsyncDisposable {
     const { repository } = this.#resources.use(git);
     const named = branch === '' ? undefined : (await repository.fetch([branch])).get(branch);
     if (named === undefined && planNumber > 1) throw new Error(`The branch ${branch} with the plan is gone.`);
-    const commit = named ?? (await repository.fetchDefault());
+    const defaultCommit = await repository.fetchDefault();
+    const commit = named ?? defaultCommit;
     if (commit === undefined) return;
-    this.#source = { git, commit };
+    const paths = await repository.paths(commit);
+    this.#source = { git, commit, paths, defaultCommit };
     this.files = 'read';
     // The branch of a project plan in review has the file that this plan proposes.
-    const merged = planNumber > 1 && steps.length === 0 ? await repository.fetchDefault() : commit;
+    const merged = planNumber > 1 && steps.length === 0 ? defaultCommit : commit;
     this.rulesFile = merged === undefined ? undefined : await repository.read(merged, RULES_FILE);
-    const paths = await repository.paths(commit);
     this.guides = GUIDES.filter((guide) => paths.includes(guide));
     const file = readRulesFile(this.rulesFile);
-    if (typeof file !== 'string') this.checks = (await this.#planOf(file)).checks;
+    if (typeof file !== 'string') this.checks = (await planOf(this.#options, this.#source, file)).checks;
   }
 
   async #checkOut(folder: string): Promise<void> {
@@ -208,32 +202,23 @@ export class Workplace implements AsyncDisposable {
     await this.isolation.files.makeFolder(folder);
   }
 
-  async #planOf(file: RulesFile) {
-    if (this.#source === undefined)
-      return planRepository(file, { paths: [], texts: new Map() }, { today: '', isIsolated: false });
-    const rules = await rulesWithFile(this.#source.git.repository, this.#source.commit, file);
-    return await recallPlan(rules, openPlanChoices(this.#options));
-  }
-
-  /** Undefined when the rules are invalid. */
-  async #toolsOf(rules: string) {
-    const { env, folder, log } = this.#options;
-    const file = readRulesFile(rules);
-    if (typeof file === 'string') return undefined;
-    const git = this.#source?.git;
-    const plan = await this.#planOf(file);
-    return createEnvironment({
-      ...this.#options,
-      plan: { ...plan, install: undefined, setup: undefined, services: [] },
-      repositoryKey: git?.key ?? '',
-      defaultBranch: undefined,
-      source: git?.source ?? { checkOut: () => Promise.resolve([]), restore: () => Promise.resolve([]) },
-      cache: openCache(env, log),
-      folder: folder.environment,
-      variables: sharedProfileVariables(env.WHOOSH_AGENT_PROFILE),
-      gitConfig: git?.gitConfig,
-      timeoutMs: TOOLS_WITHIN_MS,
-    });
+  /** The agent also works after a failure, because the project may be about its cause. */
+  async #prepare(): Promise<void> {
+    const { checkout, home } = this.#options.folder;
+    const file = readRulesFile(this.rulesFile);
+    if (this.#source === undefined || hasNoCode(this.#source.paths) || typeof file === 'string') return;
+    const { workspace } = this.#resources.use(
+      await prepareCheckout(this.#options, this.#source, { file, checkout, home }),
+    );
+    this.#workspace = workspace;
+    this.preparation =
+      workspace === undefined
+        ? [TOO_SLOW]
+        : [
+            ...preparedPrompt(workspace.steps),
+            ...failedStepsPrompt(workspace.steps),
+            ...startPrompt(file.preview),
+          ];
   }
 
   #startAgent(resume: string | undefined): Promise<Turns> {
@@ -244,7 +229,7 @@ export class Workplace implements AsyncDisposable {
         ...this.#options,
         reportWait: (wait) => session.rest.reportWait(session.agentId, wait),
         endPrograms: () => endAgentPrograms(run),
-        startAgent: (agent) => startAgent(this.#options, agent),
+        startAgent: (agent) => startAgent(this.#options, { ...agent, workspace: this.#workspace }),
       },
       { turnMinutes, taskMinutes },
       { state: 'executing', resume },

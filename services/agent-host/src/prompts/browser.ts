@@ -12,7 +12,7 @@ export function browserPrompt(variables: Readonly<Record<string, string>>): stri
   ];
 }
 
-export function previewPrompt(preview: RulesFile['preview']): string[] {
+export function startPrompt(preview: RulesFile['preview']): string[] {
   if (preview === undefined) return [];
   return [
     `This command starts the application on port ${preview.port ?? '`$PORT`'}:\n${marked('command', preview.start)}`,
@@ -22,6 +22,13 @@ export function previewPrompt(preview: RulesFile['preview']): string[] {
     ...(preview.login
       ? [`WHOOSH signs in with this test account:\n${marked('login', JSON.stringify(preview.login))}`]
       : []),
+  ];
+}
+
+export function previewPrompt(preview: RulesFile['preview']): string[] {
+  if (preview === undefined) return [];
+  return [
+    ...startPrompt(preview),
     `If your change can be seen there, add up to ${previews.PAGES_MAX} paths to your result, such as \`"pages": ${JSON.stringify(preview.pages ?? ['/'])}\`. WHOOSH then shows the changed regions before and after, so choose pages on which this data makes your change visible. It takes the first six screens, or those from a \`#fragment\`, and clicks nothing. So save screenshots yourself only of what needs input.`,
   ];
 }

@@ -10,6 +10,9 @@ const CRITERIA_CHARACTERS_MAX = 20_000;
 /** This limit applies to each group of steps. */
 const STEPS_CHARACTERS_MAX = 24_000;
 
+const WARNINGS =
+  'If a person must do something to deploy this step, such as set a variable or change a database by hand, add `"warnings": ["…"]` to each of your results. WHOOSH itself names new files of migrations.';
+
 const GROUPS: readonly { readonly of: readonly project.StepStatus[]; readonly text: string }[] = [
   {
     of: ['merged', 'unchanged'],
@@ -52,6 +55,7 @@ export function projectPrompt(
     ...otherCriteriaSection(known),
     ...stepsSection(known),
     ...correctionSections(known, !namesTests),
+    ...(namesTests ? [] : [WARNINGS]),
   ];
 }
 

@@ -41,6 +41,10 @@ const ExecutorAnswer = z.object({
     .union([z.array(z.string()), z.string().transform((path) => [path])])
     .optional()
     .catch(undefined),
+  warnings: z
+    .union([z.array(z.string()), z.string().transform((warning) => [warning])])
+    .optional()
+    .catch(undefined),
   answers: Answers.catch([]),
 });
 export type ExecutorAnswer = z.infer<typeof ExecutorAnswer>;

@@ -89,6 +89,7 @@ export class Conversation {
       ...answer,
       summary: explain(answer.summary),
       pages: answer.pages ?? this.#last?.pages,
+      warnings: answer.warnings ?? this.#last?.warnings,
       title: answer.title ?? this.#last?.title,
       description: answer.description === undefined ? this.#last?.description : explain(answer.description),
     };

@@ -12,7 +12,7 @@ export const mocha: Runner = {
   choice: { by: 'name', files: SCRIPT_FILE },
   readers: [readMocha],
   // Example: `Timeout of 2000ms exceeded`.
-  messages: { timeout: /Timeout of \d+/i },
+  messages: { timeout: /Timeout of \d+/i, failedFixture: /"before (?:each|all)" hook/ },
   // Example: `.mocharc.yml`.
   settings: { files: /^(?:\.mocharc(?:\.\w+)?|mocha\.opts)$/, manifestKey: 'mocha' },
 };

@@ -29,6 +29,7 @@ export const nodeTest: Runner = {
   },
   messages: {
     timeout: /testTimeoutFailure/,
+    failedFixture: /hookFailed/,
     // Examples: `✔ retries after ECONNREFUSED (2ms)` and `ok 1 - retries`.
     testTitle: /^\s*(?:[✔✖▶] |(?:not )?ok \d|# Subtest: )/,
     // Example: `ok 1 - adds # SKIP`, but not the count `# skip 0`.

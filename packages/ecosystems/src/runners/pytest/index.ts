@@ -27,6 +27,7 @@ export const pytest: Runner = {
   names: { linter: /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i },
   messages: {
     unloadedFile: /ERROR collecting/,
+    failedFixture: /ERROR at setup of/,
     timeout: /Failed: Timeout/i,
     // Example: `pytest: error: unrecognized arguments: --cov=shop`.
     notInstalled: /error: unrecognized arguments: --[\w-]+/,

@@ -29,5 +29,5 @@ export const unittest: Runner = {
   readers: [readUnittest],
   hasExitedEarly: ({ command, reports }) => reports.length === 0 && ALWAYS_REPORTS.test(command),
   // Example: `ERROR: test_rows (test_a.Math.test_rows)`.
-  messages: { failureHeading: /^ERROR: / },
+  messages: { failureHeading: /^ERROR: /, failedFixture: /, in setUp(?:Class|Module)?$/m },
 };

@@ -1,6 +1,6 @@
 import { writeGateTests } from '@whoosh/repository-rules/plans';
 import { expect, test } from 'vitest';
-import { doubtAbout, doubtsAboutForm, findProblems } from './problems.ts';
+import { doubtsAboutForm, findProblems } from './problems.ts';
 
 const folder = 'docs/kickoff/7-tea';
 const TESTS = `${folder}/acceptance`;
@@ -46,19 +46,4 @@ test('an amendment keeps merged steps, but no failed step and no gap', () => {
   expect(findProblems({ kickoff_manifest: manifest, scaffold_plan: stepsOf('c') }, context)).toEqual([
     { kind: 'scaffold_plan', text: expect.stringContaining('The step a is merged') },
   ]);
-});
-
-test.each([
-  ['node a.mjs', 0, '', false, 'passes before'],
-  ['node a.mjs', 0, '', true, undefined],
-  ['node a.mjs', null, '', false, 'did not end'],
-  ['bats a.sh', 127, 'sh: 1: bats: not found', false, 'bats is not installed'],
-  ['./tea', 127, 'sh: 1: ./tea: not found', false, undefined],
-  ['sh a.sh', 127, 'a.sh: 1: tea: not found', false, undefined],
-  ['sh a.sh', 2, `${TESTS}/a.sh: 3: Syntax error: end of file unexpected`, false, 'syntax error'],
-  ['node a.mjs', 1, `SyntaxError: Unexpected end of JSON input\n at ${TESTS}/a.mjs`, false, undefined],
-])('%s with the exit code %s and the output %j', (run, exitCode, output, isBuilt, text) => {
-  expect(doubtAbout({ run, exitCode, output }, { folder, isBuilt })).toEqual(
-    text && expect.stringContaining(text),
-  );
 });

@@ -9,7 +9,7 @@ import {
 } from '@whoosh/repository-rules/plans';
 import { marked } from '../../prompts/marked.ts';
 
-const OUTPUT_CHARACTERS_MAX = 600;
+const OUTPUT_CHARACTERS_MAX = 1_500;
 
 export interface PlanContext {
   readonly folder: string;
@@ -84,37 +84,6 @@ function commandProblems(source: string | undefined, folder: string): string[] {
 export function sizeProblem(content: string): string | undefined {
   return new TextEncoder().encode(content).length > councils.ARTIFACT_BYTES_MAX
     ? `It has more than ${councils.ARTIFACT_BYTES_MAX / 1024} KiB.`
-    : undefined;
-}
-
-export interface TestRun {
-  readonly run: string;
-  /** Null after the time limit. */
-  readonly exitCode: number | null;
-  readonly output: string;
-}
-
-/**
- * What a run of a test suggests before its step is built. Undefined when it fails as it should. The author decides, because the repository
- * may already meet a criterion, and a step may bring a program.
- */
-export function doubtAbout(
-  { run, exitCode, output }: TestRun,
-  { folder, isBuilt }: { readonly folder: string; readonly isBuilt: boolean },
-): string | undefined {
-  const test = `The test ${JSON.stringify(run)}`;
-  if (exitCode === null) return `${test} did not end, although it should fail quickly.`;
-  if (exitCode === 0)
-    return isBuilt
-      ? undefined
-      : `${test} passes before any step is built. It proves nothing, unless the repository meets its criterion already.`;
-  const [program = ''] = run.trim().split(/\s/, 1);
-  if (!program.includes('/') && new RegExp(`: ${RegExp.escape(program)}: (command )?not found`).test(output))
-    return `${test} cannot start, because ${program} is not installed. That is right only if a step or \`install\` brings it.`;
-  // A parser of JSON reports the same error for the missing output of the product.
-  const isBroken = /syntax ?error(?!.*JSON)|IndentationError/i.test(output);
-  return isBroken && output.includes(`${folder}/${TESTS_FOLDER}/`)
-    ? `${test} seems to have a syntax error:\n${outputOf(output)}`
     : undefined;
 }
 

@@ -34,6 +34,8 @@ export interface CouncilPrompt extends Omit<FormatFacts, 'folder'> {
   /** The files with instructions for agents that the repository has, such as `AGENTS.md`. */
   readonly guides: readonly string[];
   readonly checks: readonly Check[];
+  /** Paragraphs about the install and the servers of the checkout. */
+  readonly preparation?: readonly string[];
   /** The documents of others that an author votes on in its turn. Undefined when it does not vote, as in the first proposal. */
   readonly toJudge: readonly ArtifactKind[] | undefined;
 }
@@ -95,7 +97,14 @@ function namesOf(kinds: readonly ArtifactKind[], folder: string): string {
   return kinds.map(nameOf).join(', ');
 }
 
-function repositorySection({ council, files, guides, checks, input }: CouncilPrompt): string {
+function repositorySection({
+  council,
+  files,
+  guides,
+  checks,
+  input,
+  preparation = [],
+}: CouncilPrompt): string {
   return paragraphs(
     `# The project ${council.project_name}`,
     FILES[files],
@@ -105,7 +114,17 @@ function repositorySection({ council, files, guides, checks, input }: CouncilPro
       `Finished projects have left their plans in ${input.finished_plans.map((folder) => `\`${folder}\``).join(', ')}. Follow the decisions that are still there, unless the brief asks for something else. Their acceptance tests run on each step.`,
     checks.length > 0 &&
       `These checks run after each step, so the plan and the files of its tests must pass them:\n\n${checksBlock(checks)}`,
+    ...preparation,
   );
+}
+
+export function preparedPrompt(
+  steps: readonly { readonly name: string; readonly status: string }[],
+): string[] {
+  const names = steps.filter(({ status }) => status !== 'failed').map(({ name }) => name);
+  return [
+    `${names.length === 0 ? '' : `WHOOSH has prepared the checkout: ${names.join(', ')}. `}Run the code to check what you write. The acceptance tests get the same environment, and must fail only for the missing feature.`,
+  ];
 }
 
 export function isWriting({ phase }: Assignment): boolean {

@@ -8,6 +8,7 @@ import { agentNotice } from '../../results/agent-notice.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
 import { withoutEmptyFixes } from '../../results/claimed-fixes.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
+import { stepWarnings } from '../../results/step-warnings.ts';
 import { describeWrongTest } from '../../results/wrong-test.ts';
 import { type Prepared } from '../../round/prepare.ts';
 import { type Round } from '../../round/round.ts';
@@ -63,6 +64,7 @@ export async function describeChange(
           `The agent says that the request also changes ${criteria.join(', ')}. To amend the plan, mention WHOOSH on the brief.`,
         ]
       : []),
+    ...(task.project && isDone ? stepWarnings(await listAdded(round, prepared), answer.warnings) : []),
     ...(await branch.notices()),
     ...(await baseBranch.notices(start, branch.head)),
     ...(present?.notices ?? []),
@@ -104,4 +106,9 @@ export async function describeChange(
     answers: withoutEmptyFixes(answers, hasOwnChange || hasNewTitle),
     feedback: points.newestRead,
   };
+}
+
+async function listAdded({ git }: Round, { branch }: Prepared): Promise<string[]> {
+  const changes = await git.repository.changes(await branch.origin(branch.head), branch.head);
+  return changes.filter(({ before }) => Number(before.mode) === 0).map(({ path }) => path);
 }

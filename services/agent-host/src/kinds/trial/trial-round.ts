@@ -1,4 +1,5 @@
 import { assert, pathList } from '@whoosh/stdx';
+import { hasNoCode } from '@whoosh/workspace/domain';
 import { takePreview } from '../../evidence/preview.ts';
 import { clearScreenshots, uploadScreenshots } from '../../evidence/screenshots.ts';
 import { browserPrompt } from '../../prompts/browser.ts';
@@ -43,7 +44,7 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
       turnMinutes: rules.limits.turnMinutes,
       browser: browserPrompt(prepared.workspace.variables),
       screenshots: round.folder.screenshots,
-      hasPreview: application !== undefined,
+      preview: application,
     }),
   );
   for (let later = await points.forPrompt(); later.length > 0; later = await points.forPrompt())
@@ -52,7 +53,8 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
   const changed = await changeNotices(round, prepared);
   const { screenshots, notices: leftOut } = await uploadScreenshots(round);
   const { transcript, notices: unrecorded } = await recordTranscript(round, prepared, demo);
-  const preview = await takePreview(round, prepared, { head: start, pages });
+  const base = application && (await findCommitBefore(round, start, project.folder));
+  const preview = await takePreview(round, prepared, { head: start, pages, ...(base && { base }) });
   return {
     outcome: 'no_change',
     head: null,
@@ -74,6 +76,19 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
     answers: [],
     feedback: points.newestRead,
   };
+}
+
+/** The commit that has brought the project plan. Undefined when there was no application then. */
+async function findCommitBefore(
+  { git: { repository } }: Round,
+  head: string,
+  folder: string,
+): Promise<string | undefined> {
+  if (folder === '') return undefined;
+  const commit = (await repository.line(['rev-list', '--first-parent', head, '--', folder]))
+    .split('\n')
+    .at(-1);
+  return !commit || commit === head || hasNoCode(await repository.paths(commit)) ? undefined : commit;
 }
 
 /** Using a product can change its files, so this is only a warning. */

@@ -48,6 +48,7 @@ export interface PlanningFacts extends PartFacts {
   readonly amendment: tasks.PullRequestView | null;
   readonly proposed?: briefs.ProposedPlan | undefined;
   readonly merged: MergedPlan | null;
+  readonly amended?: briefs.Product['amendments'];
   /** A person has changed the brief or asked for an amendment, and no council has had a result for it. */
   readonly lacksChange?: boolean;
   /** This reconciliation of the planning has failed, so a request can be unread or without its council. */

@@ -68,6 +68,7 @@ export async function finishBrief(
     branch: stored,
     criteria,
     isComplete,
+    amendments: planning.amended,
   });
   const facts = { ...early, product: describeProduct(product) };
   if (branch?.state === 'open') {

@@ -11,7 +11,7 @@ import { type ProductFacts } from './domain/product.ts';
 
 export type ProductDeps = TargetDeps & { readonly known: KnownOutcomes };
 
-interface Sources extends Pick<ProductFacts, 'criteria' | 'isComplete'> {
+interface Sources extends Pick<ProductFacts, 'criteria' | 'isComplete' | 'amendments'> {
   readonly project: Project;
   readonly judged: readonly JudgedStep[];
   readonly branch: ProjectBranch | null;
@@ -21,7 +21,7 @@ interface Sources extends Pick<ProductFacts, 'criteria' | 'isComplete'> {
 export async function readProduct(
   deps: ProductDeps,
   context: BriefContext,
-  { project, judged, branch: stored, criteria, isComplete }: Sources,
+  { project, judged, branch: stored, criteria, isComplete, amendments }: Sources,
 ): Promise<{ readonly product: ProductFacts; readonly branch: ProjectBranch | null }> {
   const { commit, branch: name } = project.target;
   const merged = judged.flatMap(({ status, task }) => (status === 'merged' && task ? task.id : []));
@@ -35,6 +35,16 @@ export async function readProduct(
   const summary = project.plan.summary ?? null;
   return {
     branch,
-    product: { commit, branch: name, summary, steps, criteria, isComplete, checks, hasOtherCommits },
+    product: {
+      commit,
+      branch: name,
+      summary,
+      steps,
+      criteria,
+      isComplete,
+      checks,
+      hasOtherCommits,
+      amendments,
+    },
   };
 }

@@ -26,7 +26,7 @@ export async function followPull(run: Run, before: PlanPull): Promise<PullReques
     baseBranch: pull?.baseBranch ?? before.baseBranch,
     closedAt: pull?.closedAt ?? null,
     ...mergerOf(pull),
-    ...(view.state === 'merged' && { proposed: undefined }),
+    ...(view.state === 'merged' && { proposed: undefined, changes: before.proposed?.changes }),
     timesClosed: before.timesClosed + Number(isOpen(before) && view.state === 'closed'),
   };
   const { kickoff } = run;

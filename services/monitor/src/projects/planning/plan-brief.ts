@@ -212,6 +212,9 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
     amendment: amendments.findLast(isOpen)?.view ?? null,
     proposed: run.isLive && open?.proposed ? { ...open.proposed, pull_request: open.view.number } : undefined,
     merged,
+    amended: amendments
+      .filter(({ view }) => view.state === 'merged')
+      .map(({ view, changes = [] }) => ({ pull_request: view.number, changes: [...changes] })),
     lacksChange: state.unplanned !== null,
     hasFailed: run.isLive && state.failure !== null,
   };

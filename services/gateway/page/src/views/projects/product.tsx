@@ -10,7 +10,7 @@ type Shown = NonNullable<Brief['product']>;
 
 /** The result of a project, in the order of its pull request. */
 export function Product({ live, brief, product }: { live: LiveData; brief: Brief; product: Shown }) {
-  const { summary, trial, table, remarks, branch, commit } = product;
+  const { summary, trial, table, remarks, branch, commit, warnings = [], amendments = [] } = product;
   const forPerson =
     brief.stage === 'done' ? [] : brief.criteria.filter(({ status }) => status === 'for_person');
   const open = remarks.filter((remark) => !remark.is_settled);
@@ -21,6 +21,14 @@ export function Product({ live, brief, product }: { live: LiveData; brief: Brief
         <h2>What was built</h2>
         <p>{inline(summary ?? built.join('; '))}</p>
       </div>
+      <Points
+        title="Warnings of the steps"
+        points={warnings.map(({ text, pull_requests: pulls }) => ({
+          id: text,
+          text,
+          note: pulls.map((number) => `#${number}`).join(', '),
+        }))}
+      />
       {trial && <Pictures live={live} id={brief.id} trial={trial} />}
       {trial && trial.transcript.length > 0 && (
         <div>
@@ -59,6 +67,14 @@ export function Product({ live, brief, product }: { live: LiveData; brief: Brief
         points={forPerson.map(({ id, text, evidence }) => ({ id, text: `${id}: ${text}`, note: evidence }))}
       />
       <Points
+        title="Amendments of the plan"
+        points={amendments.map(({ pull_request: number, changes }) => ({
+          id: `${number}`,
+          text: `#${number}`,
+          note: withoutEscapes(changes.join('. ')),
+        }))}
+      />
+      <Points
         title="Open remarks"
         points={open.map(({ id, text, from, number, path }) => ({
           id,
@@ -73,7 +89,8 @@ export function Product({ live, brief, product }: { live: LiveData; brief: Brief
 function Pictures({ live, id, trial }: { live: LiveData; id: string; trial: NonNullable<Shown['trial']> }) {
   const { pages = [], problem } = trial.preview ?? {};
   const pictures = [
-    ...pages.flatMap(({ path, after }) => [
+    ...pages.flatMap(({ path, before, after, difference }) => [
+      { file: difference === 'none' ? undefined : before?.desktop, caption: `Before the project: ${path}` },
       { file: after.desktop, caption: `Desktop: ${path}` },
       { file: after.phone, caption: `Phone: ${path}` },
     ]),

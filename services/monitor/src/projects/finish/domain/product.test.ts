@@ -86,6 +86,27 @@ test('the result begins with the product, and folds only what needs no person', 
   expect(places).toEqual([0, ...places.toSorted((a, b) => a - b).slice(1)]);
 });
 
+test('the result says what is proven and what is left to judge, with warnings and amendments', () => {
+  const proof = { verdict: 'proven', kind: 'feature', is_kind_claimed: false } as const;
+  const done = result({
+    checks: [PASSED],
+    proof: { ...proof, tests: ['a'], weakened: [] },
+    notices: ['Run `migrate`.'],
+  });
+  const text = textOf({
+    ...FACTS,
+    steps: [
+      { ...STEP, number: 4, results: [result({ notices: ['Outdated.'] }), done] },
+      { ...STEP, results: [done] },
+    ],
+    amendments: [{ pull_request: 9, changes: ['**New step** Export'] }],
+  });
+  expect(text).toContain('**Proven:** tests fail before and pass now (#4, #5)');
+  expect(text).toContain('**1 criterion passes, 1 for a person to judge**<br>Left to judge: `C2`');
+  expect(text).toContain('**Warnings of the steps**\n\n- ⚠️ Run `migrate`. (#4, #5)\n\n');
+  expect(text).toContain('**Amendments of the plan**\n\n- #9\n  - **New step** Export');
+});
+
 test('a remark of any review stays open until an agent fixes it or the trial finds it settled', () => {
   const { remarks } = describeProduct(FACTS);
   expect(remarks.map(({ text }) => text)).toEqual(['Loses a row.', 'Is slow.', 'Has no title.']);

@@ -17,7 +17,12 @@ import {
 import { toStatuses } from '../../../pull-requests/domain/commit-statuses.ts';
 import { type CiState } from '../../../pull-requests/domain/pull-request-state.ts';
 import { headRows } from '../../../pull-requests/domain/verdicts.ts';
-import { collectRemarks, isReview, type StepResults } from '../../progress/domain/remarks.ts';
+import {
+  collectRemarks,
+  collectWarnings,
+  isReview,
+  type StepResults,
+} from '../../progress/domain/remarks.ts';
 import { criteriaText } from '../../status/domain/progress-text.ts';
 
 export const NO_CI: CiState = {
@@ -29,7 +34,7 @@ export const NO_CI: CiState = {
   notStarted: [],
 };
 
-export interface ProductFacts extends Pick<briefs.Product, 'commit' | 'branch' | 'summary'> {
+export interface ProductFacts extends Pick<briefs.Product, 'commit' | 'branch' | 'summary' | 'amendments'> {
   readonly steps: readonly StepResults[];
   readonly criteria: readonly briefs.CriterionView[];
   /** Undefined while steps, tests or a trial run. */
@@ -43,7 +48,8 @@ export interface ProductFacts extends Pick<briefs.Product, 'commit' | 'branch' |
 }
 
 export function describeProduct(facts: ProductFacts): briefs.Product {
-  const { commit, branch, summary, steps } = facts;
+  const { commit, branch, summary, steps, amendments = [] } = facts;
+  const warnings = collectWarnings(steps);
   const newest = steps
     .flatMap(({ number, results }) =>
       results.flatMap(({ trial, ...rest }) => (trial ? { ...rest, trial, number } : [])),
@@ -79,6 +85,8 @@ export function describeProduct(facts: ProductFacts): briefs.Product {
       lines: [...lines],
     })),
     remarks: collectRemarks(steps).map((remark) => ({ ...remark, is_settled: settled.includes(remark.id) })),
+    ...(warnings.length > 0 && { warnings }),
+    ...(amendments.length > 0 && { amendments }),
   };
 }
 
@@ -114,9 +122,13 @@ function judgeProduct(facts: ProductFacts, style: Style) {
     criteria: judgeCriteria(facts, style),
     checks: judgeChecks(facts, style),
     proof: worstOf(
-      sumUp(steps, 'Has tests or needs none:', (step) => {
+      sumUp(steps, 'Only resolves a conflict:', (step) => {
+        if (step.isMerge === true) return verdict('success');
         const found = rowsOf(step).proof;
-        return found.state === 'success' || step.isMerge === true ? verdict('success') : found;
+        // The names of the tests are in the step's own pull request.
+        return found.state === 'success' && proofOf(step)?.verdict === 'proven'
+          ? verdict('success', `${style.strong('Proven:')} tests fail before and pass now`)
+          : found;
       }),
       ...(lacksTest ? [verdict('failure', 'Ask WHOOSH for a test, or judge these steps yourself')] : []),
       ...others,
@@ -188,7 +200,7 @@ function judgeCriteria({ criteria, isComplete }: ProductFacts, style: Style): Ve
     criteria.length === 0 ? 'The plan has none' : style.strong(criteriaText(criteria)),
     ...line('Not met:', 'failed'),
     ...line('Not verified:', 'unknown'),
-    ...line('For a person:', 'for_person'),
+    ...line('Left to judge:', 'for_person'),
     isComplete ? 'The trial has found no gap' : 'The project is not done',
   );
 }

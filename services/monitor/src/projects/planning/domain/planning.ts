@@ -41,6 +41,8 @@ export interface PlanPull {
   readonly concerns: Concerns;
   /** While it is open. */
   readonly proposed?: Omit<briefs.ProposedPlan, 'pull_request'> | undefined;
+  /** What a merged amendment has changed, as Markdown. */
+  readonly changes?: readonly string[] | undefined;
   /** The points that its councils have answered and not declined. */
   readonly followed?: readonly number[];
   /** Names the state that its text describes. */

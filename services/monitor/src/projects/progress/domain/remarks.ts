@@ -1,5 +1,5 @@
 /** What reviewers and trials have noticed. WHOOSH can have merged the steps, and then no person has read it. */
-import { acceptance, type previews, type project, type proof, work } from '@whoosh/contracts';
+import { acceptance, type briefs, type previews, type project, type proof, work } from '@whoosh/contracts';
 import { type Instant, sha256Hex } from '@whoosh/stdx';
 
 const ID_CHARACTERS = 8;
@@ -9,6 +9,7 @@ export interface StepResult {
   readonly outcome: work.RoundRecord['outcome'];
   readonly findings: readonly work.Finding[];
   readonly answers: readonly work.Answer[];
+  readonly notices?: readonly string[];
   readonly checks?: readonly work.CheckResult[];
   readonly proof?: proof.Proof | undefined;
   readonly trial?: acceptance.TrialReport | undefined;
@@ -43,6 +44,20 @@ export function collectRemarks(steps: readonly StepResults[]): project.Remark[] 
     all.map((each) => [sha256Hex(`${each.path} ${each.text}`).slice(0, ID_CHARACTERS), each]),
   );
   return Array.from(byId, ([id, remark]) => ({ ...remark, id, text: truncate(remark.text) }));
+}
+
+/** The warnings that the pull request of each step had at its merge. Equal ones are named once. */
+export function collectWarnings(steps: readonly StepResults[]): NonNullable<briefs.Product['warnings']> {
+  const all = steps.flatMap(({ number, results }) => {
+    const done = results.filter(({ outcome }) => outcome === 'done');
+    // A round that changes nothing may run nothing.
+    const newest = [done.findLast(({ checks }) => checks?.length), done.at(-1)];
+    return [...new Set(newest.flatMap((result) => result?.notices ?? []))].map((text) => ({ text, number }));
+  });
+  return Array.from(
+    Map.groupBy(all, ({ text }) => text),
+    ([text, same]) => ({ text: truncate(text), pull_requests: same.map(({ number }) => number) }),
+  );
 }
 
 /** A later review judges the blocking findings again. It reads only the new commits, so it does not repeat the others. */

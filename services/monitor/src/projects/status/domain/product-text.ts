@@ -1,7 +1,14 @@
 /** The result of a project, in the order in which a person judges it. It is the text of its pull request, or a comment on the brief. */
 import { type briefs } from '@whoosh/contracts';
 import { transcriptText } from '@whoosh/contracts/words';
-import { CELL, codeBlock, foldedSection, rowTable, shortCommit } from '@whoosh/pull-request-text';
+import {
+  CELL,
+  codeBlock,
+  foldedSection,
+  rowTable,
+  sanitizeLine,
+  shortCommit,
+} from '@whoosh/pull-request-text';
 import { previewText } from '../../../pull-requests/domain/preview-text.ts';
 import { screenshotList } from '../../../pull-requests/domain/screenshots.ts';
 import { costText, criteriaSections, openList, paragraphs, type Result } from './result-text.ts';
@@ -10,6 +17,9 @@ import { bytesOf, type Cut, fit } from './shorten.ts';
 /** Gitea on MySQL can have only 64 KiB for a text. The criteria get what the other parts leave. */
 const TEXT_BYTES_MAX = 56_000;
 const PART_BYTES_MAX = 12_000;
+const NOTES_BYTES_MAX = 4_000;
+/** The pull request of an amendment has all of its changes. */
+const CHANGES_MAX = 5;
 const ON_PAGE = 'This part is too long. The page of the project shows it.';
 
 /** @param isAccepted whether a person has judged the criteria that no test can */
@@ -20,11 +30,13 @@ export function productText(
 ): string {
   const before = paragraphs(
     builtText(product, result.steps),
+    fit(NOTES_BYTES_MAX, (cut) => warningsText(product, cut)) ?? `**Warnings of the steps.** ${ON_PAGE}`,
     fit(PART_BYTES_MAX, (cut) => trialText(product, cut)) ?? ON_PAGE,
     fit(PART_BYTES_MAX, () => tableText(product, result)) ?? ON_PAGE,
   );
   const after = paragraphs(
     openList(result.open),
+    fit(NOTES_BYTES_MAX, () => amendmentsText(product, CHANGES_MAX)) ?? amendmentsText(product, 0),
     fit(PART_BYTES_MAX, (cut) => remarksText(product, cut)) ?? `**Open remarks.** ${ON_PAGE}`,
   );
   const { open, passed } = criteriaSections(result, isAccepted, TEXT_BYTES_MAX - bytesOf([before, after]));
@@ -41,6 +53,22 @@ function builtText({ summary }: briefs.Product, steps: readonly briefs.StepView[
   return `**What was built**${summary === null ? '' : `: ${CELL.text(summary)}`}\n\n${rows.join('\n')}`;
 }
 
+function warningsText({ warnings = [] }: briefs.Product, cut: Cut): string {
+  const rows = warnings.map(
+    ({ text, pull_requests: pulls }) =>
+      `- ⚠️ ${sanitizeLine(cut(text), NOTES_BYTES_MAX)} (${pulls.map((number) => `#${number}`).join(', ')})`,
+  );
+  return rows.length === 0 ? '' : `**Warnings of the steps**\n\n${rows.join('\n')}`;
+}
+
+function amendmentsText({ amendments = [] }: briefs.Product, changesMax: number): string {
+  const rows = amendments.map(({ pull_request: number, changes }) => {
+    const more = changes.length > changesMax ? [`${changes.length - changesMax} more in #${number}`] : [];
+    return [`- #${number}`, ...changes.slice(0, changesMax), ...more].join('\n  - ');
+  });
+  return rows.length === 0 ? '' : `**Amendments of the plan**\n\n${rows.join('\n')}`;
+}
+
 function trialText({ trial, branch }: briefs.Product, cut: Cut): string {
   if (trial === null) return '';
   const { issue, commit, start, transcript, preview, screenshots } = trial;
@@ -52,7 +80,7 @@ function trialText({ trial, branch }: briefs.Product, cut: Cut): string {
       `WHOOSH has run these commands in a fresh checkout of ${shortCommit(commit)}:\n\n${codeBlock(recorded, 'console')}`,
   );
   return paragraphs(
-    shown || `The trial #${issue} has no pictures and no transcript.`,
+    shown || `The trial #${issue} has no screenshots and no transcript.`,
     start.length === 0
       ? 'The trial names no commands that start the product.'
       : `**Start it** in a checkout of ${CELL.name(branch)}, as the trial #${issue} says:\n\n${codeBlock(start.join('\n'), 'sh')}`,

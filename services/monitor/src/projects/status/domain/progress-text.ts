@@ -11,21 +11,26 @@ export function progressText(
     ({ kind, status }) => STEP_RULES[kind].opensPullRequest && status !== 'dropped',
   );
   const { length: all } = counted;
-  const forPerson = count(criteria, 'for_person');
   const parts = [
     `${count(counted, 'merged')} of ${all} ${all === 1 ? 'step' : 'steps'} merged`,
     ...some(count(counted, 'unchanged'), 'without a change'),
     ...some(count(counted, 'skipped'), 'skipped'),
     ...some(count(counted, 'failed'), 'without a result'),
-    ...(criteria.length === 0 ? [] : [criteriaText(criteria)]),
-    ...some(forPerson, isAccepted ? 'accepted by a person' : 'for a person to judge'),
+    ...(criteria.length === 0 ? [] : [criteriaText(criteria, isAccepted)]),
   ];
   return parts.join(', ');
 }
 
-export function criteriaText(criteria: readonly briefs.CriterionView[]): string {
-  const noun = criteria.length === 1 ? 'criterion passes' : 'criteria pass';
-  return `${count(criteria, 'passed')} of ${criteria.length} ${noun}`;
+/** A criterion for a person cannot pass a test, so it is counted apart: "2 criteria pass, 1 for a person to judge". */
+export function criteriaText(criteria: readonly briefs.CriterionView[], isAccepted = false): string {
+  const [passed, forPerson] = [count(criteria, 'passed'), count(criteria, 'for_person')];
+  const tested = criteria.length - forPerson;
+  const judged = isAccepted ? 'accepted by a person' : 'for a person to judge';
+  if (tested === 0) return `${forPerson} ${forPerson === 1 ? 'criterion' : 'criteria'} ${judged}`;
+  const share = forPerson > 0 && passed === tested ? `${passed}` : `${passed} of ${tested}`;
+  return [`${share} ${tested === 1 ? 'criterion passes' : 'criteria pass'}`, ...some(forPerson, judged)].join(
+    ', ',
+  );
 }
 
 export function isRunning({ status }: Pick<briefs.StepView, 'status'>): boolean {

@@ -31,7 +31,7 @@ export function resultText(result: Result, isAccepted = false): string {
   const count =
     criteria.length === 0
       ? 'The plan has no criteria, so no acceptance test has run.'
-      : `**${criteriaText(criteria)}.**`;
+      : `**${criteriaText(criteria, isAccepted)}.**`;
   const { open, passed } = criteriaSections(result, isAccepted, LIST_BYTES_MAX);
   return paragraphs(count, open, openList(result.open), passed, costLine(result));
 }
