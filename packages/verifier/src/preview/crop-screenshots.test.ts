@@ -74,9 +74,9 @@ test('a crop has the change at its natural size, with a frame around it', async 
   );
   expect([difference, crops.length]).toEqual(['shown', 1]);
   const { width, height, data } = PNG.sync.read(Buffer.from(crops[0]!.after));
-  expect([width, height]).toEqual([390, 108]);
+  expect([width, height]).toEqual([390, 180]);
   const pixel = (x: number, y: number) => [...data.subarray(4 * (y * width + x)).subarray(0, 3)];
-  expect([pixel(310, 48), pixel(310, 41)]).toEqual([
+  expect([pixel(310, 120), pixel(310, 113)]).toEqual([
     [120, 120, 120],
     [255, 102, 204],
   ]);

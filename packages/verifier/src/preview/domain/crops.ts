@@ -3,9 +3,11 @@ import { previews } from '@whoosh/contracts';
 import { type Bitmap, contentHeight, cover, joinHunks, type Region, sizeOf, type Span } from './regions.ts';
 
 const CONTEXT_PIXELS = 48;
+/** A heading above a region tells which part of the page it is. */
+const ABOVE_PIXELS = 120;
 /** Two crops of this width fit beside each other in a pull request, without shrinking. */
 const WIDTH_MIN = 390;
-const HEIGHT_MAX = 480;
+const HEIGHT_MAX = 560;
 const TOP_HEIGHT = { min: 160, max: 640 };
 /** Few designs use this colour. Text beside a region stays readable through it. */
 const MARK = { colour: [255, 0, 170], opacity: 0.6, distance: 5, width: 3 };
@@ -17,7 +19,7 @@ export interface Crops {
 
 /** Takes the largest groups of regions, in the order of the page. */
 export function cropRegions(before: Bitmap, after: Bitmap, regions: readonly Region[]): Crops {
-  const groups = joinHunks(regions, 2 * CONTEXT_PIXELS);
+  const groups = joinHunks(regions, ABOVE_PIXELS);
   const heightOf = (each: Pick<Region, 'before' | 'after'>) =>
     Math.max(sizeOf(each.before), sizeOf(each.after));
   const area = ({ parts }: (typeof groups)[number]) =>
@@ -29,16 +31,16 @@ export function cropRegions(before: Bitmap, after: Bitmap, regions: readonly Reg
       const changed = cover(group.parts.map(({ columns }) => columns));
       const width = Math.min(after.width, Math.max(WIDTH_MIN, sizeOf(changed) + 2 * CONTEXT_PIXELS));
       const left = clamp(Math.round((changed.from + changed.to - width) / 2), 0, after.width - width);
-      const height = Math.min(HEIGHT_MAX, heightOf(group) + 2 * CONTEXT_PIXELS);
+      const height = Math.min(HEIGHT_MAX, ABOVE_PIXELS + heightOf(group) + CONTEXT_PIXELS);
       const cutSide = (bitmap: Bitmap, side: 'before' | 'after') => {
-        const top = Math.max(0, group[side].from - CONTEXT_PIXELS);
+        const top = Math.max(0, group[side].from - ABOVE_PIXELS);
         const crop = cut(bitmap, { from: left, to: left + width }, { from: top, to: top + height });
         for (const part of group.parts) mark(crop, shift(part.columns, left), shift(part[side], top));
         return crop;
       };
       return { before: cutSide(before, 'before'), after: cutSide(after, 'after') };
     });
-  const fits = groups.every((group) => heightOf(group) + CONTEXT_PIXELS <= HEIGHT_MAX);
+  const fits = groups.every((group) => ABOVE_PIXELS + heightOf(group) <= HEIGHT_MAX);
   return { pairs, isComplete: fits && groups.length === pairs.length };
 }
 
