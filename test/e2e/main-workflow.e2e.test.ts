@@ -93,7 +93,8 @@ test('a bzzz-task becomes a pull request, and the decision about its team can be
   expect(pull.body).toContain(`closes #${work}`);
   expect(task.result).toMatchObject({ round: 2, outcome: 'approved' });
   const reviews = await whoosh.gitea.send<{ body: string }[]>('GET', `${path}/reviews`);
-  expect(reviews[0]?.body).toContain('No blocking defect found');
+  expect(reviews.filter(({ body }) => body !== '')).toEqual([]);
+  expect(pull.body).toContain('No blocking defect found');
   const files = await whoosh.gitea.send<{ filename: string }[]>('GET', `${path}/files`);
   expect(files.map(({ filename }) => filename)).toEqual(['src/total.ts']);
   const decision = await whoosh.rest.get<{ candidates: { agent_id: string; chosen: boolean }[] }>(

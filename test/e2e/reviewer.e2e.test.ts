@@ -59,9 +59,7 @@ test('another profile reviews on lines, the author replies in the thread, and th
   const reviews = await repository.api<{ id: number; body: string }[]>('GET', `/pulls/${pull}/reviews`);
   const written = reviews.filter(({ body }) => body !== '');
   expect(written.map(({ body }) => body)).toEqual(
-    ['Changes needed', 'Answers of `one`', 'No blocking defect found'].map((text) =>
-      expect.stringContaining(text),
-    ),
+    ['Changes needed', 'Answers of `one`'].map((text) => expect.stringContaining(text)),
   );
   const lines = written.map(({ id }) =>
     repository.api<unknown[]>('GET', `/pulls/${pull}/reviews/${id}/comments`),

@@ -1,6 +1,6 @@
 /** Screenshots in a whole WHOOSH: a real Gitea, a real Chromium in the sandbox, and scripts as author and reviewer. */
 import { createHash } from 'node:crypto';
-import { browserOptions, findTestBubblewrap, until } from '@whoosh/testkit';
+import { browserOptions, findTestBubblewrap } from '@whoosh/testkit';
 import { chromium } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { runCommand } from '../main-workflow/run-command.ts';
@@ -93,10 +93,8 @@ test.runIf(await findTestBubblewrap())(
         .update(await (await fetch(source)).bytes())
         .digest('hex'),
     );
-    const review = await until(
-      async () => (await repository.api<{ body: string }[]>('GET', `/pulls/${number}/reviews`))[0],
-    );
-    for (const digest of digests) expect(review.body).toContain(digest);
+    // The reviewer's summary names what it has seen.
+    for (const digest of digests) expect(body).toContain(digest);
     expect((await runCommand(whoosh, ['doctor'])).out).toMatch(/^ok +browser +\//m);
   },
 );

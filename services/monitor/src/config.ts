@@ -44,8 +44,8 @@ export const MonitorEnv = z.object({
    */
   WHOOSH_GITEA_WEBHOOK_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
   /**
-   * Token of a second user. With it, reviewing agents approve pull requests or request changes. Without it, their reviews are
-   * comments.
+   * Token of a second user. With it, reviewing agents request changes, and approve after the repair. Without it, their findings
+   * are comments.
    */
   WHOOSH_GITEA_REVIEWER_TOKEN: secret().optional(),
   /** Scans ask Gitea only for issues with the labels of WHOOSH. */

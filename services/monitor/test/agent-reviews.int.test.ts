@@ -170,3 +170,21 @@ test('the second user completes an interrupted review, and its approval ends its
   await on.as('dev', 'PATCH', `/pulls/${PULL}`, { title: 'Add retry' });
   await dev.merge(REPO, PULL);
 });
+
+test('without findings, the second user only approves to end its block, or when somebody asks', async () => {
+  const { gitea, admin } = on.environment;
+  await gitea.createUser('checker');
+  await admin.addCollaborator(REPO, 'checker', 'write');
+  await on.restart({ reviewerToken: await gitea.createToken('checker', ['write:repository', 'read:user']) });
+  const head = await openPull();
+  const statesAfter = async (round: number, outcome: 'approved' | 'changes_requested' = 'approved') => {
+    await on.review({ round, head, outcome });
+    return (await writtenReviews()).map(({ state }) => state).join(' ');
+  };
+  expect(await statesAfter(2)).toBe('');
+  expect(await statesAfter(3, 'changes_requested')).toBe('REQUEST_CHANGES');
+  expect(await statesAfter(4)).toBe('REQUEST_CHANGES APPROVED');
+  expect(await statesAfter(5)).toBe('REQUEST_CHANGES APPROVED');
+  await on.as('operator', 'POST', `/pulls/${PULL}/requested_reviewers`, { reviewers: ['checker'] });
+  expect(await statesAfter(6)).toBe('REQUEST_CHANGES APPROVED APPROVED');
+});

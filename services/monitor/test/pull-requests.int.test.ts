@@ -64,9 +64,9 @@ test(
     const fault = { path, method: 'POST', status: 500, takesEffect: true, times: 1 };
     on.environment.proxy.setFaults(fault);
     const pull = await on.newPullRequest();
-    await on.submit({ head: await on.commit('again'), round: 3 });
-    await untilInForge(async () => (await on.comments(pull.number)).length > 0, {
-      describe: 'the comment of round 3',
+    await on.submit({ head: await on.commit('again'), round: 3, summary: 'Once more.' });
+    await untilInForge(async () => (await on.dev.pull(REPO, pull.number)).body.includes('Once more.'), {
+      describe: 'the text of round 3',
     });
     expect(await on.pulls()).toHaveLength(1);
   },
@@ -148,7 +148,9 @@ test('keeps the title and text of a person, but still makes a draft and warns', 
   await until(async () => (await on.task()).pull_request?.state === 'draft', { describe: 'the draft' });
   expect((await on.pulls())[0]).toMatchObject({ ...own, title: 'WIP: Retry twice' });
   await untilInForge(async () =>
-    (await on.comments(pull.number)).some((body) => body.startsWith('- ⚠️ Deleted a test.')),
+    (await on.comments(pull.number)).some(
+      (body) => body.includes(':round_2 -->') && body.includes('- ⚠️ Deleted a test.'),
+    ),
   );
   await on.submit({ round: 3, head: await on.commit('c') });
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready for review' });

@@ -14,7 +14,7 @@ afterEach(async () => {
   await on[Symbol.asyncDispose]();
 });
 
-test('stays a draft until the reviewer and all comments are done, and asks for a review after each round', async () => {
+test('stays a draft until the reviewer and all comments are done, and asks for a review once', async () => {
   const { bus, dev, calls } = on.environment;
   const spent = { calls: 1, tokens: { input: 1, cache_read: 0, cache_write: 0, output: 1 }, cost_usd: 1 };
   bus.serve(usage.usageSummary, async () => ({ ...spent, items: [], budgets: [] }));
@@ -55,13 +55,13 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   expect(writes()).not.toContain(0);
 
   await dev.review(REPO, 2, { event: 'COMMENT', body: '@whoosh why twice?' });
-  expect(await untilSaid(on, 'is a draft while new feedback waits')).toMatchObject({ draft: true });
+  expect(await untilSaid(on, 'is not ready while new feedback waits')).toMatchObject({ draft: false });
   // The status of the task is still that of the round before.
   await on.submit({ round: 5, outcome: 'no_change', is_answer: true, feedback: 1 }, false);
-  await untilSaid(on, 'is a draft while a review or another round may follow');
+  await untilSaid(on, 'is not ready while a review or another round may follow');
   await on.team({ round: 5, hasReviewer: true, feedback: 1 });
   expect(await untilSaid(on, 'is ready for review.')).toMatchObject({ draft: false });
-  expect(await asked(on)).toEqual(['dev', 'dev']);
+  expect(await asked(on)).toEqual(['dev']);
 });
 
 test('a change of a template offers screenshots, until the base has a preview', async () => {

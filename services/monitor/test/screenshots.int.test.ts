@@ -1,4 +1,4 @@
-import { proof, work } from '@whoosh/contracts';
+import { proof, tasks, work } from '@whoosh/contracts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ON_GITEA } from '@whoosh/testkit';
 import { REPO, untilInForge } from './running-monitor.ts';
@@ -14,11 +14,13 @@ beforeAll(async () => {
   on = await openWorkEnvironment(ON_GITEA);
   await on.as('operator', 'PATCH', '', { private: true });
   await on.newTask();
+  await on.team({ round: 1, status: 'working' });
+  await untilInForge(async () => (await on.comments(1)).length > 0, { describe: 'the status comment' });
 });
 afterAll(() => on?.[Symbol.asyncDispose]());
 
-async function attach(name: string, content: Buffer): Promise<string> {
-  const request = { id: (await on.task()).id, name, content: content.toString('base64') };
+async function attach(name: string, content: Buffer, taskId?: string): Promise<string> {
+  const request = { id: taskId ?? (await on.task()).id, name, content: content.toString('base64') };
   const principal = { kind: 'service', id: 'gateway', role: 'service' } as const;
   return (await on.environment.bus.call(proof.attachScreenshot, request, { principal })).id;
 }
@@ -38,11 +40,16 @@ test('a reader of a private repository sees a screenshot in the pull request, an
   await expect(outsider(pathname)).rejects.toMatchObject({ status: 404 });
 });
 
-test('the same image is stored once, and is neither a file of the issue nor feedback', async () => {
+test('the same image is stored once in the status comment, and is neither a file of the issue nor feedback', async () => {
   const largest = Buffer.concat([PNG], proof.SCREENSHOT_BYTES_MAX);
   const ids = await Promise.all([attach('../größe <1>.txt', largest), attach('again.png', largest)]);
   expect(ids[0]).toBe(ids[1]);
-  const comments = await on.as<{ assets: { name: string }[] }[]>('dev', 'GET', '/issues/1/comments');
+  const comments = await on.as<{ body: string; assets: { name: string }[] }[]>(
+    'dev',
+    'GET',
+    '/issues/1/comments',
+  );
+  expect(comments).toMatchObject([{ body: expect.stringContaining(':team -->') }]);
   const lists = comments
     .map(({ assets }) => assets.map(({ name }) => name))
     .filter((names) => names.length > 0);
@@ -73,4 +80,14 @@ test('only the pictures that WHOOSH has stored are listed', async () => {
 
 test.each(['<svg xmlns="http://www.w3.org/2000/svg"/>', ''])('%j is no screenshot', async (text) => {
   await expect(attach('a.png', Buffer.from(text))).rejects.toThrow('It is no PNG');
+});
+
+test('without a status comment, screenshots get a comment of their own', async () => {
+  const { number } = await on.dev.createIssue(REPO, { title: 'Add a cart', labels: ['bzzz-task'] });
+  const list = () => on.environment.bus.call(tasks.listTasks, { limit: 5 });
+  const task = await untilInForge(async () => (await list()).items.find((each) => each.number === number));
+  const id = await attach('cart.png', PNG, task.id);
+  expect(await on.as('dev', 'GET', `/issues/${number}/comments`)).toMatchObject([
+    { body: expect.stringContaining(':screenshots -->'), assets: [{ uuid: id }] },
+  ]);
 });

@@ -200,7 +200,7 @@ test('the agent gets only what Gitea shows, and people learn which texts hide so
   });
   expect((await bus.call(tasks.getTask, { id })).order).toEqual(order);
   for (const where of ['the title or description', 'an earlier comment', 'the request', 'a comment of `dev`'])
-    await untilInForge(async () => (await on.comments(1)).join().includes(`a part of ${where}`), {
+    await untilInForge(async () => (await on.comments(1)).join().includes(`this part of ${where}`), {
       describe: where,
     });
 });

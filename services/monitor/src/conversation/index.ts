@@ -6,6 +6,7 @@ import { work } from '@whoosh/contracts';
 import { type Shared } from '../tasks/shared.ts';
 import { listFeedback } from './calls/list-feedback.ts';
 import { replyToTask } from './calls/reply-to-task.ts';
+import { showSteps, STEP_INTERVAL_MS } from './show-steps.ts';
 
 export { FeedbackReader } from './feedback-reader.ts';
 
@@ -17,4 +18,5 @@ interface Deps extends Shared {
 export function wireConversation(deps: Deps): void {
   deps.bus.serve(work.listFeedback, listFeedback(deps));
   deps.bus.serve(work.replyToTask, replyToTask(deps));
+  if (deps.comments.isEnabled) deps.every('present steps', STEP_INTERVAL_MS, () => showSteps(deps));
 }

@@ -32,6 +32,7 @@ import { readForkPoint } from './read-fork-point.ts';
 import { type RequestDeps } from './request-review.ts';
 import { reconcileRequest, type RequestAttemptDeps } from './requests/reconcile-request.ts';
 import { AttemptEnded } from './require-wanted.ts';
+import { publishReviews } from './reviews/publish-reviews.ts';
 import { showReadiness, showEnd } from './show-readiness.ts';
 import { ShownRecord } from './shown-record.ts';
 import { continueSearch, readSearches, stopSearches } from './untested/follow-search.ts';
@@ -134,6 +135,11 @@ async function reconcileCurrent(
     await tryMergedSetup(deps, task, pull);
     await showEnd(deps, context, pull);
     await storePullRequest(deps, task, await readState(context.remote, pull));
+    // Answers that have waited for the verdict. Those on a closed pull request wait until a person reopens it.
+    if (pull.isMerged && task.status !== 'cancelled') {
+      const own = { readyFeedback: shown.value.ready?.feedback, problems: [], isWaiting: false };
+      await publishReviews(deps, context, pull.number, { own });
+    }
   }
   // A person who closes the pull request wants no further change. Reopening it continues the work.
   if (hasEnded) return null;

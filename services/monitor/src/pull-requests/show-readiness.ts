@@ -1,23 +1,26 @@
 /** Judges an open pull request, and shows the judgement: in its statuses, text and draft mark, in a request for a review, and on the issue. */
 import { type PullRequest, type Review } from '@whoosh/forge';
 import { sha256Hex } from '@whoosh/stdx';
+import * as workStore from '../tasks/work-store.ts';
 import { type PlacedComment } from '../tasks/domain/status-comment.ts';
 import { costOf } from './cost-of.ts';
 import { commitStatuses } from './domain/commit-statuses.ts';
 import { costText } from './domain/cost-text.ts';
 import { pullRequestText, tableComment } from './domain/description.ts';
-import { isDraftWanted } from './domain/draft.ts';
+import { isAskedFor, isDraftWanted } from './domain/draft.ts';
 import { collectEvidence, type Evidence } from './domain/evidence.ts';
 import {
   attentionComment,
   endedComment,
   isUnannounced,
   pullRequestComment,
+  updateComment,
+  verdictLine,
 } from './domain/issue-comments.ts';
 import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
-import { judgeReadiness, type Readiness } from './domain/readiness.ts';
+import { hasDefect, judgeReadiness, type Readiness } from './domain/readiness.ts';
 import { caveatOf } from './domain/verdicts.ts';
 import { mayOfferScreenshots } from './later-heads/read-inputs.ts';
 import { type Admission, needsPerson, type Refusal } from './merge-queue/domain/entry.ts';
@@ -25,6 +28,7 @@ import { type MergeQueue } from './merge-queue/merge-queue.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { type RequestDeps, requestReview } from './request-review.ts';
 import { requireWanted } from './require-wanted.ts';
+import { publishReviews } from './reviews/publish-reviews.ts';
 import { writeText } from './write-text.ts';
 
 /** An open pull request, with what was read about its head. */
@@ -45,6 +49,7 @@ export interface JudgedPull extends OpenPull {
   readonly readiness: Readiness;
   readonly evidence: Evidence;
   readonly own: Admission | Refusal | undefined;
+  readonly isUnmarkedDraft: boolean;
 }
 
 /** Returns the pull request as it is afterwards. Throws `AttemptEnded`. */
@@ -58,8 +63,12 @@ export async function showReadiness(
   const { problems = [], warnings = [] } = shown.value.diff ?? {};
   const evidence = collectEvidence({ head: open.pull.headCommit, results, later, criteria, ci, team });
   const feedback = { stored: open.feedback, read: task.work.result?.feedback ?? 0 };
-  const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, hasForeignCommits, problems });
-  const isWanted = isDraftWanted(readiness, evidence, shown.value.draft?.isWanted ?? open.pull.isDraft);
+  const facts = { evidence, results, feedback, hasConflict, hasForeignCommits, problems };
+  const readiness = judgeReadiness(facts);
+  const isUnmarkedDraft =
+    readiness.state === 'waiting' && !hasDefect(facts) && (await staysUnmarked(deps, context, open));
+  const isWanted =
+    !isUnmarkedDraft && isDraftWanted(readiness, evidence, shown.value.draft?.isWanted ?? open.pull.isDraft);
   const draft = { isWanted, cacheKey: `${evidence.submitted} ${open.feedback}` };
   const request = { cacheKey: `${results.at(-1)?.round} ${evidence.change}` };
   // An earlier release, or a person, has made it ready. That is no news for anybody.
@@ -72,6 +81,18 @@ export async function showReadiness(
 
   // The statuses come first, because a person may merge as soon as the mark is gone.
   await writeStatuses(deps, context, evidence, open.pull.url);
+  const verdictKey = `${request.cacheKey} ${readiness.state}`;
+  await publishReviews(deps, context, open.pull.number, {
+    reviewer: deps.reviewer,
+    own: {
+      readyFeedback: shown.value.ready?.feedback,
+      problems: [...problems, ...warnings],
+      isWaiting: readiness.state === 'waiting',
+      verdict: verdictLine(readiness, caveatOf(evidence)),
+      onVerdict: () => shown.save({ answered: { cacheKey: verdictKey } }),
+    },
+  });
+  const isAnswered = shown.value.answered?.cacheKey === verdictKey;
   const cost = await readCost(deps, context);
   const parts = {
     issue: task,
@@ -85,41 +106,86 @@ export async function showReadiness(
   const pull = await writeText(deps, context, open.pull, { ...pullRequestText(parts), draft });
   const isReady = readiness.state === 'ready';
   const round = results.at(-1)?.round ?? 0;
-  if (isReady && shown.value.ready?.round !== round)
-    await shown.save({ ready: { round, at: deps.clock.now() } });
+  if (isReady) {
+    const at = shown.value.ready?.round === round ? shown.value.ready.at : deps.clock.now();
+    await shown.save({ ready: { round, at, feedback: open.feedback } });
+  }
   // The response to an edit can show later acts of people, which nobody has judged yet.
   const { headCommit, baseBranch, baseCommit } = open.pull;
-  const judged = { ...open, pull: { ...pull, headCommit, baseBranch, baseCommit }, readiness, evidence };
+  const judged = {
+    ...open,
+    pull: { ...pull, headCommit, baseBranch, baseCommit },
+    readiness,
+    evidence,
+    isUnmarkedDraft: isUnmarkedDraft && !pull.isDraft,
+  };
   const own = await deps.mergeQueue.judgeOwn(context, judged, open.reviews);
-  // Until the run on a later head has ended, it is unknown which approvals a request would take back.
-  const isForPerson =
-    (own === undefined || needsPerson(own)) && (later === undefined || later.checks !== undefined);
-  if (isReady && isForPerson && shown.value.reviewRequest?.cacheKey !== request.cacheKey) {
-    const { isAsked, note } = await requestReview(deps, context, pull, evidence);
-    if (!isAsked) await ensureComment(deps, context, attentionComment(pull.number, readiness, round));
-    await shown.save({ reviewRequest: { ...request, note } });
-  }
-  if (isUnannounced(readiness) && pull.isDraft)
-    await ensureComment(deps, context, attentionComment(pull.number, readiness, round));
+  await askPerson(deps, context, { ...judged, own }, { request, isAnswered, wasDraft: open.pull.isDraft });
 
   const topic = 'pull_request_table';
   if (!isOwn(shown.value.body, pull.body) || shown.value.comments?.[topic] !== undefined)
     await ensureComment(deps, context, { topic, body: tableComment(parts), pullRequest: pull.number });
   // While the checks of a merge of the base run, the comment stays as the mark does.
-  if (isWanted || isReady || pull.isDraft) {
-    const isByPerson = shown.value.draft?.isByPerson === true;
-    const note = isReady ? shown.value.reviewRequest?.note : undefined;
-    const comment = pullRequestComment(pull.number, readiness, {
-      isDraft: pull.isDraft,
-      isByPerson,
-      note,
-      ownMerge: own && ('refusal' in own ? own : { into: pull.baseBranch }),
-      caveat: caveatOf(evidence),
-    });
-    await ensureComment(deps, context, comment);
-  }
+  if (isWanted || isReady || pull.isDraft || isUnmarkedDraft)
+    await ensureComment(deps, context, stateComment(context, { ...judged, own }));
   await shown.save();
   return { ...judged, own };
+}
+
+/** Asks for a review, or for a look at a draft. */
+async function askPerson(
+  deps: PublishDeps & RequestDeps,
+  context: PullContext,
+  { pull, readiness, evidence, later, own }: JudgedPull,
+  {
+    request,
+    isAnswered,
+    wasDraft,
+  }: { request: { cacheKey: string }; isAnswered: boolean; wasDraft: boolean },
+): Promise<void> {
+  const { results, shown } = context;
+  const isReady = readiness.state === 'ready';
+  const round = results.at(-1)?.round ?? 0;
+  // Until the run on a later head has ended, it is unknown which approvals a request would take back.
+  const isForPerson =
+    (own === undefined || needsPerson(own)) && (later === undefined || later.checks !== undefined);
+  const asked = shown.value.reviewRequest;
+  // A person who was asked before, and has just got an answer, needs no second notification.
+  const isTold =
+    isAnswered || (results.at(-1)?.outcome === 'no_change' && !wasDraft && deps.comments.isEnabled);
+  if (isReady && isTold && asked !== undefined) await shown.save({ reviewRequest: { ...asked, ...request } });
+  else if (isReady && isForPerson && asked?.cacheKey !== request.cacheKey) {
+    const { isAsked, note } = await requestReview(deps, context, pull, evidence);
+    if (!isAsked) await ensureComment(deps, context, attentionComment(pull.number, readiness, round));
+    await shown.save({ reviewRequest: { ...request, note } });
+  }
+  if (isUnannounced(readiness) && pull.isDraft && !isAnswered)
+    await ensureComment(deps, context, attentionComment(pull.number, readiness, round));
+}
+
+/** Whether it was ready, and has only changed because people have asked for that. */
+async function staysUnmarked(
+  { db }: PublishDeps,
+  { due, shown }: PullContext,
+  { pull, later, feedback }: OpenPull,
+): Promise<boolean> {
+  const { draft, ready: { feedback: known = Infinity } = {} } = shown.value;
+  const isUnchecked = later !== undefined && later.checks === undefined;
+  if (pull.isDraft || draft?.isWanted !== false || feedback <= known || isUnchecked) return false;
+  return isAskedFor((await workStore.feedback(db, due)).filter(({ number }) => number > known));
+}
+
+function stateComment({ shown }: PullContext, judged: JudgedPull): PlacedComment {
+  const { pull, readiness, evidence, own } = judged;
+  if (judged.isUnmarkedDraft && readiness.state === 'waiting')
+    return updateComment(pull.number, readiness.reason);
+  return pullRequestComment(pull.number, readiness, {
+    isDraft: pull.isDraft,
+    isByPerson: shown.value.draft?.isByPerson === true,
+    note: readiness.state === 'ready' ? shown.value.reviewRequest?.note : undefined,
+    ownMerge: own && ('refusal' in own ? own : { into: pull.baseBranch }),
+    caveat: caveatOf(evidence),
+  });
 }
 
 /** After its end, the comment on the issue no longer asks for a review. */

@@ -23,6 +23,8 @@ export interface Shown {
   readonly ready?: ReadySince;
   /** `note` says why nobody could be asked. */
   readonly reviewRequest?: { readonly cacheKey: string; readonly note?: string | undefined };
+  /** The verdict that an answer to a person has told already. */
+  readonly answered?: { readonly cacheKey: string };
   readonly diff?: Omit<CheckedDiff, 'secrets'> & { readonly cacheKey: string };
   /** For a step: the criteria that were required since its agent was told, and the head that is known to lack commits of its base. */
   readonly criteria?: { readonly required: readonly string[]; readonly behind?: string };

@@ -57,7 +57,7 @@ export interface NewResult extends AttemptKey {
 export interface StoredResult extends NewResult {
   /** Whether the pull request or a comment shows it. */
   readonly isPublished: boolean;
-  /** True until its answers are in the threads of the pull request. */
+  /** True until the pull request has what its round answers. */
   readonly areRepliesDue?: boolean;
   readonly laterConsents?: readonly StoredConsent[];
 }
@@ -113,7 +113,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       recognised: JSON.stringify(result.recognised),
       findings: JSON.stringify(result.findings),
       answers: JSON.stringify(result.answers),
-      replies_due: result.answers.length > 0,
+      replies_due: result.answers.length > 0 || (result.outcome === 'done' && result.round > 1),
       submitted_at: new Date(result.at),
     })
     .onConflict((conflict) => conflict.constraint('task_results_key').doNothing())
@@ -245,8 +245,9 @@ export async function resultsPublished(db: Connection, ids: readonly string[], a
     .execute();
 }
 
-export async function repliesPublished(db: Connection, id: string): Promise<void> {
-  await db.updateTable('task_results').set({ replies_due: false }).where('id', '=', id).execute();
+export async function repliesPublished(db: Connection, ids: readonly string[]): Promise<void> {
+  if (ids.length > 0)
+    await db.updateTable('task_results').set({ replies_due: false }).where('id', 'in', ids).execute();
 }
 
 /** The attempts to reconcile with their pull requests now. Those that wait longest come first. */

@@ -1,5 +1,5 @@
 /**
- * Screenshots become attachments of one comment of WHOOSH on the issue, because the pull request may not exist yet. An attachment of the
+ * Screenshots become attachments of the status comment on the issue, which notifies nobody. The pull request may not exist yet. An attachment of the
  * issue itself would count as an edit of its text, and would reach the next agent as a part of its task.
  */
 import { type CallContext, type HandlerOf } from '@whoosh/bus';
@@ -60,8 +60,11 @@ async function findComment({ db, forge, installation }: Shared, taskId: string, 
   const mark = marker(installation, attempt, 'screenshots');
   // Everybody can write the marker, so the author must match too.
   const own = await forge.getOwnUser();
-  const comment = (await issues.listComments(number)).find(
-    ({ body, author }) => own !== undefined && author?.id === own.id && body.includes(mark),
+  const all = (await issues.listComments(number)).filter(
+    ({ author }) => own !== undefined && author?.id === own.id,
   );
+  const withMark = (wanted: string) => all.find(({ body }) => body.includes(wanted));
+  // Work without a status comment, and that of an earlier release, has a comment for its screenshots.
+  const comment = withMark(mark) ?? withMark(marker(installation, attempt, 'team'));
   return { issues, number, mark, comment };
 }

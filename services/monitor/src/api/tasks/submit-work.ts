@@ -11,6 +11,7 @@ import { workRules } from '@whoosh/contracts/work-kinds';
 import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
+import { isAnsweredInReview } from '../../pull-requests/domain/round-answers.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
 import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { isAnswer, isQuiet } from '../../tasks/domain/request.ts';
@@ -185,7 +186,9 @@ async function submit(
       : [(task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback)];
     const pullRequest = task.work?.pullRequest?.number;
     const place = pullRequest === undefined ? {} : { pullRequest };
-    for (const comment of hasNothingToShow ? [] : written)
+    const isInReview =
+      workRules(task).opensPullRequest && isAnsweredInReview(submitted, feedback, task.step !== undefined);
+    for (const comment of hasNothingToShow || isInReview ? [] : written)
       await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
     await workStore.dueNow(unit.trx, { taskId, attempt }, at);
     unit.afterCommit(deps.reconcileNow);

@@ -14,6 +14,8 @@ const CLOCKS_AGREE_MS = 2_000;
 export interface ReadySince {
   readonly round: number;
   readonly at: Instant;
+  /** The number of the newest feedback when it was last ready. */
+  readonly feedback?: number;
 }
 
 export interface WorkFacts {

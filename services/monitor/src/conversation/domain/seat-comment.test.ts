@@ -1,7 +1,7 @@
 import { type teams } from '@whoosh/contracts';
 import { teamView } from '@whoosh/contracts/testing';
 import { expect, test } from 'vitest';
-import { seatComment } from './seat-comment.ts';
+import { seatComment, withStep } from './seat-comment.ts';
 
 const member = (role: 'executor' | 'reviewer', name: string, status: string | null = null) => ({
   role,
@@ -36,4 +36,19 @@ test.for<[string, Partial<teams.TeamView>, string | undefined]>([
 ])('the comment about an agent that %s', ([, team, body]) => {
   const members = [member('executor', 'claude'), member('reviewer', 'claude')];
   expect(seatComment(teamView({ members, ...team }), undefined)?.body).toBe(body);
+});
+
+test('the present step replaces the one before it, and the checks come before an early review', () => {
+  const seated = {
+    body: 'Works. [Watch](x)',
+    notice: { code: 'seated', afterwards: 'Has worked.' },
+  } as const;
+  const installing = withStep(seated, [{ step: 'installing' }])!;
+  expect(installing.body).toBe('Works. [Watch](x)\n\nPresent step: installing.');
+  expect(withStep(installing, [{ step: 'installing' }])).toBeUndefined();
+  expect(withStep(installing, [{ step: 'review' }, { step: 'checks' }])?.body).toBe(
+    'Works. [Watch](x)\n\nPresent step: running the checks.',
+  );
+  expect(withStep(installing, [])?.body).toBe(seated.body);
+  expect(withStep({ body: 'Queued', notice: { code: 'queued' } }, [{ step: 'agent' }])).toBeUndefined();
 });

@@ -1,7 +1,12 @@
 /** The comment that says who works on an issue, or why that agent has not started. Each later state edits it. */
-import { tasks, type teams } from '@whoosh/contracts';
+import { type agents, claimedWork, tasks, type teams } from '@whoosh/contracts';
 import { code, escape } from '../../base/domain/markdown.ts';
-import { type StatusComment, NO_LONGER_QUEUED, type Notice } from '../../tasks/domain/status-comment.ts';
+import {
+  type CommentText,
+  type StatusComment,
+  NO_LONGER_QUEUED,
+  type Notice,
+} from '../../tasks/domain/status-comment.ts';
 
 /** What the comment is written on. */
 export type Subject = 'issue' | 'pull request';
@@ -9,7 +14,26 @@ export type Subject = 'issue' | 'pull request';
 /** For a team that is not queued. While it is idle, the comment does not say that an agent works. */
 export function correctSeatComment(written: Notice | undefined, isIdle: boolean): StatusComment | undefined {
   if (written?.code === 'queued') return NO_LONGER_QUEUED;
-  return isIdle && written?.code === 'seated' ? { topic: 'team', body: written.afterwards } : undefined;
+  if (!isIdle || written?.code !== 'seated') return undefined;
+  const notice = written.withoutStep === undefined ? undefined : ({ code: 'step_ended' } as const);
+  return { topic: 'team', body: written.afterwards, notice };
+}
+
+/**
+ * Names the present step in the comment. Undefined when that changes nothing.
+ *
+ * @param claims the last ones of the task's agents. A review can begin beside the checks, which then are the step
+ */
+export function withStep(
+  { body: written, notice }: CommentText,
+  claims: readonly Pick<agents.LastClaim, 'step'>[],
+): StatusComment | undefined {
+  if (notice?.code !== 'seated') return undefined;
+  const step = claimedWork.WORK_STEPS.find((each) => claims.some((claim) => claim.step === each));
+  const { withoutStep = written } = notice;
+  const body =
+    step === undefined ? withoutStep : `${withoutStep}\n\nPresent step: ${claimedWork.STEP_WORDS[step]}.`;
+  return body === written ? undefined : { topic: 'team', body, notice: { ...notice, withoutStep } };
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   needsThread,
   type UserComment,
   type Context,
+  withoutNotes,
 } from './user-comment.ts';
 import { clockOffset, contextOf, type WorkFacts } from './context.ts';
 
@@ -75,6 +76,17 @@ test.each([
 
 test('a thumb below a finding asks for its fix', () => {
   expect(judgeComment(comment('+1', ON_LINE), READY, { isReply: true })).toBe('feedback');
+});
+
+test('people read a feedback without what was added for the agent', () => {
+  const text = '> Shorter?\n\nYes, please.';
+  const reply = comment(text, { place: { side: 'new', lineText: 'let a;' } });
+  const { body } = feedbackOf(reply, 1, [
+    comment('**Optional**\r\n\r\nShorter?', { isOwn: true }),
+    comment('Why?'),
+  ]);
+  expect(body).toMatch(/has edited.*An agent wrote before.*let a;/s);
+  expect(withoutNotes(body)).toBe(text);
 });
 
 describe('an edit', () => {

@@ -57,6 +57,7 @@ export type Judgement = 'feedback' | 'thanks' | 'ignored';
 const SECOND_MS = 1_000;
 const EARLIER_CHARACTERS_MAX = 2_000;
 const LINE_CHARACTERS_MAX = 300;
+const EDIT_NOTE = '[The author has edited this comment. This text replaces the earlier one.]';
 
 /** In the order of the timeline. The text of a review comes before its comments on lines. */
 export function inOrder(comments: readonly UserComment[]): UserComment[] {
@@ -126,7 +127,7 @@ export function feedbackOf(
   earlier: readonly UserComment[],
 ): NewFeedback {
   const parts = [
-    ...(versions > 0 ? ['[The author has edited this comment. This text replaces the earlier one.]'] : []),
+    ...(versions > 0 ? [EDIT_NOTE] : []),
     ...earlier.map(quote),
     visibleMarkdown(body),
     ...(place === undefined ? [] : describeLine(place, line)),
@@ -157,6 +158,19 @@ function describeLine({ side, lineText }: NonNullable<UserComment['place']>, lin
 /** The text of a feedback without the note about its line. */
 export function withoutLineNote(body: string): string {
   return body.replace(/\n\n\[This is about .*\]$/, '');
+}
+
+/** The text of a feedback as its author has written it, without what {@link feedbackOf} adds for the agent. */
+export function withoutNotes(body: string): string {
+  const start = body.startsWith(EDIT_NOTE) ? `${EDIT_NOTE}\n\n`.length : 0;
+  return withoutLineNote(body.slice(start)).replace(/^(?:> [^\n]+ wrote before:\n(?:>[^\n]*\n)*\n)+/, '');
+}
+
+/** For a quote of a feedback: also without what its author quotes at its beginning. */
+export function authorsWords(body: string): string {
+  const lines = withoutNotes(body).split('\n');
+  const start = lines.findIndex((line) => line.trim() !== '' && !line.startsWith('>'));
+  return start < 0 ? '' : lines.slice(start).join('\n');
 }
 
 function quote({ author, isOwn, body }: UserComment): string {

@@ -27,6 +27,7 @@ import { type Evidence, isDone } from './evidence.ts';
 import { previewText } from './preview-text.ts';
 import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
+import { isReview, isSilentReview } from './round-answers.ts';
 import { SCREENSHOT_OFFER } from './screenshot-offer.ts';
 import { figures, screenshotList } from './screenshots.ts';
 import { headDetails } from './verdicts.ts';
@@ -178,7 +179,8 @@ function screenshots(done: readonly DescribedResult[], { change }: Evidence): st
 }
 
 /** What the table has no room for. */
-function details({ issue, evidence }: DescriptionParts): string[] {
+function details({ issue, evidence, results }: DescriptionParts): string[] {
+  const review = results.findLast(isReview);
   const { proof: found } = evidence;
   const rest = (title: string, all: readonly string[], show: (item: string) => string): string => {
     const rows = all.slice(NAMES_MAX).map((item) => `- ${show(item)}`);
@@ -188,6 +190,9 @@ function details({ issue, evidence }: DescriptionParts): string[] {
     rest('Further tests that are removed or weakened', found?.weakened ?? [], (line) => LINE.text(line)),
     rest('Further tests that fail before and pass now', found?.tests ?? [], (name) => LINE.name(name)),
     ...furtherItems(headDetails(evidence, LINE, filesUrl(issue, evidence.submitted))),
+    review && isSilentReview(review) && evidence.equivalent.includes(evidence.review?.commit ?? '')
+      ? foldedSection('What the reviewer says', spaceClosingPhrases(sanitizeMarkdown(review.summary)))
+      : '',
   ];
 }
 

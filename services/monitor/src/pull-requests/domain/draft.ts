@@ -21,6 +21,15 @@ export function isDraftWanted(readiness: Readiness, { head, change }: Evidence, 
   return readiness.state !== 'ready';
 }
 
+/**
+ * A ready pull request gets no mark for the rounds that people ask for: they know of them, and each change of the title would notify them.
+ *
+ * @param news the feedback since it was last ready
+ */
+export function isAskedFor(news: readonly { readonly author: string | null }[]): boolean {
+  return news.length > 0 && news.every(({ author }) => author !== null);
+}
+
 /** A mark that is not as WHOOSH has left it is the choice of a person. */
 export function observeMark(last: DraftMark | undefined, isDraft: boolean): DraftMark | undefined {
   return last === undefined || last.isMarked === isDraft

@@ -97,6 +97,19 @@ export function pullRequestComment(
   return { topic: 'pull_request', body: `${heading} ${state}.${refusal}${note ? ` ${note}` : ''}` };
 }
 
+/** While a pull request has no draft mark, because a person has asked for the present round. */
+export function updateComment(number: number, reason: string): StatusComment {
+  return { topic: 'pull_request', body: `**Pull request #${number}** is not ready while ${reason}.` };
+}
+
+/** Ends the answer to a person. Undefined while the pull request goes on by itself. */
+export function verdictLine(readiness: Readiness, caveat: string): string | undefined {
+  if (readiness.state === 'waiting') return undefined;
+  return readiness.state === 'ready'
+    ? `**Ready for review${caveat}.**`
+    : `**Not ready**, because ${readiness.reason}.`;
+}
+
 /** The status comment notifies nobody. So this one tells of a pull request that needs a person, when nothing else does. */
 export function attentionComment(number: number, readiness: Readiness, round: number): StatusComment {
   const body =

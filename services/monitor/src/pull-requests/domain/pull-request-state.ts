@@ -31,6 +31,8 @@ export interface CiState extends Checks {
 export interface PullState {
   readonly pull: PullRequest;
   readonly checks: Checks;
+  /** It counts as a draft, although its title has no mark. */
+  readonly isUnmarkedDraft?: boolean;
   /** Why it needs a person. */
   readonly draftReason?:
     | { readonly reason: string; readonly causes: readonly tasks.DraftCause[] }
@@ -38,8 +40,13 @@ export interface PullState {
 }
 
 /** The pull request as tasks and events show it. */
-export function pullRequestView({ pull, checks, draftReason }: PullState): tasks.PullRequestView {
-  const open = pull.isDraft ? 'draft' : 'open';
+export function pullRequestView({
+  pull,
+  checks,
+  isUnmarkedDraft,
+  draftReason,
+}: PullState): tasks.PullRequestView {
+  const open = pull.isDraft || isUnmarkedDraft === true ? 'draft' : 'open';
   const state = pull.isMerged ? 'merged' : pull.state === 'closed' ? 'closed' : open;
   const reason = state === 'draft' &&
     draftReason !== undefined && { draft_reason: draftReason.reason, draft_causes: [...draftReason.causes] };

@@ -10,6 +10,7 @@ import {
   sanitizeMarkdown,
   warningList,
 } from '@whoosh/pull-request-text';
+import { authorsWords } from '../../conversation/domain/user-comment.ts';
 import { ANSWER_WORDS, isThreadAnswer } from './review-replies.ts';
 
 /** What the texts need of a submitted result. */
@@ -27,6 +28,16 @@ export interface ResultText {
   readonly answers: readonly work.Answer[];
 }
 
+export interface AnsweredFeedback extends work.Feedback {
+  /** WHOOSH has written it, and people may read it. All its other feedback is a prompt. */
+  readonly isForPeople?: boolean;
+}
+
+const OWN_SUBJECTS: Partial<Record<work.Feedback['kind'], string>> = {
+  checks: ' (the failed checks)',
+  conflict: ' (the conflict)',
+};
+
 /** The rest of a longer summary is folded, so that the verdict is on the first screen. */
 const SUMMARY_LINES_MAX = 8;
 /** About what Gitea shows in one line of a comment. */
@@ -39,7 +50,7 @@ const LINE_CHARACTERS = 110;
  */
 export function roundComment(
   result: ResultText,
-  feedback: readonly work.Feedback[],
+  feedback: readonly AnsweredFeedback[],
   problems: readonly string[],
 ): string {
   const parts = [
@@ -52,24 +63,32 @@ export function roundComment(
 }
 
 /** What the agent did about each point. Answers to findings and to comments on lines go into their threads instead. */
-export function answerList(answers: readonly work.Answer[], feedback: readonly work.Feedback[]): string {
-  const rows = answers
+export function answerList(answers: readonly work.Answer[], feedback: readonly AnsweredFeedback[]): string {
+  return answers
     .filter((one) => !isThreadAnswer(one, feedback))
-    .map(({ feedback: number, answer, text }) => {
-      const about = feedback.find((each) => each.number === number);
-      const place = about?.path
-        ? ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`
-        : '';
-      const quote =
-        about === undefined || place !== '' ? '' : ` “${sanitizeLine(withoutContext(about.body), 80)}”`;
-      return `- **${ANSWER_WORDS[answer]}**${place}${quote}: ${sanitizeLine(text, 2_000)}`;
-    });
-  return rows.join('\n');
+    .flatMap(({ feedback: number, answer, text }) => {
+      const subject = subjectOf(
+        feedback.find((each) => each.number === number),
+        answer,
+      );
+      return subject === undefined
+        ? []
+        : `- **${ANSWER_WORDS[answer]}**${subject}: ${sanitizeLine(text, 2_000)}`;
+    })
+    .join('\n');
 }
 
-/** The author's own text, without quotes and without the notes that WHOOSH has added for the agent. */
-function withoutContext(body: string): string {
-  return body.replaceAll(/^(?:>.*|\[.*\])$/gm, '');
+/** Undefined for an answer to a prompt of WHOOSH, unless the agent asks something, or leaves a failure as it is. */
+function subjectOf(about: AnsweredFeedback | undefined, answer: work.Answer['answer']): string | undefined {
+  if (about === undefined) return '';
+  if (about.author === null && about.isForPeople !== true) {
+    const subject = OWN_SUBJECTS[about.kind];
+    if (answer === 'question') return subject ?? '';
+    return answer === 'declined' ? subject : undefined;
+  }
+  if (about.path) return ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`;
+  const words = sanitizeLine(authorsWords(about.body), 80);
+  return words === '' ? '' : ` “${words}”`;
 }
 
 /**

@@ -57,6 +57,13 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
   return isChecking ? waitForChecks(evidence) : { state: 'ready' };
 }
 
+/** Whether something is wrong that agents may still repair. */
+export function hasDefect({ evidence, hasConflict, hasForeignCommits, problems }: ReadinessFacts): boolean {
+  const holds = [...checkReasons(evidence), ...criteriaReasons(evidence.criteria, LINE), ...problems];
+  const hasFailed = evidence.review?.isApproved === false || evidence.ci?.state === 'failure';
+  return holds.length > 0 || hasFailed || hasConflict || hasForeignCommits === true;
+}
+
 /** Names the part that is still open. */
 export function waitForChecks({ checks, ci }: Evidence): Readiness {
   const waiting = (reason: string): Readiness => ({ state: 'waiting', on: 'checks', reason });

@@ -4,7 +4,7 @@ import { type LineComment, type NewLineComment } from '@whoosh/forge';
 import { sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { visibleMarkdown } from '@whoosh/stdx';
 import { code } from '../../base/domain/markdown.ts';
-import { withoutLineNote } from '../../conversation/domain/user-comment.ts';
+import { authorsWords } from '../../conversation/domain/user-comment.ts';
 import { placeOf } from './review-place.ts';
 
 export const ANSWER_WORDS = { fixed: 'Fixed', declined: 'Not changed', question: 'Question' } as const;
@@ -60,21 +60,27 @@ export function answeredReviewItems(
  * a thread stays in the text.
  *
  * @param known all comments on lines of the pull request
+ * @param lead what else the round has to say
  */
 export function replyTexts(
   answered: readonly AnsweredReviewItem[],
   known: readonly LineComment[],
   { agent, head }: { readonly agent: string; readonly head: string | null },
+  lead = '',
 ): { readonly body: string; readonly comments: NewLineComment[] } {
   const comments: NewLineComment[] = [];
-  const parts = [`Answers of ${code(agent)} to the review.`];
+  const parts = [lead === '' ? `Answers of ${code(agent)} to the review.` : lead];
   for (const { point, answer } of answered) {
     const commit = answer.answer === 'fixed' && head !== null ? ` in ${head}` : '';
     // Gitea's tab "Conversation" shows a reply apart from its thread, so the reply quotes it.
-    const quote = sanitizeLine(withoutLineNote(point.body), QUOTE_CHARACTERS_MAX);
+    const quote = sanitizeLine(
+      point.author === null ? point.body : authorsWords(point.body),
+      QUOTE_CHARACTERS_MAX,
+    );
     const reply = `**${ANSWER_WORDS[answer.answer]}**${commit}\n\n${sanitizeMarkdown(answer.text)}`.trimEnd();
     const thread = findThread(point, known);
-    if (thread !== undefined) comments.push({ ...thread, body: `> ${quote}\n\n${reply}` });
+    if (thread !== undefined)
+      comments.push({ ...thread, body: quote === '' ? reply : `> ${quote}\n\n${reply}` });
     else parts.push(`> ${point.path === null ? '' : `${code(point.path)}: `}${quote}\n\n${reply}`);
   }
   return { body: parts.join('\n\n'), comments };

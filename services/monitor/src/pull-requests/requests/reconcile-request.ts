@@ -29,10 +29,7 @@ export async function reconcileRequest(
   const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
   if (task.work.request?.pull !== undefined) {
     await writeReviewStatus(context);
-    await publishReviews(deps, context, task, {
-      asComment: true,
-      table: task.work.request.upkeep?.review?.table,
-    });
+    await publishReviews(deps, context, task.number, { table: task.work.request.upkeep?.review?.table });
   }
   if (task.stuck !== null) await deps.setStuck(due, null);
   const pull = task.work.request?.pull && task.number;

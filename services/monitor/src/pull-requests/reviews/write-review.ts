@@ -1,13 +1,9 @@
 /** Writes reviews and replies of agents to a pull request. Each has a marker, so a repetition writes nothing twice. */
 import { type Forge, type ForgeRepository, isForgeError, type NewReview, type Review } from '@whoosh/forge';
 import { marker } from '../../base/domain/marker.ts';
-import { type Shared } from '../../tasks/shared.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
 import { placeOf } from '../domain/review-place.ts';
-import { type AnsweredReviewItem, replyTexts } from '../domain/review-replies.ts';
 import { reviewTexts } from './domain/review-text.ts';
-
-export type WriteReviewDeps = Pick<Shared, 'forge' | 'reviewer' | 'installation'>;
 
 export interface ReviewTarget {
   /** The id of the repository. */
@@ -15,71 +11,77 @@ export interface ReviewTarget {
   /** The number of the pull request. */
   readonly number: number;
   readonly attempt: number;
+  readonly installation: string;
 }
 
-export interface ReviewOptions {
-  /** The first user writes it, and it neither approves nor blocks. */
-  readonly asComment?: boolean;
-  /** What the host has found, as Markdown. */
-  readonly table?: string | undefined;
+/** What one round adds to a review. */
+export interface ReviewPart extends Pick<NewReview, 'body' | 'comments'> {
+  /** Names its marker. */
+  readonly topic: string;
 }
 
-/** A user cannot approve their own pull request, so a verdict needs the second user. */
-export async function writeReview(
-  { forge, reviewer: second, installation }: WriteReviewDeps,
-  { giteaId, number, attempt }: ReviewTarget,
+/** @param table what the host has found, as Markdown */
+export async function findingsPart(
+  remote: ForgeRepository,
   result: StoredResult,
-  { asComment = false, table }: ReviewOptions = {},
-): Promise<void> {
-  const reviewer = asComment ? undefined : second;
-  const remote = forge.repository(giteaId);
-  const mark = (part = '') => marker(installation, attempt, `round_${result.round}${part}`);
-  if (await isWritten(reviewer ?? forge, await remote.pulls.listReviews(number), mark())) return;
-  const verdict = result.outcome === 'approved' ? 'approved' : 'changes_requested';
-  await (reviewer ?? forge).repository(giteaId).pulls.createReview(number, {
-    verdict: reviewer === undefined ? 'commented' : verdict,
-    commit: result.head ?? undefined,
-    ...withMarkers(reviewTexts(result, await readNamedFiles(remote, result), table), mark),
-  });
-}
-
-/** Gitea's API has no request for a reply. So the replies of a round are one review, with a comment at the place of each thread. */
-export async function writeReplies(
-  { forge, installation }: WriteReviewDeps,
-  { giteaId, number, attempt }: ReviewTarget,
-  result: StoredResult,
-  answered: readonly AnsweredReviewItem[],
-): Promise<void> {
-  const { pulls } = forge.repository(giteaId);
-  const mark = (part = '') => marker(installation, attempt, `replies_${result.round}${part}`);
-  const reviews = await pulls.listReviews(number);
-  if (await isWritten(forge, reviews, mark())) return;
-  const known = [];
-  for (const { id, lineComments } of reviews)
-    if (lineComments > 0) known.push(...(await pulls.listLineComments(number, id)));
-  await pulls.createReview(number, {
-    verdict: 'commented',
-    ...withMarkers(replyTexts(answered, known, result), mark),
-  });
-}
-
-/** Everybody can write the marker, so the author must match too. */
-async function isWritten(writer: Forge, reviews: readonly Review[], mark: string): Promise<boolean> {
-  const own = await writer.getOwnUser();
-  return (
-    own !== undefined && reviews.some(({ body, author }) => author?.id === own.id && body.includes(mark))
-  );
-}
-
-/** The marker of a comment tells it from feedback, and from an equal comment on another line. */
-function withMarkers(
-  { body, comments = [] }: Pick<NewReview, 'body' | 'comments'>,
-  mark: (part?: string) => string,
-): Pick<NewReview, 'body' | 'comments'> {
+  table?: string,
+): Promise<ReviewPart> {
   return {
-    body: `${body}\n\n${mark()}`,
-    comments: comments.map((one, index) => ({ ...one, body: `${one.body}\n\n${mark(`_${index + 1}`)}` })),
+    topic: `round_${result.round}`,
+    ...reviewTexts(result, await readNamedFiles(remote, result), table),
   };
+}
+
+/**
+ * Writes one review with the parts that the pull request lacks. Gitea's API has no request for a reply, so a reply is a comment at the
+ * place of its thread.
+ *
+ * @param end the last paragraph
+ */
+export async function writeReview(
+  writer: Forge,
+  { giteaId, number, attempt, installation }: ReviewTarget,
+  parts: readonly ReviewPart[],
+  { end = '', ...review }: Pick<NewReview, 'verdict' | 'commit'> & { readonly end?: string | undefined },
+): Promise<void> {
+  const { pulls } = writer.repository(giteaId);
+  const mark = (topic: string) => marker(installation, attempt, topic);
+  // Everybody can write the marker, so the author must match too.
+  const written = await listOwnReviews(writer, await pulls.listReviews(number));
+  const missing = parts.filter(({ topic }) => !written.some(({ body }) => body.includes(mark(topic))));
+  if (missing.length === 0) return;
+  const paragraphs = [...missing.map(({ body }) => body), end, ...missing.map(({ topic }) => mark(topic))];
+  await pulls.createReview(number, {
+    ...review,
+    body: paragraphs.filter((text) => text !== '').join('\n\n'),
+    // The marker of a comment tells it from feedback, and from an equal comment on another line.
+    comments: missing.flatMap(({ topic, comments = [] }) =>
+      comments.map((one, index) => ({ ...one, body: `${one.body}\n\n${mark(`${topic}_${index + 1}`)}` })),
+    ),
+  });
+}
+
+/** Whether only an approval by the second user ends their request for changes, or a request for their review. */
+export async function owesVerdict(
+  reviewer: Forge,
+  remote: ForgeRepository,
+  number: number,
+): Promise<boolean> {
+  const own = await reviewer.getOwnUser();
+  if (own === undefined) return true;
+  const last = (await listOwnReviews(reviewer, await remote.pulls.listReviews(number))).at(-1);
+  if (last?.verdict === 'changes_requested' && !last.isDismissed) return true;
+  const request = (await remote.issues.getTimeline(number)).activity.findLast(
+    (each) =>
+      (each.type === 'review_requested' || each.type === 'review_request_removed') &&
+      each.target.id === own.id,
+  );
+  return request?.type === 'review_requested' && request.entry > (last?.entry ?? 0);
+}
+
+async function listOwnReviews(writer: Forge, reviews: readonly Review[]): Promise<Review[]> {
+  const own = await writer.getOwnUser();
+  return reviews.filter(({ author }) => own !== undefined && author?.id === own.id);
 }
 
 async function readNamedFiles(

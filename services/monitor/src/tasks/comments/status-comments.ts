@@ -24,6 +24,10 @@ export class StatusComments {
     this.#options = options;
   }
 
+  get isEnabled(): boolean {
+    return this.#options.isEnabled;
+  }
+
   /** Stores the comment in the transaction of the change that it reports. */
   async ensureIn(
     unit: UnitOfWork,

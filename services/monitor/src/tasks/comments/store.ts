@@ -7,8 +7,9 @@ import { reconcileWaitMs, isRowDue } from '../../base/due-rows.ts';
 import { ofAttempt } from '../../base/row-keys.ts';
 import { type CommentText, type Notice } from '../domain/status-comment.ts';
 import { PROGRESS_TOPICS, type Section } from '../domain/shared-comment.ts';
+import { type AttemptKey } from '../domain/work.ts';
 
-/** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" is still corrected. */
+/** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" or step is still corrected. */
 const WORK_TOPICS = '^(team|pull_request|pull_request_closed|pull_request_table|round_[0-9]+|checks_[0-9]+)$';
 
 export interface UnpostedComment extends CommentText {
@@ -42,6 +43,22 @@ export async function list(
     .where(ofAttempt(key))
     .execute();
   return new Map(rows.map((row) => [row.milestone, textOf(row)]));
+}
+
+/** The status comments that say that an agent works, of tasks that are at work. */
+export async function listSeated(db: Connection, limit: number): Promise<(CommentText & AttemptKey)[]> {
+  const rows = await db
+    .selectFrom('tasks as task')
+    .innerJoin('issue_comments as comment', (join) =>
+      join.onRef('comment.task_id', '=', 'task.id').onRef('comment.attempt', '=', 'task.attempt'),
+    )
+    .select(['comment.task_id', 'comment.attempt', 'comment.body', 'comment.body_sha256', 'comment.notice'])
+    .where('task.state', '=', 'working')
+    .where('comment.milestone', '=', 'team')
+    .where(sql<boolean>`comment.notice ->> 'code' = 'seated'`)
+    .limit(limit)
+    .execute();
+  return rows.map((row) => ({ taskId: row.task_id, attempt: row.attempt, ...textOf(row) }));
 }
 
 /** Stores the text that the comment should have. Returns whether it changed. */
@@ -152,7 +169,7 @@ export function unpostedQuery(db: Connection, now: Instant, limit: number) {
       )
       .where(
         sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
-            or ((comment.notice ->> 'code' = 'unqueued' or comment.body = ${UNQUEUED_COMMENT}) and comment.gitea_comment_id is not null))`,
+            or ((comment.notice ->> 'code' in ('unqueued', 'step_ended') or comment.body = ${UNQUEUED_COMMENT}) and comment.gitea_comment_id is not null))`,
       )
       .where('task.number', 'is not', null)
       .where('task.removed_at', 'is', null)

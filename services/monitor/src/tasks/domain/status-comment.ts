@@ -42,8 +42,10 @@ export type Notice =
   | { readonly code: 'settled' | 'queued' | 'unqueued' }
   /** Overrides whether its topic is mere progress. */
   | { readonly code: 'progress' | 'need' }
-  /** An agent has the task. `afterwards` is the text after the end of its team. */
-  | { readonly code: 'seated'; readonly afterwards: string };
+  /** Removes the step of a round that has ended, also from the comment of a cancelled task. */
+  | { readonly code: 'step_ended' }
+  /** An agent has the task. `afterwards` is the text after the end of its team, and `withoutStep` that before a step was added. */
+  | { readonly code: 'seated'; readonly afterwards: string; readonly withoutStep?: string };
 
 export interface CommentText {
   readonly body: string;

@@ -3,6 +3,7 @@ import { taskDetails } from '@whoosh/contracts';
 import { isNeeded } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
+import { withoutNotes } from '../../../conversation/domain/user-comment.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { changeEntries, type Entry } from './change-entries.ts';
 import { checksVerdict } from './evidence.ts';
@@ -155,7 +156,7 @@ function feedbackEntry(feedback: FeedbackRecord, of: AttemptRecord | undefined):
     key: `feedback-${attempt}-${number}`,
     attempt,
     at: Math.max(feedback.at, of?.at ?? 0),
-    body,
+    body: by === null ? body : withoutNotes(body),
   };
   if (kind === 'checks') return { ...base, kind, text: 'WHOOSH gave the failed checks to the agent.' };
   if (kind === 'conflict')

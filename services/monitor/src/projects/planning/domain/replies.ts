@@ -2,7 +2,7 @@
 import { type councils } from '@whoosh/contracts';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { code, escape } from '../../../base/domain/markdown.ts';
-import { withoutLineNote } from '../../../conversation/domain/user-comment.ts';
+import { authorsWords } from '../../../conversation/domain/user-comment.ts';
 import { AUTOMATIC_AMENDMENTS_MAX, type NextCouncil, REVISIONS_MAX } from './planning.ts';
 import { type OpenReviewItem, REVIEW_ITEM_CHARACTERS_MAX } from './review-item.ts';
 import { bullets } from './pull-text.ts';
@@ -56,9 +56,7 @@ function quote({ author, kind, body, path, line }: OpenReviewItem): string {
   const who = author === null ? (kind === 'changed_brief' ? 'An edit of the brief' : 'WHOOSH') : code(author);
   const place =
     path === null ? '' : ` on ${codeSpan(line === null ? path : `${path}:${line}`, QUOTE_CHARACTERS_MAX)}`;
-  // The quotes before it are the earlier comments of its thread.
-  const own = withoutLineNote(body).replace(/^(?:(?:>.*)?\n)+/, '');
-  return `> ${who}${place}: ${sanitizeLine(own, QUOTE_CHARACTERS_MAX)}`;
+  return `> ${who}${place}: ${sanitizeLine(authorsWords(body), QUOTE_CHARACTERS_MAX)}`;
 }
 
 /** @param reason Markdown */

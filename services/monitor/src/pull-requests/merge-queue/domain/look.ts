@@ -13,6 +13,7 @@ export interface Judged {
   readonly later: LaterHead | undefined;
   readonly readiness: Readiness;
   readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'equivalent' | 'submitted' | 'proof'>;
+  readonly isUnmarkedDraft?: boolean;
   /** The number of the newest feedback at the judgement. */
   readonly feedback: number;
   /** Whether WHOOSH itself admits this step to its project branch. */
@@ -22,7 +23,8 @@ export interface Judged {
 export type Look = Pick<Facts, 'notReady' | 'isPaused' | 'checks' | 'mergedInto' | 'ci' | 'judgedFeedback'> &
   Pick<Judged, 'pull'>;
 
-export function lookOf({ pull, checks: ci, later, readiness, evidence, feedback }: Judged): Look {
+export function lookOf(judged: Judged): Look {
+  const { pull, checks: ci, later, readiness, evidence, feedback, isUnmarkedDraft = false } = judged;
   const draft = pull.isDraft ? 'it is marked as a draft. Remove the prefix of its title' : undefined;
   const isInRound =
     readiness.state === 'blocked'
@@ -32,7 +34,7 @@ export function lookOf({ pull, checks: ci, later, readiness, evidence, feedback 
     pull,
     ci,
     notReady: readiness.state === 'ready' ? draft : readiness.reason,
-    isPaused: isInRound || (pull.isDraft && readiness.state !== 'blocked'),
+    isPaused: isInRound || isUnmarkedDraft || (pull.isDraft && readiness.state !== 'blocked'),
     // A round can submit a later head before its run has shown what it merges.
     checks: later !== undefined && later.checks === undefined ? undefined : evidence.checks,
     mergedInto: later?.mergedInto ?? [],
