@@ -4,6 +4,7 @@ import { councils } from '@whoosh/contracts';
 import { planFiles, readGateTests, writeGateTests } from '@whoosh/repository-rules/plans';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
+import { bubblewrap } from './sandbox/user-machine.ts';
 import { scriptedProfile, startHost } from './start-host.ts';
 import { FOLDER, TestCouncil, type TestCouncilOptions } from './test-council.ts';
 import { TestGateway } from './test-gateway.ts';
@@ -33,6 +34,7 @@ async function start(
   options: TestCouncilOptions,
   profile?: ReturnType<typeof scriptedProfile>,
   prepare?: Prepare,
+  env: Record<string, string> = {},
 ) {
   await using resources = new AsyncDisposableStack();
   const gateway = resources.use(await TestGateway.start(BRIEF));
@@ -40,7 +42,7 @@ async function start(
   gateway.council = council;
   prepare?.(council, gateway);
   const host = resources.use(
-    await startHost(gateway, { natsUrl: NO_NATS, role: options.role, ...(profile && { profile }) }),
+    await startHost(gateway, { natsUrl: NO_NATS, role: options.role, env, ...(profile && { profile }) }),
   );
   const reach = (isReached: () => boolean) =>
     until(isReached, { timeoutMs: 60_000, describe: () => host.log().slice(-2_000) });
@@ -90,46 +92,52 @@ test('the qa-lead learns what is wrong with its tests, answers a point, and vote
   expect(council.votes.map(({ vote }) => vote)).toEqual(['yes', 'yes', 'yes', 'yes']);
 });
 
-test('a member has the install and the servers of an application, and only a test that cannot prepare itself goes back', async () => {
-  const serve = `require('http').createServer((_, out) => out.end('tea')).listen({port})`;
-  const rules = {
-    install: `mkdir -p node_modules/pot && echo 'exports.size = 2' > node_modules/pot/index.js`,
-    services: { stock: { run: `node -e "${serve}"` } },
-    env: { STOCK: 'http://127.0.0.1:{stock.port}' },
-    checks: ['true'],
-  };
-  const uses = `require('pot'); fetch(process.env.STOCK).then((got) => got.text())`;
-  const gates = ['a', 'b'].map((name) => ({ criterion: 'C1', run: `node ${TESTS}/${name}.cjs` }));
-  const right = `${uses}.then(() => require('../../../../shop.js'));`;
-  const profile = scriptedProfile([
-    {
-      files: {
-        [`${FOLDER}/gate-tests.yaml`]: writeGateTests(gates),
-        [`${TESTS}/a.cjs`]: right,
-        [`${TESTS}/b.cjs`]: `require('kettle'); ${right}`,
+test.for(bubblewrap ? ['off', 'on'] : ['off'])(
+  'with the sandbox %s, a member has the install and the servers, and only a test that cannot prepare itself goes back',
+  async (sandbox) => {
+    const serve = `require('http').createServer((_, out) => out.end('tea')).listen({port})`;
+    const rules = {
+      install: `mkdir -p node_modules/pot && echo 'exports.size = 2' > node_modules/pot/index.js`,
+      services: { stock: { run: `node -e "${serve}"` } },
+      env: { STOCK: 'http://127.0.0.1:{stock.port}' },
+      checks: ['true'],
+    };
+    const uses = `require('pot'); fetch(process.env.STOCK).then((got) => got.text())`;
+    const gates = ['a', 'b'].map((name) => ({ criterion: 'C1', run: `node ${TESTS}/${name}.cjs` }));
+    const right = `${uses}.then(() => require('../../../../shop.js'));`;
+    const profile = scriptedProfile([
+      {
+        files: {
+          [`${FOLDER}/gate-tests.yaml`]: writeGateTests(gates),
+          [`${TESTS}/a.cjs`]: right,
+          [`${TESTS}/b.cjs`]: `require('kettle'); ${right}`,
+        },
+        run: `node -e "${uses}.then(console.log)" > "$HOME/seen"`,
+        says: 'Written.',
       },
-      run: `node -e "${uses}.then(console.log)" > "$HOME/seen"`,
-      says: 'Written.',
-    },
-    { files: { [`${TESTS}/b.cjs`]: right }, says: 'Repaired.' },
-    { run: `node -e "${uses}.then(console.log)" >> "$HOME/seen"`, says: ALL_YES },
-  ]);
-  await using run = await start({ role: 'qa-lead', documents: EARLIER, input: {} }, profile, (_, gateway) => {
-    gateway.commit('main', {
-      '.whoosh.yaml': JSON.stringify(rules),
-      '.gitignore': 'node_modules\n',
-      'app.js': '',
-    });
-  });
-  await run.reach(() => run.council.isEnded);
-  const [first, second, critique, ...more] = run.host.prompts();
-  expect(first).toContain('WHOOSH has prepared the checkout: install, service stock.');
-  expect(second).toMatch(/b\.cjs" fails in its own preparation.*kettle is missing/);
-  expect(second).not.toContain('a.cjs');
-  expect([critique, more]).toEqual([expect.stringContaining('now: criticise'), []]);
-  expect(run.council.answers[0]?.text).not.toContain('still finds');
-  expect(readFileSync(join(run.host.folder, 'home/seen'), 'utf8')).toBe('tea\ntea\n');
-});
+      { files: { [`${TESTS}/b.cjs`]: right }, says: 'Repaired.' },
+      { run: `node -e "${uses}.then(console.log)" >> "$HOME/seen"`, says: ALL_YES },
+    ]);
+    // A sandbox has the files that the command names.
+    const command = [...profile.command, join(profile.command[1] ?? '', '../program.mjs')];
+    const files = { '.whoosh.yaml': JSON.stringify(rules), '.gitignore': 'node_modules\n', 'app.js': '' };
+    await using run = await start(
+      { role: 'qa-lead', documents: EARLIER, input: {} },
+      { ...profile, command },
+      (_, gateway) => void gateway.commit('main', files),
+      { WHOOSH_SANDBOX: sandbox, WHOOSH_SANDBOX_PROGRAM: bubblewrap ?? '' },
+    );
+    await run.reach(() => run.host.prompts().length > 1);
+    await run.reach(() => run.council.isEnded);
+    const [first, second, critique, ...more] = run.host.prompts();
+    expect(first).toContain('WHOOSH has prepared the checkout: install, service stock.');
+    expect(second).toMatch(/b\.cjs" fails in its own preparation.*kettle is missing/);
+    expect(second).not.toContain('a.cjs');
+    expect([critique, more]).toEqual([expect.stringContaining('now: criticise'), []]);
+    expect(run.council.answers[0]?.text).not.toContain('still finds');
+    expect(readFileSync(join(run.host.folder, 'home/seen'), 'utf8')).toBe('tea\ntea\n');
+  },
+);
 
 test('the first author waits for its turn and a slot, asks, and writes again after the reply', async () => {
   const script = `cat "$0" >> "$HOME/all"; printf '{"criteria": []}' > ${FOLDER}/kickoff-manifest.json; echo '{"question": {"text": "Which tea?", "proposal": "Black"}}'`;
