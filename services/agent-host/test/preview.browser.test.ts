@@ -136,7 +136,7 @@ test('a trial shows the application before and after the project', async () => {
   });
   expect(preview).toMatchObject({
     base,
-    pages: [{ before: PICTURES, after: PICTURES, difference: expect.stringMatching(/shown$/) as string }],
+    pages: [{ before: PICTURES, after: PICTURES, difference: 'shown' }],
   });
 });
 

@@ -67,6 +67,22 @@ test('a larger gap is a change, and equal pages have none', () => {
   expect(findRegions(page(200), page(200))).toEqual([]);
 });
 
+test('a line at the end of a short page is a region without the empty rest', () => {
+  const [short, long] = [
+    draw([[10, 20, 40]]),
+    draw([
+      [10, 20, 40],
+      [10, 60, 90],
+    ]),
+  ];
+  const [point, line] = [
+    { from: 60, to: 60 },
+    { from: 60, to: 72 },
+  ];
+  expect(findRegions(short, long)).toMatchObject([{ before: point, after: line }]);
+  expect(findRegions(long, short)).toMatchObject([{ before: line, after: point }]);
+});
+
 test('a crop has the change at its natural size, with a frame around it', async () => {
   const { difference, crops } = await cropScreenshots(
     shots(draw([[1200, 700, 40]])),

@@ -102,8 +102,11 @@ function align(before: readonly Band[], after: readonly Band[]): Record<'content
   let [old, now] = [0, 0];
   for (const { added, removed, count } of changes) {
     const [gone, come] = [added ? 0 : count, removed ? 0 : count];
-    if (added || removed) content.push({ before: span(before, old, gone), after: span(after, now, come) });
-    else
+    if (added || removed) {
+      const hunk = { before: span(before, old, gone), after: span(after, now, come) };
+      const last = added ? after[now + come - 1] : before[old + gone - 1];
+      content.push(withinGap(hunk, last, before[old - 1], after[now - 1]));
+    } else
       for (let index = 0; index < count; index += 1) {
         const hunk = { before: span(before, old + index, 1), after: span(after, now + index, 1) };
         if (sizeOf(hunk.before) !== sizeOf(hunk.after)) spacing.push(hunk);
@@ -113,6 +116,17 @@ function align(before: readonly Band[], after: readonly Band[]): Record<'content
   // The last gap only fills the screen.
   const inner = spacing.filter((hunk) => hunk.after.to !== after.at(-1)?.to);
   return { content, spacing: inner.length > 0 ? inner : spacing };
+}
+
+/** Content that is added to a gap, or removed from one, is aligned together with the rest of that gap, which is no change. */
+function withinGap(hunk: Hunk, last?: Band, gapBefore?: Band, gapAfter?: Band): Hunk {
+  if (!last || last.key !== gapBefore?.key || last.key !== gapAfter?.key) return hunk;
+  const offset = Math.min(sizeOf(gapBefore), sizeOf(gapAfter));
+  const trim = (rows: Span, gap: Band): Span =>
+    sizeOf(rows) > 0
+      ? { from: rows.from, to: last.from }
+      : { from: gap.from + offset, to: gap.from + offset };
+  return { before: trim(hunk.before, gapBefore), after: trim(hunk.after, gapAfter) };
 }
 
 function changeOfMiddle(left: readonly string[], right: readonly string[]) {
