@@ -14,7 +14,7 @@ import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
 import { VerifiedSetup } from './verified-setup.ts';
 import { Search, UntestedChanges } from './untested.ts';
-import { Consent, ConsentFiles, LinkedIssue } from './work-context.ts';
+import { Consent, ConsentFiles, EarlierAttempt, LinkedIssue } from './work-context.ts';
 
 export * from './work-context.ts';
 
@@ -262,6 +262,10 @@ export const TaskWork = z.object({
     .describe('The same comments as one text, when `comments` has not all of them completely'),
   attachments: z.array(Attachment).optional().describe('Of the issue and of these comments'),
   linked: z.array(LinkedIssue).optional().describe('The issues and pull requests that these texts name'),
+  earlier_attempts: z
+    .array(EarlierAttempt)
+    .optional()
+    .describe('The newest ones that have pushed a change, oldest first'),
   consents: z.array(Consent).optional().describe('What maintainers allow in this attempt now'),
   base_branch: z.string(),
   former_bases: z

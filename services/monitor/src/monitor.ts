@@ -4,7 +4,7 @@ import { FORGE, type Forge } from '@whoosh/forge';
 import { giteaContent, giteaWebhooks } from '@whoosh/forge/gitea';
 import { supervise } from '@whoosh/lifecycle';
 import { Inbox } from '@whoosh/outbox';
-import { wireApi, wireInsights } from './api/index.ts';
+import { retryAfterComment, wireApi, wireInsights } from './api/index.ts';
 import { openService, type OpenService, type ServiceOptions } from './base/index.ts';
 import { type MonitorSettings } from './config.ts';
 import { wireConversation } from './conversation/index.ts';
@@ -84,6 +84,7 @@ export async function wireFloors(
     steps: stepRules(service, shared),
     onStepChanged: () => projects.reconcileNow(),
     onEnded: insights.pullRequestEnded,
+    retry: retryAfterComment({ ...shared, reconcileNow }),
   });
   const started = Promise.withResolvers<Intake>();
   const projects: Projects = wireProjects({

@@ -18,6 +18,12 @@ export async function saveAttachments(round: Round): Promise<readonly IssueFile[
       path: await saveFile(round, `linked-${number}.md`, text),
       about: `#${number}, which the task names`,
     });
+  for (const { attempt, diff } of task.earlier_attempts ?? [])
+    if (diff !== undefined)
+      saved.push({
+        path: await saveFile(round, `attempt-${attempt}.diff`, diff),
+        about: `the changes of attempt ${attempt}`,
+      });
   for (const attachment of task.attachments ?? []) saved.push(await saveAttachment(round, attachment));
   return saved;
 }

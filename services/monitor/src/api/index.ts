@@ -21,6 +21,7 @@ import { getSubmodule } from './submodules/get-submodule.ts';
 import { countTasks, serveTasks, type TaskCallDeps } from './tasks/wiring.ts';
 
 export { wireInsights } from './insights/wiring.ts';
+export { retryAfterComment } from './retries/retry-task.ts';
 import { getPicture } from './screenshots/get-picture.ts';
 
 interface Deps extends TaskCallDeps, Pick<Repositories, 'connection'>, Pick<Intake, 'isRequested'> {

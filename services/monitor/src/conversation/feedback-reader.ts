@@ -6,8 +6,9 @@ import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type TeamState } from '../tasks/domain/team-state.ts';
 import { type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
 import { agentsRecipient, isOfAttempt } from './agents-recipient.ts';
-import { mentions } from './domain/own-words.ts';
-import { inOrder } from './domain/user-comment.ts';
+import { JudgedComments } from './comment-store.ts';
+import { askedAfterClosing } from './domain/after-closing.ts';
+import { digestOf, inOrder, type UserComment } from './domain/user-comment.ts';
 import { clockOffset, type ReadySince, contextOf } from './domain/context.ts';
 import { type OwnUsers, readComments, readLineComments, reviewComments } from './read-comments.ts';
 import { routeComments, type RouterDeps } from './route-comments.ts';
@@ -86,18 +87,24 @@ export class FeedbackReader {
     return changed !== undefined;
   }
 
-  /** The issue or pull request where somebody has spoken to WHOOSH after its pull request was closed. */
+  /** What a user with write access has said to WHOOSH since its pull request was closed. A wish for a new attempt has priority. */
   async askedSinceClosed(
     { due, task, remote }: AttemptContext,
     pull: PullRequest,
-  ): Promise<number | undefined> {
-    const { access } = this.#deps;
+  ): Promise<{ readonly comment: UserComment; readonly isRetry: boolean } | undefined> {
+    const { db, access } = this.#deps;
     const [own, names] = [await this.#ownUsers(), await access.account.names()];
-    for (const number of [pull.number, task.number]) {
-      for (const { author, isOwn, body, createdAt } of await readComments(remote, number, own)) {
-        if (isOwn || createdAt < (pull.closedAt ?? 0) || !mentions(body, names)) continue;
-        if ((await access.refusalOf(due.giteaId, author.login)) === undefined) return number;
-      }
+    const all = [
+      ...(await readComments(remote, pull.number, own)),
+      ...(await readComments(remote, task.number, own)),
+    ];
+    for (const asked of askedAfterClosing(all, pull.closedAt ?? 0, names)) {
+      const { comment, isRetry } = asked;
+      if ((await access.refusalOf(due.giteaId, comment.author.login)) !== undefined) continue;
+      // After the new attempt has begun, the intake would take it for a mention that nobody has read.
+      if (isRetry)
+        await (await JudgedComments.read(db, due)).save(comment, { sha256: digestOf(comment), versions: 0 });
+      return asked;
     }
     return undefined;
   }

@@ -51,7 +51,7 @@ async function readResults(db: Connection, { taskId, attempt }: AttemptKey): Pro
     .where('result.task_id', '=', taskId)
     .where('result.attempt', '<', attempt)
     .where('result.outcome', '<>', 'failed')
-    // The results for an earlier pull request of WHOOSH describe work that the new attempt does not have.
+    // `readEarlierAttempts` describes the earlier pull requests of WHOOSH.
     .where('work.pull_request', 'is', null)
     .orderBy('result.submitted_at', 'desc')
     .limit(ENTRIES_MAX)

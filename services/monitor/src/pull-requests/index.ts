@@ -22,10 +22,10 @@ import { LateChecks } from './ci/late-checks.ts';
 import { type StepAdmission } from './merge-queue/admission/rule.ts';
 import { wireMergeQueue } from './merge-queue/wiring.ts';
 import { wireProposals } from './proposals/wiring.ts';
-import { readPullRequest, reconcileAttempt } from './reconcile-attempt.ts';
+import { readPullRequest, reconcileAttempt, type ReconcileDeps } from './reconcile-attempt.ts';
 import { type StepRules } from './step-rules.ts';
 
-interface Needs extends Shared {
+interface Needs extends Shared, Pick<ReconcileDeps, 'retry'> {
   readonly steps: StepRules & StepAdmission;
   /** The steps that depend on a merged one start at once. */
   readonly onStepChanged: () => void;

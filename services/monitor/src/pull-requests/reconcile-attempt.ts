@@ -9,6 +9,7 @@ import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { opensNoPullRequest } from '../tasks/domain/request.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { presentTeamState } from '../tasks/domain/team-state.ts';
+import { type AttemptKey } from '../tasks/domain/work.ts';
 import { listSources } from '../tasks/feedback-store.ts';
 import { storeFeedback } from '../tasks/store-feedback.ts';
 import * as taskStore from '../tasks/store.ts';
@@ -18,7 +19,7 @@ import { type CiReader } from './ci/ci-reader.ts';
 import { type LateChecks } from './ci/late-checks.ts';
 import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
-import { closedComment } from './domain/issue-comments.ts';
+import { closedComment, refusedRetryComment } from './domain/issue-comments.ts';
 import { type PullState, mergerOf, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
 import { findPull } from './find-own-pull.ts';
@@ -42,6 +43,8 @@ export interface ReconcileDeps extends RequestAttemptDeps, RequestDeps, LaterHea
   readonly ciFeedback: CiFeedback;
   readonly lateChecks: LateChecks;
   readonly mergeQueue: MergeQueue;
+  /** Starts the attempt after this one for a user with write access. Returns the reason when none may start. */
+  readonly retry: (attempt: AttemptKey, login: string) => Promise<string | undefined>;
 }
 
 /** Returns when to reconcile again; null waits for a hint. */
@@ -259,16 +262,20 @@ async function tryMergedSetup(
   );
 }
 
-/** Tells the author of a comment on closed work how it can go on, once per attempt. */
+/** `@whoosh try again` starts a new attempt. The author of another comment learns how the work can go on, once per attempt. */
 async function answerWhileClosed(
   deps: ReconcileDeps,
   context: AttemptContext,
   pull: PullRequest,
 ): Promise<void> {
-  const number = await deps.feedbackReader.askedSinceClosed(context, pull);
-  if (number === undefined) return;
+  const asked = await deps.feedbackReader.askedSinceClosed(context, pull);
+  if (asked === undefined) return;
+  const { id, number, author } = asked.comment;
   const where = number === pull.number ? { pullRequest: number } : {};
-  await deps.comments.ensure(context.due, { ...closedComment(pull.number, context.task.number), ...where });
+  if (!asked.isRetry) return deps.comments.ensure(context.due, { ...closedComment(pull.number), ...where });
+  const refusal = await deps.retry(context.due, author.login);
+  if (refusal !== undefined)
+    await deps.comments.ensure(context.due, { ...refusedRetryComment(id, refusal), ...where });
 }
 
 function hasWork(task: Task): task is AttemptContext['task'] {

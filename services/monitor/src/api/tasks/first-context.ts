@@ -6,6 +6,7 @@ import { type ForgeRepository, type Issue } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { linksComment } from '../../conversation/domain/links.ts';
 import { withConversation } from '../../conversation/read-conversation.ts';
+import { readEarlierAttempts } from '../../conversation/read-earlier-attempts.ts';
 import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { readLinked } from '../../conversation/read-linked.ts';
 import * as issueTextStore from '../../intake/issue-text-store.ts';
@@ -67,9 +68,11 @@ export async function readFirstContext(
   ];
   for (const notice of notices) if (notice) await deps.comments.ensure(key, notice);
   const finished = await readFinishedProjects(deps, home.id, work.baseBranch);
+  const earlierAttempts = work.request?.pull ? [] : await readEarlierAttempts(deps, key, home.giteaId);
   return {
     ...context,
     comments,
+    ...(earlierAttempts.length > 0 && { earlierAttempts }),
     ...(finished.length > 0 && { finished }),
     ...(links.linked.length > 0 && { linked: links.linked }),
   };

@@ -104,6 +104,7 @@ export function getWork(deps: Shared) {
       ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
       ...(context.linked && { linked: [...context.linked] }),
+      ...(context.earlierAttempts && { earlier_attempts: [...context.earlierAttempts] }),
       ...(consents.length > 0 && { consents }),
       base_branch: planned,
       ...base,

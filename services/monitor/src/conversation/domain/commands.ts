@@ -61,6 +61,16 @@ export function withoutSetupCommand(body: string, names: readonly string[]): str
     .trim();
 }
 
+const TRY_AGAIN = /(?<![\w@/.])(@[\w.-]*\w)[,:]?[ \t]+(?:please[ \t]+)?try again\b/gi;
+
+/** Whether a text says `@whoosh try again`, outside of quotes and code. Other words can stand around it. */
+export function asksToTryAgain(body: string, names: readonly string[]): boolean {
+  return (
+    mentions(body, names) &&
+    [...ownWords(body).matchAll(TRY_AGAIN)].some(([, to = '']) => mentions(to, names))
+  );
+}
+
 const ALLOW_LINE = new RegExp(
   String.raw`^ {0,3}(@[\w.-]*\w)[,:]?[ \t]+allow[ \t]+(.{1,${ALLOW_LINE_CHARACTERS_MAX}})$`,
   'gim',

@@ -4,7 +4,6 @@ import { tasks, type work } from '@whoosh/contracts';
 import { sanitizeMarkdown, warningList } from '@whoosh/pull-request-text';
 import { answerList, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
-import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { type StatusComment, LIST_ITEMS_MAX } from '../../tasks/domain/status-comment.ts';
 import { REPAIRS_MAX } from './repair-limits.ts';
 
@@ -169,11 +168,16 @@ export function secretComment(
 }
 
 /** The answer to a comment on work whose pull request a person has closed. */
-export function closedComment(pullRequest: number, issue: number): StatusComment {
+export function closedComment(pullRequest: number): StatusComment {
   return {
     topic: 'pull_request_closed',
-    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again. ${tasks.NO_LABEL_HINT} While its branch exists, you can also reopen it, and your comment then counts.`,
+    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. Write \`@whoosh try again\` for a new attempt, whose agent reads the comments here. While its branch exists, you can also reopen it, and your comment then counts.`,
   };
+}
+
+/** The answer to `@whoosh try again` in this comment. */
+export function refusedRetryComment(comment: number, reason: string): StatusComment {
+  return { topic: `refused_retry_${comment}`, body: `**Not started**: ${sanitizeMarkdown(reason)}` };
 }
 
 /** @param failed the names of the checks */

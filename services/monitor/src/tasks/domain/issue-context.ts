@@ -21,6 +21,7 @@ export interface IssueContext {
   readonly allComments?: string;
   readonly attachments: readonly work.Attachment[];
   readonly linked?: readonly work.LinkedIssue[];
+  readonly earlierAttempts?: readonly work.EarlierAttempt[];
   /** Stored with them, so that every commit of an attempt has the same author. An earlier version has not stored it. */
   readonly git?: work.GitFacts;
 }

@@ -2,7 +2,7 @@
 import { WORK_KINDS, type WorkKind, type WorkRules, workRules } from '@whoosh/contracts/work-kinds';
 import { type Instant } from '@whoosh/stdx';
 import { type Task } from '../../../tasks/domain/task.ts';
-import { type TriggerEventKind } from './trigger-event.ts';
+import { TEXT_ENTRY, type TriggerEventKind } from './trigger-event.ts';
 import { type Command } from './command.ts';
 
 /** An assignment or a label this close to a mention only underlines it. */
@@ -89,8 +89,10 @@ export function placeCommand(command: Command, attempt: Attempt | undefined, rel
   const isOwn = name === undefined || name === rules(attempt).joinedBy;
   const isOtherAgent = (command.agent ?? attempt.agent) !== attempt.agent && command.entry > attempt.entry;
   if (!isOwn || isOtherAgent) return placeOtherWork(attempt);
-  // Earlier comments belong to the instructions of an attempt.
-  if (command.entry < attempt.entry && rules(attempt).opensPullRequest) return 'join';
+  // Earlier comments belong to the instructions of an attempt. A retry has the entry of the newest one.
+  const isNewest =
+    command.kind === 'mention' && command.entry === attempt.entry && command.entry !== TEXT_ENTRY;
+  if ((command.entry < attempt.entry || isNewest) && rules(attempt).opensPullRequest) return 'join';
   return hasWords(command)
     ? placeMention(command, attempt, relation)
     : placeSignal(command, attempt, relation);
