@@ -1,4 +1,5 @@
 export { expectedCall, KNOWN_AGENT_NAMES } from './known-agents.ts';
+export { GUIDE_FILES, isInstruction, REMEMBERED_HEADING } from './instruction-files.ts';
 export { missingProgram } from './missing-program.ts';
 export { matchesAny } from './path-patterns.ts';
 export { PROTECTED_FILES } from './protected-files.ts';

@@ -32,6 +32,8 @@ export const TITLE_CHARACTERS_MAX = 200;
 export const CHECK_NAME_CHARACTERS_MAX = 200;
 export const NOTICE_CHARACTERS_MAX = 1_000;
 export const ANSWER_CHARACTERS_MAX = 2_000;
+/** One line for the instruction file of a repository. */
+export const RULE_CHARACTERS_MAX = 500;
 export const FINDING_CHARACTERS_MAX = 4_000;
 export const FINDING_PATH_CHARACTERS_MAX = 1_000;
 export const SUGGESTION_CHARACTERS_MAX = 100_000;

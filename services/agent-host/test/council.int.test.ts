@@ -74,7 +74,7 @@ test('the qa-lead learns what is wrong with its tests, answers a point, and vote
   const { council, host } = run;
   await run.reach(() => council.isEnded && council.slots.at(-1) === false);
   const [first, second, third, critique, ...more] = host.prompts();
-  expect(first).toMatch(/Read `AGENTS.md` first[^]*make test[^]*Test green tea too\./);
+  expect(first).toMatch(/Read `AGENTS.md` first[^]*make test[^]*Be brief\.[^]*Test green tea too\./);
   expect(second).toMatch(
     /the plan has no such file[^]*is left out, because it is a link[^]*no answer yet: 4/,
   );

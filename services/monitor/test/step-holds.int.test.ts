@@ -57,7 +57,7 @@ async function openPart(resources: AsyncDisposableStack) {
     access: new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false }),
     taskType: taskType([followTask]),
     tokens: () => [],
-    onSetupCommand: () => Promise.resolve(),
+    onIntakeCommand: () => Promise.resolve(),
     reconcileNow: () => {},
     // A poll has at most two pages here, so one has begun and ended by then.
     recordIssue: () => environment.untilPolled(4),

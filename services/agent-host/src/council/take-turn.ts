@@ -80,6 +80,7 @@ export async function takeTurn(
     changed: councils.ARTIFACT_KINDS.filter((kind) => newest[kind] !== present[kind]),
     files: workplace.files,
     guides: workplace.guides,
+    rules: workplace.rules,
     checks: workplace.checks,
     hasRulesFile: workplace.rulesFile !== undefined,
     isListOnly: input.isMissing === true,

@@ -13,6 +13,8 @@ import { openRepository } from '../git/open-repository.ts';
 import { openCache } from '../machine/shared-resources.ts';
 import { startPrompt } from '../prompts/browser.ts';
 import { failedStepsPrompt } from '../prompts/steps.ts';
+import { readGuides } from '../git/read-guides.ts';
+import { type Guide } from '../prompts/guides.ts';
 import { type WorkingTime } from '../round/working-time.ts';
 import { TurnLimit, Turns } from '../turns/turns.ts';
 import { type ArtifactKind } from './domain/documents.ts';
@@ -48,6 +50,7 @@ export class Workplace implements AsyncDisposable {
   /** The `.whoosh.yaml` that stays, whatever the project plan proposes. */
   rulesFile: string | undefined;
   guides: readonly string[] = [];
+  rules: readonly Guide[] = [];
   checks: readonly Check[] = [];
   /** What the agent reads about its checkout, once it has started. */
   preparation: readonly string[] = [];
@@ -189,6 +192,7 @@ export class Workplace implements AsyncDisposable {
     const merged = planNumber > 1 && steps.length === 0 ? defaultCommit : commit;
     this.rulesFile = merged === undefined ? undefined : await repository.read(merged, RULES_FILE);
     this.guides = GUIDES.filter((guide) => paths.includes(guide));
+    this.rules = merged === undefined ? [] : await readGuides(repository, merged);
     const file = readRulesFile(this.rulesFile);
     if (typeof file !== 'string') this.checks = (await planOf(this.#options, this.#source, file)).checks;
   }

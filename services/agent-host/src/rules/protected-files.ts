@@ -4,12 +4,7 @@ import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { RULES_FILE } from '@whoosh/repository-rules';
 import { type RepositoryRules } from './repository-rules.ts';
 
-/** Instructions, hooks and tool servers that coding agents load by themselves. */
-const INSTRUCTIONS = [
-  'AGENTS.md AGENT.md CLAUDE.md CLAUDE.local.md GEMINI.md QWEN.md CONVENTIONS.md .goosehints .cursorrules',
-  '.mcp.json opencode.json opencode.jsonc .aider.conf.yml',
-  '.agents/ .claude/ .codex/ .cursor/ .gemini/ .opencode/ .openhands/ .pi/ .qwen/',
-].flatMap((names) => names.split(' '));
+export { isInstruction } from '@whoosh/agent-profiles';
 
 /** Whether an agent must not change this file. */
 export function isHeldBack(path: string, { paths }: Pick<RepositoryRules, 'paths'>): boolean {
@@ -27,11 +22,6 @@ export function whyHeldBack(
   if (isStep && isPlanFile(path) && finished === undefined) return 'plan';
   if (isHeldBack(path, rules)) return 'protected';
   return finished !== undefined && finished.amended_by === undefined ? 'guard' : undefined;
-}
-
-/** Whether coding agents read this file as an instruction. It comes from the base branch, never from the working branch. */
-export function isInstruction(path: string): boolean {
-  return matchesAny(path, INSTRUCTIONS);
 }
 
 /** A person has asked for a change of this one file, so no rule protects it. */

@@ -1,4 +1,6 @@
 import { pause } from '@whoosh/lifecycle';
+import { readGuides } from '../git/read-guides.ts';
+import { guidesPrompt } from '../prompts/guides.ts';
 import { ChangedFiles } from '../overlaps/changed-files.ts';
 import { watchFiles } from './watch-files.ts';
 import { type Prepared } from '../round/prepare.ts';
@@ -14,9 +16,11 @@ export async function startTurns(
   const { rules, session, workspace, onlyReads } = prepared;
   const { git, cache, signal, log } = round;
   const startAgent: Round['startAgent'] = (agent) => round.startAgent({ ...agent, workspace, onlyReads });
+  const notes = guidesPrompt(await readGuides(git.repository, prepared.base));
   const turns = await Turns.start({ ...round, startAgent, signal: endOfWork(round) }, rules.limits, {
     state,
     resume: session,
+    notes,
   });
   void git
     .tidy()

@@ -34,6 +34,13 @@ type TurnsOptions = Pick<
   'signal' | 'report' | 'reportWait' | 'log' | 'startAgent' | 'endPrograms' | 'workingTime'
 > & { readonly transcript: Pick<Round['transcript'], 'add'> };
 
+interface Beginning {
+  readonly state: Activity['state'];
+  readonly resume?: string | undefined;
+  /** They follow the first prompt. */
+  readonly notes?: readonly string[];
+}
+
 /** Gives prompts to one coding agent, one after another, within the time limits. */
 export class Turns implements AsyncDisposable {
   readonly #round: TurnsOptions;
@@ -70,9 +77,10 @@ export class Turns implements AsyncDisposable {
   static async start(
     round: TurnsOptions,
     limits: TurnLimits,
-    { state, resume }: { readonly state: Activity['state']; readonly resume?: string | undefined },
+    { state, resume, notes = [] }: Beginning,
   ): Promise<Turns> {
     const turns = new Turns(round, limits, state);
+    turns.#untold.push(...notes);
     await using resources = new AsyncDisposableStack();
     resources.use(turns);
     await turns.#start(resume);

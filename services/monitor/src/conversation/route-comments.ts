@@ -9,8 +9,9 @@ import { JudgedComments } from './comment-store.ts';
 import { hiddenPartComment, refusalComment } from './domain/notices.ts';
 import { commentIdOf, digestOf, type UserComment } from './domain/user-comment.ts';
 import { asksForSetup } from './domain/commands.ts';
+import { readRemembered } from './domain/remember.ts';
 
-export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log' | 'onSetupCommand'>;
+export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log' | 'onIntakeCommand'>;
 
 export interface Conversation {
   readonly due: AttemptKey & { readonly giteaId: number };
@@ -39,7 +40,7 @@ export interface Recipient {
 
 /** Returns false when a comment must be routed again, because its reaction has failed. */
 export async function routeComments(
-  { db, forge, access, comments, log, onSetupCommand }: RouterDeps,
+  { db, forge, access, comments, log, onIntakeCommand }: RouterDeps,
   { due, remote, all }: Conversation,
   recipient: Recipient,
 ): Promise<boolean> {
@@ -49,12 +50,11 @@ export async function routeComments(
   const receipts = new Map<UserComment, Receipt>();
   for (const comment of others.filter((each) => known.get(each)?.sha256 !== digestOf(each))) {
     const refusal = await access.refusalOf(due.giteaId, comment.author.login);
-    const isSetup =
-      refusal === undefined &&
-      comment.updatedAt <= comment.createdAt &&
-      asksForSetup(comment.body, await access.account.names());
-    if (isSetup) await onSetupCommand(due.taskId, comment);
-    receipts.set(comment, refusal === undefined && !isSetup ? await recipient.receive(comment, known) : {});
+    const { isForIntake, isForRecipient } = refusal
+      ? REFUSED
+      : findReaders(comment, await access.account.names());
+    if (isForIntake) await onIntakeCommand(due.taskId, comment);
+    receipts.set(comment, isForRecipient ? await recipient.receive(comment, known) : {});
     const hidden = receipts.get(comment)?.emoji === 'eyes' && hiddenPartComment(comment);
     if (hidden) await comments.ensure(due, hidden);
     const answer =
@@ -76,4 +76,17 @@ export async function routeComments(
     await known.save(comment, { sha256: digestOf(comment), versions: versions + Number(emoji === 'eyes') });
   }
   return isComplete;
+}
+
+const REFUSED = { isForIntake: false, isForRecipient: false };
+
+/** The intake answers `setup` and `remember`, which are about the repository. A comment with more than rules goes to both. */
+function findReaders(
+  comment: UserComment,
+  names: readonly string[],
+): { readonly isForIntake: boolean; readonly isForRecipient: boolean } {
+  if (comment.updatedAt <= comment.createdAt && asksForSetup(comment.body, names))
+    return { isForIntake: true, isForRecipient: false };
+  const { rules, rest } = readRemembered(comment.body, names);
+  return { isForIntake: rules.length > 0, isForRecipient: rules.length === 0 || rest !== '' };
 }

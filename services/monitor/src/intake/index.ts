@@ -33,7 +33,7 @@ import * as triggerCheckStore from './triggers/trigger-check-store.ts';
 import { TriggerChecker } from './triggers/trigger-checker.ts';
 import { ignoresDelivery, issueOfDelivery, onDelivery } from './webhook-consumer.ts';
 
-export { planSetupAnswer } from './trigger-events/setup-command.ts';
+export { planIntakeAnswer } from './trigger-events/setup-command.ts';
 export { wakeCheck } from './trigger-events/wake-check.ts';
 
 type Settings = 'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs';

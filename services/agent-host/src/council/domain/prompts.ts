@@ -2,6 +2,7 @@ import { type briefs, councils } from '@whoosh/contracts';
 import { type Check } from '@whoosh/environment-plan';
 import { type Documents, type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { mistakesPrompt } from '../../results/answer.ts';
+import { type Guide, guidesPrompt } from '../../prompts/guides.ts';
 import { limited, marked } from '../../prompts/marked.ts';
 import { preferencesSection } from '../../prompts/preferences.ts';
 import { checksBlock } from '../../prompts/rules.ts';
@@ -33,6 +34,8 @@ export interface CouncilPrompt extends Omit<FormatFacts, 'folder'> {
   readonly files: 'read' | 'empty' | 'unreadable';
   /** The files with instructions for agents that the repository has, such as `AGENTS.md`. */
   readonly guides: readonly string[];
+  /** The written rules of the base branch. */
+  readonly rules?: readonly Guide[];
   readonly checks: readonly Check[];
   /** Paragraphs about the install and the servers of the checkout. */
   readonly preparation?: readonly string[];
@@ -72,6 +75,7 @@ export function councilPrompt(prompt: CouncilPrompt, told?: Told): string[] {
       'You are a member of a council that plans a project. A person reviews the plan, and coding agents build it.',
       RULES,
       repositorySection(prompt),
+      ...guidesPrompt(prompt.rules ?? []),
       `# The brief\n\n${marked('order', `# ${title}\n\n${limited(body, BRIEF_CHARACTERS_MAX)}`)}`,
       ...wishesOf(input),
       roleSection(seat?.name ?? role, council.roles?.[role]),

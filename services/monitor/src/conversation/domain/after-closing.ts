@@ -3,6 +3,7 @@ import { type Instant } from '@whoosh/stdx';
 import { topicOf } from '../../base/domain/marker.ts';
 import { asksToTryAgain } from './commands.ts';
 import { mentions } from './own-words.ts';
+import { readRemembered } from './remember.ts';
 import { type UserComment } from './user-comment.ts';
 
 /** Gitea's button "Close with comment" writes the comment first, and its times have whole seconds. */
@@ -26,10 +27,11 @@ export function askedAfterClosing(
         ['pull_request_closed', `refused_retry_${id}`].includes(topicOf(answer.body) ?? ''),
     );
   const asked = all
-    .filter(
-      ({ isOwn, body, createdAt }) => !isOwn && createdAt + CLOSING_MS >= closedAt && mentions(body, names),
-    )
-    .map((comment) => ({ comment, isRetry: asksToTryAgain(comment.body, names) }));
+    .filter(({ isOwn, createdAt }) => !isOwn && createdAt + CLOSING_MS >= closedAt)
+    .flatMap((comment) => {
+      const { rest } = readRemembered(comment.body, names);
+      return mentions(rest, names) ? { comment, isRetry: asksToTryAgain(rest, names) } : [];
+    });
   return [
     ...asked.filter(({ comment, isRetry }) => isRetry && !isAnswered(comment)).toReversed(),
     ...asked.filter(({ comment, isRetry }) => !isRetry && comment.createdAt >= closedAt),

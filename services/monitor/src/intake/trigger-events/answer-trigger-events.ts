@@ -26,16 +26,13 @@ export async function answerTriggerEvents(
   refused: readonly Refused[],
 ): Promise<void> {
   const { db, installation, isCommenting } = deps;
-  const { key, remote, timeline, own } = discussion;
+  const { key, remote } = discussion;
   for (const { entry, reaction } of await triggerEventStore.list(db, key)) {
     if (reaction === undefined) continue;
     await remote.issues.react(reaction, 'eyes');
     await triggerEventStore.reacted(db, key, entry);
   }
-  // Everybody can write a marker, so the author must match too.
-  const written = timeline.activity.flatMap((each) =>
-    each.type === 'comment' && (own === undefined || each.user?.id === own.id) ? each.body : [],
-  );
+  const written = writtenTexts(discussion);
   const sayOnce = async (topic: string, find: () => Promise<string | undefined> | string): Promise<void> => {
     const mark = marker(installation, 0, topic);
     const body = isCommenting && !written.some((text) => text.includes(mark)) ? await find() : undefined;
@@ -48,6 +45,13 @@ export async function answerTriggerEvents(
     await triggerEventStore.save(db, key, { entry, state: 'done' });
   }
   await sayOnce('required_statuses', () => findStatusHint(deps, discussion));
+}
+
+/** The comments of WHOOSH. Everybody can write a marker, so the author must match too. */
+export function writtenTexts({ timeline, own }: Discussion): string[] {
+  return timeline.activity.flatMap((each) =>
+    each.type === 'comment' && (own === undefined || each.user?.id === own.id) ? each.body : [],
+  );
 }
 
 /** Gitea says only that a required status is missing. A task's own pull request gets its statuses without a request. */

@@ -84,7 +84,7 @@ export class Authorizer {
     if (isMention && mention === undefined) return 'ignored';
     if (isOnlyThanks(triggerEvent))
       return refusal === undefined && !takesFeedback(attempt) ? 'thanks' : 'ignored';
-    const problem = refusal ?? ((await this.#isEdited(triggerEvent, known)) ? 'edited' : undefined);
+    const problem = refusal ?? ((await this.isEdited(triggerEvent, known)) ? 'edited' : undefined);
     if (problem !== undefined) return isMention && takesFeedback(attempt) ? 'ignored' : problem;
     if (ownPull !== undefined) {
       if (!isMention || issue.state === 'closed' || !issue.body.includes(PROPOSAL_MARKER))
@@ -154,7 +154,7 @@ export class Authorizer {
     if (texts.length === 0 || (await this.refusalOf(user)) !== undefined) return false;
     return (
       texts.some(({ body }) => asksForSetup(body, this.#discussion.names)) &&
-      !(await this.#isEdited(triggerEvent, known))
+      !(await this.isEdited(triggerEvent, known))
     );
   }
 
@@ -172,7 +172,7 @@ export class Authorizer {
   }
 
   /** Gitea has no time for an edit of the issue's text, so only two different readings show one. */
-  async #isEdited(
+  async isEdited(
     { entry, userComments }: TriggerEvent,
     known: triggerEventStore.JudgedTriggerEvent | undefined,
   ): Promise<boolean> {

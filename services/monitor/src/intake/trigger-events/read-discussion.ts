@@ -1,6 +1,7 @@
 import { type ForgeRepository, isForgeError, type User } from '@whoosh/forge';
 import { readTimelineComments } from '../../conversation/read-comments.ts';
 import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
+import { RULES_MARKER } from '../../pull-requests/proposals/domain/rules.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import { isReadAfter } from '../domain/settling.ts';
@@ -28,7 +29,7 @@ export async function readDiscussion(
   const key = { repositoryId: repository.id, number };
   const remote = forge.repository(repository.giteaId);
   const stored = await triggerEventStore.findOwnPull(db, key);
-  // The reconciliation hands `@whoosh setup` over as a waiting trigger event.
+  // The reconciliation hands `@whoosh setup` and `remember` over as waiting trigger events.
   const isAsked =
     stored === 'followed' && (await triggerEventStore.list(db, key)).some(({ state }) => state === 'waiting');
   const before = forge.time;
@@ -57,7 +58,8 @@ export async function readDiscussion(
   ) {
     const branch = (await remote.pulls.find(number))?.headBranch;
     if (branch) ownPull = await triggerEventStore.findOwnPull(db, key, branch);
-    if (bot !== undefined || issue.body.includes(PROPOSAL_MARKER)) ownPull ??= 'left';
+    if (bot !== undefined || [PROPOSAL_MARKER, RULES_MARKER].some((mark) => issue.body.includes(mark)))
+      ownPull ??= 'left';
   }
   const comments = await readTimelineComments(remote, number, timeline, {
     own: [own],

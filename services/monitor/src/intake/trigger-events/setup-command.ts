@@ -34,7 +34,7 @@ export async function answerSetupCommand(
 }
 
 /** The intake does not read the comments on WHOOSH's own pull requests, unless a trigger event waits there. */
-export function planSetupAnswer({ db, clock }: Pick<Shared, 'db' | 'clock'>): Shared['onSetupCommand'] {
+export function planIntakeAnswer({ db, clock }: Pick<Shared, 'db' | 'clock'>): Shared['onIntakeCommand'] {
   return async (taskId, { number, entry }) => {
     const { repositoryId } = await taskStore.get(db, taskId);
     if (repositoryId === null) return;

@@ -31,6 +31,7 @@ import { type Discussion } from './read-discussion.ts';
 import { Authorizer, type AuthorizerDeps, type AuthorizedCommand } from './authorizer.ts';
 import * as triggerEventStore from './store.ts';
 import { turnIntoBrief } from '../requested-issues/turn-into-brief.ts';
+import { answerRememberCommand } from './remember-command.ts';
 import { answerSetupCommand } from './setup-command.ts';
 
 export interface TriggerEventCheckDeps extends AuthorizerDeps, ChangeTaskDeps, AnswerDeps {
@@ -164,10 +165,14 @@ export class TriggerEventCheck {
     const commands: AuthorizedCommand[] = [];
     for (const triggerEvent of triggerEvents) {
       const { entry } = triggerEvent;
-      const authorized = await this.#authorizer.authorize(triggerEvent, this.#find(entry), {
-        task: this.#task,
-        attempt,
-      });
+      const authorized = (await answerRememberCommand(
+        this.#deps,
+        this.#discussion,
+        this.#authorizer,
+        triggerEvent,
+      ))
+        ? 'ignored'
+        : await this.#authorizer.authorize(triggerEvent, this.#find(entry), { task: this.#task, attempt });
       if (authorized === 'pending') this.#waitsFor.add('push');
       else if (authorized === 'for_brief') {
         this.#waitsFor.add('brief');

@@ -7,6 +7,7 @@ const SECRET = `${'AKIA'}Q3EGRZ7ABCD2EFGH`;
 test.each([
   { name: 'a normal change', files: ['a.ts'], diff: '+x', problems: 0, warnings: 0 },
   { name: 'a workflow', files: ['.gitea/workflows/ci.yaml'], diff: '+x', problems: 0, warnings: 1 },
+  { name: 'the rules for agents', files: ['api/AGENTS.md'], diff: '+x', problems: 0, warnings: 1 },
   { name: 'the owners of code', files: ['docs/CODEOWNERS'], diff: '+x', problems: 0, warnings: 1 },
   {
     name: 'too many files',

@@ -1,5 +1,5 @@
 /** What the monitor checks in the files of a pull request before people see it as ready. */
-import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
+import { isInstruction, matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type ChangedFile } from '@whoosh/forge';
 import { secretsIn } from '@whoosh/stdx';
 import { changesPages } from './screenshot-offer.ts';
@@ -36,10 +36,13 @@ export function checkDiff(
     files.length > filesMax &&
       `${files.length} files changed. With more than ${filesMax}, a person must decide. An operator can raise WHOOSH_PULL_REQUEST_FILES_MAX.`,
   ].filter((problem) => problem !== false);
-  const warnings =
-    sensitive.length === 0
-      ? []
-      : [`Changes files with special rights: ${sensitive.join(', ')}. Read them before CI runs them.`];
+  const instructions = paths.filter(isInstruction);
+  const warnings = [
+    sensitive.length > 0 &&
+      `Changes files with special rights: ${sensitive.join(', ')}. Read them before CI runs them.`,
+    instructions.length > 0 &&
+      `Changes the rules for agents: ${instructions.join(', ')}. After the merge, later tasks follow them.`,
+  ].filter((warning) => warning !== false);
   return {
     secrets: secretsIn(addedLines(diff ?? ''), known),
     problems,
