@@ -164,6 +164,7 @@ export const RoundRecord = z.object({
   head: GitObjectId.nullable(),
   title: z.string().optional().describe('What the agent has given as the title of the pull request'),
   summary: z.string(),
+  description: z.string().optional().describe('Of a later round: the whole change'),
   checks: z.array(CheckResult),
   proof: Proof.optional(),
   untested: UntestedChanges.optional(),

@@ -135,3 +135,8 @@ test('the reviewer gets all changed expectations, the removed tests and the bloc
   );
   expect(prompt).toMatch(/<removed-\w+>\n1: `exports`[^]*No test runs 3 lines at `cart.js:2`/);
 });
+
+test('the reviewer of a later round gets the description of the whole change', () => {
+  const prompt = promptFor([record(1, {}), blocking, record(3, { description: 'Retries twice.' })]);
+  expect(prompt).toMatch(/a description that the diff contradicts[^]*<description-\w+>\nRetries twice\.\n/);
+});

@@ -36,6 +36,12 @@ const PROOF_WORDS: Readonly<Record<proof.ProofResult, string>> = {
   unknown: 'WHOOSH could not find out whether the tests need the change.',
 };
 
+const BLOCKING =
+  'A finding is blocking only if it is one of these, if the task is not fulfilled, or if the change breaks something that matters to its users.';
+/** People choose the scope of their own pull requests. */
+const BLOCKING_FOR_PEOPLE =
+  'A finding is blocking only if a written rule is broken, if the description is untrue, if the task is not fulfilled, or if the change breaks something that matters to its users.';
+
 const ONLY_THE_STEP =
   'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
 
@@ -100,8 +106,9 @@ export function reviewPrompt({
 
 1. Read the changed code and the code that uses it. ${onlyReads || workRules(task).writesEnvironment ? '' : 'You may run the tests. '}Do not change files.
 2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
-3. A finding is blocking only if the task is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
-4. Write nothing about style, names or formatting.`,
+3. Look for what maintainers reject: a broken written rule of this repository, which you quote; a change that the task neither asks for nor needs; and a description that the diff contradicts.
+4. ${workRules(task).givesVerdict ? BLOCKING_FOR_PEOPLE : BLOCKING} Others are optional.
+5. Write nothing about taste: style, names and formatting matter only where a written rule decides them.`,
     `# This review\n\n${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
     ...projectPrompt(task, true),
@@ -118,6 +125,7 @@ export function reviewPrompt({
     ...(result === undefined
       ? []
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
+    ...(task.candidate ? [] : descriptionPrompt(done)),
     ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
     ...(done?.head === to ? untestedPrompt(task, 'reviewer') : []),
     ...detailsPrompt(fromFiles),
@@ -126,6 +134,13 @@ export function reviewPrompt({
     ...(order === undefined ? [] : reviewOrderPrompt(order, isPartial)),
     END_WITH_RESULT,
   ].join('\n\n');
+}
+
+/** In a later round, the summary tells only what this round has changed. */
+function descriptionPrompt(done: work.RoundRecord | undefined): string[] {
+  if (done?.description === undefined) return [];
+  const text = marked('description', limited(done.description, SUMMARY_CHARACTERS_MAX));
+  return [`# The description of the pull request\n\nIt is about the whole branch.\n\n${text}`];
 }
 
 /** @param foreign the commit of a pull request that is not checked out */

@@ -138,6 +138,7 @@ function roundRecord(result: workStore.StoredResult): contract.RoundRecord {
     head,
     ...(title !== null && { title }),
     summary,
+    ...(result.description !== undefined && { description: result.description }),
     checks: [...checks],
     ...(proof && { proof }),
     ...(result.search?.found && { untested: result.search.found }),

@@ -14,6 +14,7 @@ export function shortenEarlier(rounds: readonly work.RoundRecord[]): work.RoundR
       : {
           ...round,
           summary: truncateUtf8(round.summary, SUMMARY_BYTES_MAX).text,
+          ...(round.description !== undefined && { description: undefined }),
           checks: [],
           ...(round.acceptance && { acceptance: [] }),
           findings: [],
