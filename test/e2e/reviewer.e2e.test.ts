@@ -132,3 +132,44 @@ test('the reviewer works while a slow suite runs, and the task shows where its t
     /time +waiting \d+ s, set-up \d+ s, agent \d+ s, checks [1-9]\d* \w+, proof \d+ s, review \d+ s, CI 0 s\n/,
   );
 }, 240_000);
+
+test('a correction becomes a rule that a person merges, and the author and the reviewer of a later task have it', async () => {
+  const rule = 'Prices are whole `cents`.';
+  const seen = (role: string) => join(whoosh.directory, `prompt-of-${role}`);
+  const files = { '.whoosh.yaml': 'review: never\n', 'review.sh': `cp "$1" '${seen('reviewer')}'\n` };
+  const repository = await (await UserRepository.create(whoosh, 'rules', files)).watch();
+  const answers = JSON.stringify([{ feedback: 1, answer: 'fixed', text: 'It is 150 now.', rule }]);
+  const { number } = await repository.pullOf(
+    await repository.order(
+      `echo 1.5 > price.txt\nif grep -q 'add "rule" to its [a]nswer' "$1"; then echo 150 > price.txt; echo ', "answers": ${answers}' > ~/fields; fi`,
+    ),
+  );
+  const answerTo = async (body: string, pattern: RegExp): Promise<string> => {
+    await repository.api('POST', `/issues/${number}/comments`, { body });
+    const read = async () => (await whoosh.gitea.comments(repository.fullName, number)).map((one) => one.body);
+    return until(async () => pattern.exec((await read()).join('\n'))?.[1], { ...PATIENT, describe: body });
+  };
+  await repository.push({ '.whoosh.yaml': 'review: always\n' });
+  const offered = await answerTo('@whoosh we never write prices as floats', /```text\n(@whoosh remember .*)\n/);
+  expect(offered).toBe(`@whoosh remember ${rule}`);
+  expect(await repository.api('GET', '/pulls'), 'an offer proposes nothing').toHaveLength(1);
+  const proposal = await answerTo(offered, /Rule proposed\*\* for `AGENTS.md` in #(\d+)/);
+  await until(
+    () =>
+      repository.api('POST', `/pulls/${proposal}/merge`, { Do: 'merge' }).then(
+        () => true,
+        () => false,
+      ),
+    { ...PATIENT, describe: 'the merge' },
+  );
+
+  const later = await repository.order(`cp "$1" '${seen('author')}'; echo Be brief. >> AGENTS.md`);
+  const { rounds, pull } = await roundsOf(repository, later);
+  expect(rounds).toEqual(['executor one', 'reviewer two']);
+  for (const role of ['author', 'reviewer'])
+    expect(await readFile(seen(role), 'utf8')).toMatch(
+      /<rules-\w+>\n## Rules from reviews\n\n- Prices are whole `cents`\. \(\[source]\(\S+\/pulls\/2#issuecomment-\d+\)\)\n<\/rules/,
+    );
+  const { body } = await repository.api<{ body: string }>('GET', `/pulls/${pull}`);
+  expect(body.split('<details>')[0]).toContain('Changes the rules for agents: AGENTS.md');
+}, 240_000);

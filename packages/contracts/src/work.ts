@@ -154,6 +154,10 @@ export const Answer = z.strictObject({
     ),
   answer: z.enum(['fixed', 'declined', 'question']),
   text: text(ANSWER_CHARACTERS_MAX),
+  rule: text(RULE_CHARACTERS_MAX)
+    .min(1)
+    .optional()
+    .describe('A general rule that the feedback of a person implies. The reply only offers it'),
 });
 export type Answer = z.infer<typeof Answer>;
 
@@ -239,6 +243,7 @@ export const TaskWork = z.object({
   takes_search: z.boolean().optional().describe('The same for `search`'),
   takes_wrong_tests: z.boolean().optional().describe('The same for `wrong_tests`'),
   takes_preview: z.boolean().optional().describe('The same for `preview`'),
+  takes_rule: z.boolean().optional().describe('The same for the `rule` of an answer'),
   takes_expectations: z
     .boolean()
     .optional()

@@ -29,6 +29,8 @@ Where the task changes or removes behaviour, adapt or remove its old tests witho
 
 const DESCRIPTION = `Add "description" to the result: the whole change as it is now, in the form of a first summary. It replaces the text of the pull request. "summary" then says only what this round has changed.`;
 
+const LASTING = `If a person's point states a convention that holds beyond this task, and the repository has not written it down, add "rule" to its answer: one general sentence. Most points have none. WHOOSH offers it to the maintainers, so do not write it into a file.`;
+
 const RESULT = `# Result
 
 End with one message that has only this JSON object in a code block:
@@ -216,7 +218,7 @@ ${feedback.length === 0 ? '4. Say in the summary what you did about each finding
 }
 
 export function answersRule(feedback: readonly work.Feedback[]): string {
-  return `Add \`"answers"\` to the result, a list with one object for each point: \`{"feedback": ${feedback[0]?.number ?? 1}, "answer": "fixed", "text": "One or two sentences."}\`. Other answers are "declined", with the reason; "answered", when the point is a question; and "question", when you must ask back. People do not see these numbers, so name a point by its subject in your texts.`;
+  return `Add \`"answers"\` to the result, a list with one object for each point: \`{"feedback": ${feedback[0]?.number ?? 1}, "answer": "fixed", "text": "One or two sentences."}\`. Other answers are "declined", with the reason; "answered", when the point is a question; and "question", when you must ask back. People do not see these numbers, so name a point by its subject in your texts.${feedback.some(({ author }) => author !== null) ? ` ${LASTING}` : ''}`;
 }
 
 /** The feedback that the result must answer. After a question or a failure, feedback is a part of the task. */

@@ -15,6 +15,8 @@ const Answers = z
         .enum(['fixed', 'declined', 'question', 'answered'])
         .transform((word) => (word === 'answered' ? 'declined' : word)),
       text: z.string(),
+      // A part of a rule can say something else, so a long one is left out.
+      rule: z.string().trim().pipe(text(work.RULE_CHARACTERS_MAX).min(1)).optional().catch(undefined),
     }),
   )
   .max(work.WORK_ITEMS_MAX)

@@ -69,11 +69,13 @@ export function fitResult({
   };
 }
 
-/** During an update, the monitor or the gateway can be of a version that rejects a proof. Such a version sends no labels. */
+/** During an update, the monitor or the gateway can be of a version that rejects a proof. Such a version sends no labels. The same holds for a rule without `takes_rule`. */
 export function readableBy(
-  { labels }: Pick<work.TaskWork, 'labels'>,
-  result: ExecutorResult,
+  { labels, takes_rule: takesRule }: Pick<work.TaskWork, 'labels' | 'takes_rule'>,
+  whole: ExecutorResult,
 ): ExecutorResult {
+  const answers = whole.answers?.map(({ rule: _rule, ...answer }) => answer);
+  const result = takesRule === true || answers === undefined ? whole : { ...whole, answers };
   if (labels !== undefined) return result;
   const { proof, description: _description, ...known } = result;
   return { ...known, notices: [...(proof?.weakened ?? []), ...(result.notices ?? [])] };

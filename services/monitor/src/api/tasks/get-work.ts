@@ -33,6 +33,7 @@ const TAKES = {
   takes_allow: true,
   takes_wrong_tests: true,
   takes_preview: true,
+  takes_rule: true,
   takes_expectations: true,
 } as const;
 

@@ -12,6 +12,7 @@ import {
 } from '@whoosh/pull-request-text';
 import { authorsWords } from '../../conversation/domain/user-comment.ts';
 import { ANSWER_WORDS, isThreadAnswer } from './review-replies.ts';
+import { ruleOffer } from './rule-offer.ts';
 
 /** What the texts need of a submitted result. */
 export interface ResultText {
@@ -75,7 +76,15 @@ export function answerList(answers: readonly work.Answer[], feedback: readonly A
         ? []
         : `- **${ANSWER_WORDS[answer]}**${subject}: ${sanitizeLine(text, 2_000)}`;
     })
-    .join('\n');
+    .join('\n')
+    .concat(...ruleOffers(answers, feedback));
+}
+
+function ruleOffers(answers: readonly work.Answer[], feedback: readonly work.Feedback[]): Set<string> {
+  const pointOf = (answer: work.Answer) => feedback.find(({ number }) => number === answer.feedback);
+  return new Set(
+    answers.filter((one) => !isThreadAnswer(one, feedback)).map((one) => ruleOffer(one, pointOf(one))),
+  );
 }
 
 /** Undefined for an answer to a prompt of WHOOSH, unless the agent asks something, or leaves a failure as it is. */

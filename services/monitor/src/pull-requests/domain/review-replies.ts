@@ -6,6 +6,7 @@ import { visibleMarkdown } from '@whoosh/stdx';
 import { code } from '../../base/domain/markdown.ts';
 import { authorsWords } from '../../conversation/domain/user-comment.ts';
 import { placeOf } from './review-place.ts';
+import { ruleOffer } from './rule-offer.ts';
 
 export const ANSWER_WORDS = { fixed: 'Fixed', declined: 'Not changed', question: 'Question' } as const;
 const QUOTE_CHARACTERS_MAX = 160;
@@ -77,7 +78,7 @@ export function replyTexts(
       point.author === null ? point.body : authorsWords(point.body),
       QUOTE_CHARACTERS_MAX,
     );
-    const reply = `**${ANSWER_WORDS[answer.answer]}**${commit}\n\n${sanitizeMarkdown(answer.text)}`.trimEnd();
+    const reply = `**${ANSWER_WORDS[answer.answer]}**${commit}\n\n${sanitizeMarkdown(answer.text)}${ruleOffer(answer, point)}`.trimEnd();
     const thread = findThread(point, known);
     if (thread !== undefined)
       comments.push({ ...thread, body: quote === '' ? reply : `> ${quote}\n\n${reply}` });
