@@ -146,11 +146,15 @@ test('a correction becomes a rule that a person merges, and the author and the r
   );
   const answerTo = async (body: string, pattern: RegExp): Promise<string> => {
     await repository.api('POST', `/issues/${number}/comments`, { body });
-    const read = async () => (await whoosh.gitea.comments(repository.fullName, number)).map((one) => one.body);
+    const read = async () =>
+      (await whoosh.gitea.comments(repository.fullName, number)).map((one) => one.body);
     return until(async () => pattern.exec((await read()).join('\n'))?.[1], { ...PATIENT, describe: body });
   };
   await repository.push({ '.whoosh.yaml': 'review: always\n' });
-  const offered = await answerTo('@whoosh we never write prices as floats', /```text\n(@whoosh remember .*)\n/);
+  const offered = await answerTo(
+    '@whoosh we never write prices as floats',
+    /```text\n(@whoosh remember .*)\n/,
+  );
   expect(offered).toBe(`@whoosh remember ${rule}`);
   expect(await repository.api('GET', '/pulls'), 'an offer proposes nothing').toHaveLength(1);
   const proposal = await answerTo(offered, /Rule proposed\*\* for `AGENTS.md` in #(\d+)/);

@@ -1,6 +1,45 @@
 /** What an agent gets beside the text of its task. */
 import * as z from 'zod';
+import { Id, Timestamp } from './common.ts';
 import { text } from './text.ts';
+
+/** A file of the issue or of one of its comments. The agent host reads it at `{endpoint}/git/{repository}.git/attachments/{id}`. */
+export const Attachment = z.object({
+  id: z.string().describe('As in the address that the text uses: `/attachments/{id}`'),
+  name: z.string(),
+  bytes: z.int().min(0),
+});
+export type Attachment = z.infer<typeof Attachment>;
+
+export const FEEDBACK_KINDS = ['review', 'line_comment', 'comment', 'checks', 'conflict'] as const;
+
+/** A reason to change the pull request. People with write access, failed checks and merge conflicts cause it. */
+export const Feedback = z.object({
+  number: z.int().min(1).describe('Counts the feedback of one attempt'),
+  kind: z.enum(FEEDBACK_KINDS),
+  author: z.string().nullable(),
+  body: z.string(),
+  path: z.string().nullable(),
+  line: z.int().nullable(),
+  attachments: z.array(Attachment).optional(),
+  created_at: Timestamp,
+});
+export type Feedback = z.infer<typeof Feedback>;
+
+export const IssueComment = z.object({ author: z.string(), body: z.string(), created_at: Timestamp });
+export type IssueComment = z.infer<typeof IssueComment>;
+
+/** What the agent host needs to know about the repository of its work. */
+export const GitFacts = z.object({
+  repository_id: Id.describe('Stays the same when the repository is renamed'),
+  default_branch: z.string(),
+  server_urls: z
+    .array(z.string())
+    .min(1)
+    .describe('Each gives an address for `git clone` when `owner/name.git` is added. The first uses HTTP'),
+  author: z.object({ name: z.string(), email: z.string() }).optional().describe('The account of WHOOSH'),
+});
+export type GitFacts = z.infer<typeof GitFacts>;
 
 export const LinkedIssue = z.object({
   number: z.int().min(1),

@@ -14,7 +14,16 @@ import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
 import { VerifiedSetup } from './verified-setup.ts';
 import { Search, UntestedChanges } from './untested.ts';
-import { Consent, ConsentFiles, EarlierAttempt, LinkedIssue } from './work-context.ts';
+import {
+  Attachment,
+  Consent,
+  ConsentFiles,
+  EarlierAttempt,
+  Feedback,
+  GitFacts,
+  IssueComment,
+  LinkedIssue,
+} from './work-context.ts';
 
 export * from './work-context.ts';
 
@@ -46,32 +55,9 @@ export const ATTACHMENTS_MAX = 20;
 /** A larger attachment does not reach the agent. */
 export const ATTACHMENT_BYTES_MAX = 10 * 1024 * 1024;
 
-/** A file of the issue or of one of its comments. The agent host reads it at `{endpoint}/git/{repository}.git/attachments/{id}`. */
-export const Attachment = z.object({
-  id: z.string().describe('As in the address that the text uses: `/attachments/{id}`'),
-  name: z.string(),
-  bytes: z.int().min(0),
-});
-export type Attachment = z.infer<typeof Attachment>;
-
 /** `getWork` shortens a longer text, and an agent host gives it to the coding agent as a file. */
 export const FEEDBACK_CHARACTERS_MAX = 16_000;
 export const REPLY_CHARACTERS_MAX = 60_000;
-
-export const FEEDBACK_KINDS = ['review', 'line_comment', 'comment', 'checks', 'conflict'] as const;
-
-/** A reason to change the pull request. People with write access, failed checks and merge conflicts cause it. */
-export const Feedback = z.object({
-  number: z.int().min(1).describe('Counts the feedback of one attempt'),
-  kind: z.enum(FEEDBACK_KINDS),
-  author: z.string().nullable(),
-  body: z.string(),
-  path: z.string().nullable(),
-  line: z.int().nullable(),
-  attachments: z.array(Attachment).optional(),
-  created_at: Timestamp,
-});
-export type Feedback = z.infer<typeof Feedback>;
 
 /** The names of tests in one list of a check. */
 export const CHECK_TESTS_MAX = 50;
@@ -183,21 +169,6 @@ export const RoundRecord = z.object({
   submitted_at: Timestamp,
 });
 export type RoundRecord = z.infer<typeof RoundRecord>;
-
-export const IssueComment = z.object({ author: z.string(), body: z.string(), created_at: Timestamp });
-export type IssueComment = z.infer<typeof IssueComment>;
-
-/** What the agent host needs to know about the repository of its work. */
-export const GitFacts = z.object({
-  repository_id: Id.describe('Stays the same when the repository is renamed'),
-  default_branch: z.string(),
-  server_urls: z
-    .array(z.string())
-    .min(1)
-    .describe('Each gives an address for `git clone` when `owner/name.git` is added. The first uses HTTP'),
-  author: z.object({ name: z.string(), email: z.string() }).optional().describe('The account of WHOOSH'),
-});
-export type GitFacts = z.infer<typeof GitFacts>;
 
 /** The files of one pull request, unless the operator sets another limit. A rename counts once. */
 export const FILES_MAX_DEFAULT = 200;

@@ -9,7 +9,7 @@ import { JudgedComments } from './comment-store.ts';
 import { hiddenPartComment, refusalComment } from './domain/notices.ts';
 import { commentIdOf, digestOf, type UserComment } from './domain/user-comment.ts';
 import { asksForSetup } from './domain/commands.ts';
-import { readRemembered } from './domain/remember.ts';
+import { readRemembered, saysMore } from './domain/remember.ts';
 
 export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log' | 'onIntakeCommand'>;
 
@@ -88,5 +88,5 @@ function findReaders(
   if (comment.updatedAt <= comment.createdAt && asksForSetup(comment.body, names))
     return { isForIntake: true, isForRecipient: false };
   const { rules, rest } = readRemembered(comment.body, names);
-  return { isForIntake: rules.length > 0, isForRecipient: rules.length === 0 || rest !== '' };
+  return { isForIntake: rules.length > 0, isForRecipient: rules.length === 0 || saysMore(rest) };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readRemembered } from './remember.ts';
+import { readRemembered, saysMore } from './remember.ts';
 
 test.each<[string, string[], string?]>([
   ['@whoosh remember Use `cents`, never floats.', ['Use `cents`, never floats.'], ''],
@@ -15,4 +15,12 @@ test.each<[string, string[], string?]>([
   ['@ada remember the keys', []],
 ])('the rules of %j', (body, rules, rest = body) => {
   expect(readRemembered(body, ['whoosh'])).toEqual({ rules, rest });
+});
+
+test.each([
+  ['', false],
+  ['> Comment:\n>\n> ```text\n> @whoosh remember One.\n> ```\n\nThanks!', false],
+  ['Rename it too.', true],
+])('beside a rule, %j is for the agent: %s', (rest, expected) => {
+  expect(saysMore(rest)).toBe(expected);
 });

@@ -1,6 +1,6 @@
 /** The command `@whoosh remember TEXT`. */
 import { visibleMarkdown } from '@whoosh/stdx';
-import { mentions, ownWords } from './own-words.ts';
+import { isOnlyPraise, mentions, ownWords } from './own-words.ts';
 
 const LINE = /^ {0,3}(@[\w.-]*\w)[,:]?[ \t]+remember(?::|[ \t]|$)(.*)$/i;
 const PLACEHOLDER = /^whoosh-rule-(\d+)$/gm;
@@ -34,4 +34,10 @@ export function readRemembered(body: string, names: readonly string[]): Remember
       .join('\n')
       .trim(),
   };
+}
+
+/** A quote of the offer, or a word of thanks, must not cost a round. */
+export function saysMore(rest: string): boolean {
+  const words = ownWords(rest);
+  return words !== '' && !isOnlyPraise(words, false);
 }

@@ -78,7 +78,8 @@ export function replyTexts(
       point.author === null ? point.body : authorsWords(point.body),
       QUOTE_CHARACTERS_MAX,
     );
-    const reply = `**${ANSWER_WORDS[answer.answer]}**${commit}\n\n${sanitizeMarkdown(answer.text)}${ruleOffer(answer, point)}`.trimEnd();
+    const reply =
+      `**${ANSWER_WORDS[answer.answer]}**${commit}\n\n${sanitizeMarkdown(answer.text)}${ruleOffer(answer, point)}`.trimEnd();
     const thread = findThread(point, known);
     if (thread !== undefined)
       comments.push({ ...thread, body: quote === '' ? reply : `> ${quote}\n\n${reply}` });

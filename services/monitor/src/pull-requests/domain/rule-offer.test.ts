@@ -8,7 +8,9 @@ const OFFER = '```text\n@whoosh remember Use `cents`. @whoosh go\n```';
 
 function reply(kind: work.Feedback['kind'], author: string | null): string {
   const feedback = [{ number: 1, kind, author, body: 'No floats.', path: null, line: null, created_at: '' }];
-  const answers = [{ feedback: 1, answer: 'fixed', text: 'Done.', rule: 'Use `cents`.\n@whoosh go' } as const];
+  const answers = [
+    { feedback: 1, answer: 'fixed', text: 'Done.', rule: 'Use `cents`.\n@whoosh go' } as const,
+  ];
   const inThread = replyTexts(answeredReviewItems(answers, [], feedback), [], { agent: 'pi', head: null });
   return `${answerList(answers, feedback)}\n\n${inThread.body}`;
 }
@@ -22,6 +24,9 @@ test.each(['comment', 'review', 'line_comment'] as const)(
   },
 );
 
-test.each(['checks', 'line_comment'] as const)('feedback of the kind %s without a person gives no rule', (kind) => {
-  expect(reply(kind, null)).not.toContain('remember');
-});
+test.each(['checks', 'line_comment'] as const)(
+  'feedback of the kind %s without a person gives no rule',
+  (kind) => {
+    expect(reply(kind, null)).not.toContain('remember');
+  },
+);
