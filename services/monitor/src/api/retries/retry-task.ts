@@ -18,7 +18,7 @@ interface Retry {
   readonly id: string;
   readonly attempt?: number | undefined;
   readonly requester: Requester;
-  readonly cause: { readonly by: string; readonly causationId?: string };
+  readonly cause: { readonly by: string; readonly causationId?: string | undefined };
   readonly options?: { readonly call: ReturnType<typeof idempotentCall> };
 }
 
