@@ -6,7 +6,7 @@
  * P2  An agent without a deployment under way is removed: no orphan.
  * P3  An attempt without an agent ends, or begins again: none missing.
  * P4  An agent of a team starts when the one before has stopped, or beside it as an early reviewer. They start only while fewer agents of their profile run than it allows. Others wait,
- *     with a reason and a position. Older teams come first, so that work ends before more begins. Of the agents of a council, only some start at the same time,
+ *     with a reason and a position. Older teams come first, so that work ends before more begins, and a priority counts as age. Of the agents of a council, only some start at the same time,
  *     and each waits for a slot before its turn.
  * P5  An outage of NATS or the gateway costs no attempt: see `outage.ts`.
  * P6  One pass converges: after the plan has been carried out, the next plan is empty.
@@ -19,7 +19,7 @@ import { isBackground } from '../../runtime/domain/background.ts';
 import { BEHIND_OTHER_WORK, Capacity } from './capacity.ts';
 import { type Deployment, isBeginnable, isUnderWay, isWaiting, wantsSlot } from './deployment.ts';
 import { isExcused, type Outage } from './outage.ts';
-import { Queue } from './queue.ts';
+import { byTurn, Queue } from './queue.ts';
 
 export type PlanStep =
   | { readonly type: 'remove'; readonly ref: string; readonly why: RemovalReason }
@@ -74,7 +74,7 @@ export function plan({
   const isOrderKnown = !deployments.some(({ id, status }) => status === 'wanted' && busy.has(id));
   const idle = deployments
     .filter(({ id }) => !busy.has(id))
-    .toSorted((a, b) => Number(isBackground(a)) - Number(isBackground(b)) || byAge(a, b));
+    .toSorted((a, b) => Number(isBackground(a)) - Number(isBackground(b)) || byTurn(a, b));
   const isCrowded = deployments.some(
     (one) => !isBackground(one) && byDeployment.get(one.id)?.some(({ isBlocked }) => isBlocked),
   );
@@ -93,14 +93,6 @@ export function plan({
       }),
     })),
   ].filter(({ deploymentId, steps }) => steps.length > 0 && !busy.has(deploymentId));
-}
-
-/** Ids begin with their time. Each round of a team has the age of the team. */
-function byAge(a: Deployment, b: Deployment): number {
-  const [first, second] = [a, b].map(({ ownerKind, ownerId, id }) =>
-    ownerKind === 'team' ? ownerId : id,
-  ) as [string, string];
-  return Number(first > second) - Number(first < second);
 }
 
 /** The limit of all agents that the runtime has no room for. */
