@@ -39,6 +39,7 @@ export function completeProfile(entry: Entry): AgentProfile {
     ...(entry.endpoint !== undefined && { endpoint: entry.endpoint }),
     ...(web_search === true && { web_search }),
     ...(Object.keys(mcp_servers ?? {}).length > 0 && start?.hasMcpServers !== true && { mcp_servers }),
+    ...(entry.fallbacks?.[0] !== undefined && { fallbacks: entry.fallbacks }),
     login,
     variables: { ...merge(variables, entry.variables), ...(api !== undefined && { [API_VARIABLE]: api }) },
     files: merge(start?.files, entry.files),

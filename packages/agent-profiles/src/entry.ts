@@ -32,6 +32,7 @@ export const Entry = z.strictObject({
   login: shape.login.optional(),
   capabilities: shape.capabilities.optional(),
   agents_max: shape.agents_max.optional(),
+  fallbacks: shape.fallbacks,
   variables: shape.variables.optional(),
   files: shape.files.optional(),
   sandbox: shape.sandbox,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { AGENT_CAPABILITIES_MAX, Capability, text, usage } from '@whoosh/contracts';
+import { AGENT_CAPABILITIES_MAX, Capability, takeovers, text, usage } from '@whoosh/contracts';
 
 export const McpServerName = z.string().regex(/^[A-Za-z][\w-]{0,31}$/);
 
@@ -50,6 +50,8 @@ export const AgentProfile = z.strictObject({
   web_search: z.boolean().optional(),
   /** The servers that the host sends over ACP, by name. Some known agents get theirs in `files` instead. */
   mcp_servers: z.record(McpServerName, z.union([McpProgram, McpAddress])).optional(),
+  /** The ids of the profiles that take over, in their order. The agent host does not get this field. */
+  fallbacks: z.array(z.string()).max(takeovers.FALLBACKS_MAX).optional(),
   /** `relay`: the agent gets a token of the model relay. `operator`: it uses the login in the operator's home folder. */
   login: z.enum(['relay', 'operator']),
   variables: z.record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/), z.string()),

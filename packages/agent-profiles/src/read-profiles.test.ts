@@ -249,3 +249,16 @@ test.each([
   const { problems, warnings } = readProfiles(settings, file);
   expect([...problems, ...warnings]).toEqual([expect.stringContaining(text)]);
 });
+
+test.each([
+  ['[claude, codex]', undefined],
+  ['[claud]', 'the fallback claud is not a profile'],
+  ['[pi]', 'pi would be tried twice'],
+  ['[claude, claude]', 'claude would be tried twice'],
+  ['[builtin]', 'the fallback builtin has no model'],
+])('the fallbacks %s have the problem: %s', (list, problem) => {
+  const file = `agents: [{id: pi, fallbacks: ${list}}, {id: claude}, {id: codex}, {id: builtin}]`;
+  const { profiles, problems } = readProfiles({}, file);
+  expect(problems).toEqual(problem ? [expect.stringContaining(problem)] : []);
+  expect(profiles[0]?.fallbacks).toEqual(problem ? undefined : ['claude', 'codex']);
+});

@@ -4,7 +4,7 @@ import { didYouMean, entryProblems, entryWarnings } from './check-entry.ts';
 import { completeProfile } from './complete-profile.ts';
 import { Entry } from './entry.ts';
 import { KNOWN_AGENT_NAMES, knownAgent } from './known-agents.ts';
-import { type AgentProfile } from './profile.ts';
+import { type AgentProfile, isBuiltin } from './profile.ts';
 
 /** The settings that create one profile without a file. */
 export interface ProfileSettings {
@@ -56,7 +56,24 @@ export function readProfiles(
   if (hasOwn && others.length < inFile.length) {
     findings.warnings.push(`WHOOSH_AGENT_COMMAND replaces the profile ${first?.id} of ${fileName}`);
   }
-  return { profiles: first === undefined ? others : [first, ...others], ...findings };
+  const profiles = first === undefined ? others : [first, ...others];
+  const usable = profiles.filter((profile) => {
+    const problems = fallbackProblems(profile, profiles);
+    findings.problems.push(...problems.map((problem) => `${fileName}, profile ${profile.id}: ${problem}`));
+    return problems.length === 0;
+  });
+  return { profiles: usable, ...findings };
+}
+
+function fallbackProblems({ id, fallbacks = [] }: AgentProfile, all: readonly AgentProfile[]): string[] {
+  const ids = all.map((profile) => profile.id);
+  return fallbacks.flatMap((name, index) => {
+    const found = all.find((profile) => profile.id === name);
+    if (found === undefined) return `the fallback ${name} is not a profile${didYouMean(name, ids)}`;
+    if (isBuiltin(found)) return `the fallback ${name} has no model, so it cannot take over`;
+    const isRepeated = name === id || fallbacks.indexOf(name) < index;
+    return isRepeated ? `${name} would be tried twice. Remove it from "fallbacks"` : [];
+  });
 }
 
 /** The settings of one profile do not change the profiles in the file. */

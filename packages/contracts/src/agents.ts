@@ -64,6 +64,10 @@ export const AgentView = z.object({
   accepts_assignments: z.boolean().optional().describe('Whether it can get tasks while it runs'),
   is_default: z.literal(true).optional().describe('Only in lists: the profile that the operator has chosen'),
   is_builtin: z.literal(true).optional().describe('Only in lists: a profile of the built-in script'),
+  fallbacks: z
+    .array(AgentId)
+    .optional()
+    .describe('Only in lists: the profiles that take over, in their order'),
   source: z
     .enum(AGENT_SOURCES)
     .describe(

@@ -29,6 +29,7 @@ export * as assignments from './assignments.ts';
 export * as scaling from './scaling.ts';
 export * as secrets from './secrets.ts';
 export * as signIn from './sign-in.ts';
+export * as takeovers from './takeovers.ts';
 export * as tasks from './tasks.ts';
 export * as taskDetails from './task-details.ts';
 export * as work from './work.ts';

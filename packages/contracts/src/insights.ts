@@ -34,7 +34,7 @@ export const DEFINITIONS: z.infer<typeof Definitions> = {
   median_seconds_to_merge:
     'The median time from the opening of a pull request, also as a draft, to its merge.',
   cost_per_merged_usd:
-    'The cost of the model calls for merged, closed and failed work, with its reviews, divided by the merged pull requests whose cost is known. The cost of a pull request counts on the day of its end, and that of work without one on the day when it was spent. Unfinished work, planning, answers and work on the pull requests of people do not count.',
+    'The cost of the model calls for merged, closed and failed work, with its reviews, divided by the merged pull requests whose cost is known. The cost of a pull request counts on the day of its end, and that of work without one on the day when it was spent. Unfinished work, planning, answers and work on the pull requests of people do not count. After a takeover, each profile has the cost of its own calls.',
 };
 
 const Count = z.int().min(0);
@@ -62,6 +62,9 @@ export const Figures = z.object({
   unfinished_usd: UsDollars.describe('Spent in the period on work that has not ended. Not in `cost_usd`'),
   other_usd: UsDollars.describe(
     'Spent in the period on planning, answers and the pull requests of people. Not in `cost_usd`',
+  ),
+  takeovers: Count.optional().describe(
+    'How often a fallback has taken over. Each counts on its day, for the profile that has stopped. Missing without any',
   ),
 });
 export type Figures = z.infer<typeof Figures>;

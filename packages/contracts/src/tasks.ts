@@ -12,6 +12,7 @@ import {
 } from './common.ts';
 import { call, entityEvents, keyedCall } from './define.ts';
 import { BriefSummary, PlanRequest, StepLink } from './project.ts';
+import { Takeover } from './takeovers.ts';
 import { text } from './text.ts';
 import { UpkeepRequest } from './upkeep.ts';
 import { ASKS_FOR, GOALS, workRules } from './work-kinds.ts';
@@ -150,6 +151,7 @@ export const RoundResult = z.object({
     .optional()
     .describe('With `question`: it asks for consent to change these files'),
   wrong_tests: WrongTests.optional(),
+  takeover: Takeover.optional().describe('With `failed`: the agent leaves its work to a fallback'),
   has_plan: z
     .boolean()
     .optional()

@@ -103,6 +103,10 @@ export const TeamMember = z.object({
   reasons: z.array(z.string()),
   deployment_id: Id.nullable(),
   deployment_status: z.string().nullable(),
+  fallbacks: z
+    .array(AgentId)
+    .optional()
+    .describe('The profiles that can still take this seat over, in their order'),
 });
 
 /** One member works per round: the executor, then perhaps the reviewer, then the executor again. */
@@ -246,6 +250,7 @@ export const CompositionDecision = z.object({
         model: z.string().nullable(),
         is_default: z.literal(true).optional(),
         is_builtin: z.literal(true).optional(),
+        fallbacks: z.array(AgentId).optional(),
       }),
     ),
     claims: z

@@ -90,7 +90,7 @@ export const findPrice = call('orchestrator', 'usage.get_price', {
   description: 'Whether the price of a model is known',
 });
 
-const USAGE_GROUPS = ['model', 'task', 'repository', 'day'] as const;
+const USAGE_GROUPS = ['model', 'task', 'repository', 'day', 'profile'] as const;
 /** The sum of many calls exceeds the limit of one call: a month of cached prompts has billions of tokens. */
 const Sum = z.int().min(0);
 const Usage = z.object({

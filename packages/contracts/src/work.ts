@@ -9,6 +9,7 @@ import { FinishedProject, ProjectWork } from './project.ts';
 import { Preview } from './previews.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
 import { FAILURE_CAUSES, PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
+import { Takeover } from './takeovers.ts';
 import { text } from './text.ts';
 import { Reproduction } from './reproduction.ts';
 import { PlanDifferences, TaskPlan } from './task-plans.ts';
@@ -215,6 +216,7 @@ export const TaskWork = z.object({
   takes_wrong_tests: z.boolean().optional().describe('The same for `wrong_tests`'),
   takes_preview: z.boolean().optional().describe('The same for `preview`'),
   takes_rule: z.boolean().optional().describe('The same for the `rule` of an answer'),
+  takes_takeover: z.boolean().optional().describe('The same for `takeover`'),
   takes_expectations: z
     .boolean()
     .optional()
@@ -341,6 +343,7 @@ export const NEEDS_CONTAINER =
   'Code from a fork or from an author without write access runs only in a container, and this agent has none of its own: an operator can set `WHOOSH_AGENT_RUNTIME=swarm`, without `WHOOSH_DOCKER_MOUNT_SOCKET`.';
 
 const CAUSE = z.enum(FAILURE_CAUSES).optional().describe('With `failed`: its code');
+const TAKEOVER = Takeover.optional().describe('With `failed`, when the seat has a fallback');
 
 /** What the checks of a round belong to, beside its head. */
 export const RoundBase = z.object({
@@ -361,6 +364,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
     round: ROUND,
     outcome: z.enum(['done', 'no_change', 'question', 'failed']),
     cause: CAUSE,
+    takeover: TAKEOVER,
     head: GitObjectId.nullable().describe('The pushed commit; null when nothing was pushed'),
     agent: text(100).min(1).describe('The name of the profile, for the pull request'),
     title: text(TITLE_CHARACTERS_MAX).min(1).optional().describe('Of the pull request'),
@@ -424,6 +428,7 @@ export const submitReview = call('monitor', 'task.submit_review', {
     round: ROUND,
     outcome: z.enum(['approved', 'changes_requested', 'failed']),
     cause: CAUSE,
+    takeover: TAKEOVER,
     head: GitObjectId.nullable().describe('The reviewed commit'),
     agent: text(100).min(1),
     summary: text(SUMMARY_CHARACTERS_MAX).min(1),

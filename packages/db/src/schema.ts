@@ -82,6 +82,7 @@ export interface AttemptCosts {
   cost: Int8;
   day: Timestamp;
   estimated_cost: Int8;
+  parts: Json | null;
   profile: string | null;
   repository_id: string;
   task_id: string;
@@ -1084,6 +1085,7 @@ export interface TaskResults {
   setup: Json | null;
   submitted_at: Timestamp;
   summary: string;
+  takeover: Json | null;
   task_id: string;
   times: Json | null;
   title: string | null;

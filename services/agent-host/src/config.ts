@@ -46,6 +46,8 @@ export const StartEnv = z.object({
   WHOOSH_AGENT_PROFILE: profileJson.optional(),
   /** The round of the team that this agent works in. */
   WHOOSH_ROUND: integer(1, { min: 1, max: ROUNDS_MAX }),
+  /** The profile that takes over when this agent cannot finish. The orchestrator sets it. */
+  WHOOSH_FALLBACK: z.string().optional(),
   /** An agent whose files need more space is ended, with the reason in a comment. The orchestrator passes it on. */
   WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }),
   /** The agents of a machine share a cache of tools, installs and builds, and as processes also of repositories. The least recently used entries are deleted, also when their disk has less than 2 GiB free. */

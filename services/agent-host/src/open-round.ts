@@ -27,6 +27,7 @@ export type KnownRound = Pick<
   | 'task'
   | 'isTrusted'
   | 'answeredFeedback'
+  | 'fallback'
   | 'session'
   | 'readTask'
   | 'timer'

@@ -69,7 +69,8 @@ async function workOnRound(options: RoundOptions): Promise<boolean> {
     const answeredFeedback = task.candidate?.feedback ?? result?.feedback ?? 0;
     const readTask = () => withRetry(() => rest.work(taskId), signal, log);
     const parts = { session, readTask, timer, cache, slots, transcript, signal, folderFull, log };
-    const known = { task, answeredFeedback, isTrusted, ...parts };
+    const fallback = task.takes_takeover ? env.WHOOSH_FALLBACK : undefined;
+    const known = { task, fallback, answeredFeedback, isTrusted, ...parts };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
     const open = () => openRound({ ...options, run, path: folder, limit }, known, resources);
     const { submit, hasFailed } = await workInRole(open, role, known);

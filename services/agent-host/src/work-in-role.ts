@@ -31,7 +31,7 @@ export async function workInRole(
   const failed = { outcome: 'failed' as const, head: null };
   const reason = (cause: unknown) => {
     if (signal.aborted) throw cause;
-    return failureOf(cause, log);
+    return failureOf(cause, known);
   };
   if (role === 'reviewer') {
     const failedReview = (why: FailedRound): ReviewResult => ({
@@ -74,7 +74,12 @@ export async function workInRole(
       return task.takes_times ? { ...ended, times: round.timer.read(round.workingTime) } : ended;
     })
     .catch((cause: unknown) => ({ ...failedResult(reason(cause)), checks: checksOfFailure(cause) }));
-  const result = { ...done, notices: [...(done.notices ?? []), ...sandboxNotices(done, isolation)] };
+  const result = {
+    ...done,
+    notices: [...(done.notices ?? []), ...sandboxNotices(done, isolation)],
+    // The next agent gets the feedback of this round as new.
+    ...(done.takeover && { feedback: answeredFeedback, answers: [] }),
+  };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
   const submit: Submit = ({ rest, taskId }, common, rejection) => {

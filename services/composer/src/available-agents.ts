@@ -73,6 +73,7 @@ export function candidatesFrom(
     model: agent.model,
     ...(agent.is_default && { is_default: true }),
     ...(agent.is_builtin && { is_builtin: true }),
+    ...(agent.fallbacks && { fallbacks: agent.fallbacks }),
   }));
 }
 

@@ -10,6 +10,7 @@ import { announceSeats } from './announce-seats.ts';
 import { type ComposerSettings } from './config.ts';
 import { analyse, type Strategy } from './domain/analysis.ts';
 import { decide, missingOf } from './domain/decide.ts';
+import { fallbacksOf } from './domain/fallbacks.ts';
 import { type Judgement, NO_JUDGEMENT } from './domain/judgement.ts';
 import { COORDINATOR, type Decision, requirementsFor, type SeatClaim } from './domain/match.ts';
 import { reasonForNoReviewer, type TeamPreferences } from './domain/review-rule.ts';
@@ -93,7 +94,8 @@ export class TeamComposer {
       if (!(cause instanceof CallError)) throw cause;
       // A team with another agent, or with a reviewer too many, is better than none. The pull request names the agent that the repository asks for.
       log.warn({ err: cause, task: task.id }, 'preferred agent of the repository not read');
-      return { available: all };
+      // The repository may have chosen its profile, which nothing may replace.
+      return { available: all.map(({ fallbacks: _, ...agent }) => agent) };
     }
   }
 
@@ -303,6 +305,7 @@ export class TeamComposer {
           agentId: obstacle === undefined ? member.agent_id : null,
           score: obstacle === undefined ? member.score : null,
           reasons: obstacle === undefined ? member.reasons : [],
+          ...fallbacksOf(member.agent_id, decision.input.agents),
         })),
     };
   }

@@ -133,6 +133,22 @@ test('a failed team counts in the track record of its profile', async () => {
   expect(input.agents).toMatchObject([{ load: 0, failed: 1 }]);
 });
 
+test('a closed pull request counts against its author until it is reopened', async () => {
+  await using running = await RunningComposer.start();
+  await running.profile('claude');
+  const task = await running.task();
+  let { revision } = await running.team(task);
+  const recordAfter = async (state: 'closed' | 'open') => {
+    const pull = { number: 8, url: '', state, checks: 'none' } as const;
+    await running.publishTaskEvent(tasks.taskChanged, task, { pull_request: pull });
+    ({ revision } = await running.until(task.id, (team) => team.revision > revision));
+    const next = await running.team(await running.task());
+    return (await running.bus.call(teams.getDecision, { id: next.id })).input.agents;
+  };
+  expect(await recordAfter('closed')).toMatchObject([{ completed: 0, failed: 1 }]);
+  expect(await recordAfter('open')).toMatchObject([{ completed: 0, failed: 0 }]);
+});
+
 describe('a team', () => {
   test('fails when the orchestrator gives a deployment up, not while it tries again', async () => {
     await using running = await RunningComposer.start();
@@ -151,6 +167,10 @@ describe('a team', () => {
     await running.publishEvent(deployments.deploymentFailed, one.id, { ...one, retry_at: null });
     const failed = await running.until(team.task_id, ({ status }) => status === 'failed');
     expect(failed.reason).toMatch(/^no agent could be deployed for executor: it crashed\. To try again, /);
+    // That is no fault of its profile.
+    const next = await running.team(await running.task());
+    const { input } = await running.bus.call(teams.getDecision, { id: next.id });
+    expect(input.agents).toMatchObject([{ failed: 0 }]);
   });
 
   test('is cancelled when its issue is closed, and when the label is removed while it works', async () => {

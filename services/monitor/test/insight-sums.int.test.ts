@@ -180,3 +180,32 @@ test('a project branch counts once, as the person ends its result, with the cost
   });
   expect(await listDueResults(db, 50)).toEqual([]);
 });
+
+test('after a takeover, each profile has its own cost, and the totals stay', async () => {
+  const parts = JSON.stringify([
+    { profile: 'pi', cost: 1e6, estimated_cost: 0 },
+    { profile: 'claude', cost: 2e6, estimated_cost: 0 },
+  ]);
+  await addMerge(91, '2028-01-02T12:00:00Z', 1);
+  await addTask(92, { state: 'none', status: 'cancelled' });
+  for (const task of [91, 92]) {
+    await addCost(task, '2028-01-01', 3);
+    await run(`update attempt_costs set parts = '${parts}', profile = 'pi' where task_id = '${id(task)}'`);
+  }
+  const before = await read('2028-01-02', 2);
+  expect(before.profiles).toMatchObject([
+    { name: 'claude', cost_usd: 3, unmerged_usd: 0 },
+    { name: 'pi', cost_usd: 3, unmerged_usd: 3 },
+  ]);
+  for (const task of [91, 92])
+    await run(`
+      insert into task_results (id, task_id, attempt, round, outcome, agent, summary, submitted_at, takeover)
+      values ('${id(task)}', '${id(task)}', 1, 1, 'failed', 'pi', '', '2028-01-01T10:00Z', '{"cause": "credit", "next": "claude"}')`);
+  const { total, profiles } = await read('2028-01-02', 2);
+  expect(total).toEqual({ ...before.total, takeovers: 2 });
+  expect(profiles).toMatchObject([
+    { name: 'claude', merged: 1, cost_usd: 4, unmerged_usd: 2, cost_unknown: 0 },
+    { name: 'pi', merged: 0, closed: 0, cost_usd: 2, unmerged_usd: 1, takeovers: 2 },
+  ]);
+  expect((await read('2028-01-02', 2, { profile: 'pi' })).total).toMatchObject({ cost_usd: 2, takeovers: 2 });
+});

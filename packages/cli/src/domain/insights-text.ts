@@ -32,6 +32,8 @@ export function insightsText(data: insights.Insights, rows: string, hasDefinitio
   const leftOut = { repository: data.left_out.repositories, profile: data.left_out.profiles }[rows] ?? 0;
   const notes = [
     leftOut > 0 && `${leftOut} more with fewer pull requests count only in the totals.`,
+    total.takeovers !== undefined &&
+      `${count(total.takeovers, 'takeover')} by a fallback. Each counts for the profile that has stopped.`,
     total.unfinished_usd > 0 &&
       `Not in the figures: ${dollars(total.unfinished_usd)} for work that has not ended.`,
     total.other_usd > 0 &&
@@ -85,11 +87,28 @@ function headlines(total: Figures): string {
   );
 }
 
-function rowTable({ repositories, profiles, series }: insights.Insights, rows: string): string {
+function rowTable({ total, repositories, profiles, series }: insights.Insights, rows: string): string {
   const groups = { repository: repositories, profile: profiles }[rows];
   const named = groups ?? series.map((point) => ({ ...point, name: point.from }));
+  // A profile that never finishes has no cost per merged pull request.
+  const more = (...cells: string[]): string[] => (total.takeovers === undefined ? [] : cells);
   return table(
-    [rows.toUpperCase(), 'MERGED', 'CLOSED', 'SHARE', 'UNCHANGED', 'TIME', 'COST'],
-    named.map((one) => [one.name ?? 'unknown', String(one.merged), String(one.closed), ...figureTexts(one)]),
+    [
+      rows.toUpperCase(),
+      'MERGED',
+      'CLOSED',
+      'SHARE',
+      'UNCHANGED',
+      'TIME',
+      'COST',
+      ...more('SPENT', 'TAKEOVERS'),
+    ],
+    named.map((one) => [
+      one.name ?? 'unknown',
+      String(one.merged),
+      String(one.closed),
+      ...figureTexts(one),
+      ...more(dollars(one.cost_usd), String(one.takeovers ?? 0)),
+    ]),
   );
 }

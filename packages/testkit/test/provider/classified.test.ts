@@ -32,6 +32,14 @@ describe.each(usage.ModelApi.options)('in the API %s', (api) => {
     },
   );
 
+  test('only failures about money say that no credit is left', () => {
+    const finals = Object.entries(FAILURE_KINDS).filter(([, kind]) => kind === 'final');
+    const found = finals
+      .map(([name]) => name as FailureName)
+      .filter((name) => play(name, false)?.hasNoCredit);
+    expect(found).toEqual(['no_credit', 'spend_limit', 'tier_spend_limit']);
+  });
+
   test('a rate limit has its end', () => expect(play('rate_limit', true)?.endsAt).toBe(NOW + 7_000));
 });
 

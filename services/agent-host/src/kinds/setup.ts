@@ -132,7 +132,7 @@ class SetupWriter {
       return await this.#result(await this.#finish());
     } catch (cause) {
       if (signal.aborted) throw cause;
-      return { ...(await this.#result(undefined)), outcome: 'failed', ...failureOf(cause, log) };
+      return { ...(await this.#result(undefined)), outcome: 'failed', ...failureOf(cause, this.#round) };
     }
   }
 

@@ -14,3 +14,6 @@ export class SetupFailure extends RoundFailure {
     this.failedSteps = steps.filter(({ status, isOptional }) => status === 'failed' && !isOptional);
   }
 }
+
+/** The checks fail after the last turn, and a fallback goes on. */
+export class ChecksFailure extends RoundFailure {}

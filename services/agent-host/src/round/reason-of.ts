@@ -1,13 +1,13 @@
-import { type tasks, type work } from '@whoosh/contracts';
+import { type takeovers, type tasks, type work } from '@whoosh/contracts';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { nameMissingProgram } from '@whoosh/verifier/domain';
 import { WorkspaceError } from '@whoosh/workspace';
 import { GitError } from '@whoosh/workspace/git';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
-import { failureCause } from '../coding-agent/domain/failed-call.ts';
+import { failureCause, takeoverCause } from '../coding-agent/domain/failed-call.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
-import { SetupFailure } from '../results/round-failure.ts';
-import { RoundFailure } from './round.ts';
+import { ChecksFailure, SetupFailure } from '../results/round-failure.ts';
+import { type Round, RoundFailure } from './round.ts';
 
 /** What the people at the issue read when a round failed. Every error has a reason: without a result, the task would wait for ever. */
 export function reasonOf(cause: unknown, log: Log): string {
@@ -28,10 +28,18 @@ export function reasonOf(cause: unknown, log: Log): string {
 export interface FailedRound {
   readonly summary: string;
   readonly cause?: tasks.FailureCause;
+  readonly takeover?: takeovers.Takeover;
 }
 
-export function failureOf(error: unknown, log: Log): FailedRound {
-  return { summary: reasonOf(error, log), cause: failureCause(error) };
+export function failureOf(
+  error: unknown,
+  { log, fallback: next }: Pick<Round, 'log' | 'fallback'>,
+): FailedRound {
+  const failed = { summary: reasonOf(error, log), cause: failureCause(error) };
+  if (next === undefined || !(error instanceof Error)) return failed;
+  const cause =
+    error instanceof ChecksFailure ? 'checks' : takeoverCause(error, error instanceof AgentUnusable);
+  return cause === undefined ? failed : { ...failed, takeover: { cause, next } };
 }
 
 /** This result tells the monitor that the repository is not set up. The summary of the round has the output. */

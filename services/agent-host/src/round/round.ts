@@ -22,6 +22,8 @@ export interface Round {
   /** The number of the newest feedback that an executor has worked on. Only later feedback is new. */
   readonly answeredFeedback: number;
   readonly profile: AgentProfile;
+  /** The name of the profile that takes over when this one cannot finish. */
+  readonly fallback?: string | undefined;
   readonly folder: RoundFolder;
   /** The working time covers all rounds of this attempt. */
   readonly workingTime: WorkingTime;

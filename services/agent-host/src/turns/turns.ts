@@ -31,7 +31,7 @@ export class TurnLimit extends RoundFailure {
 
 type TurnsOptions = Pick<
   Round,
-  'signal' | 'report' | 'reportWait' | 'log' | 'startAgent' | 'endPrograms' | 'workingTime'
+  'signal' | 'report' | 'reportWait' | 'log' | 'startAgent' | 'endPrograms' | 'workingTime' | 'fallback'
 > & { readonly transcript: Pick<Round['transcript'], 'add'> };
 
 interface Beginning {
@@ -195,11 +195,16 @@ export class Turns implements AsyncDisposable {
     });
   }
 
+  #pauseAfter(failure: Failure): ReturnType<typeof pauseAfter> {
+    const hasFallback = this.#round.fallback !== undefined;
+    return pauseAfter(failure, { waitedMs: this.#wait.waitedMs, now: Date.now(), hasFallback });
+  }
+
   /** Ends the agent, waits for the provider, and starts the agent again with its session. */
   async #pause(failure: Failure): Promise<void> {
     const { signal, log, report, transcript, endPrograms } = this.#round;
     signal.throwIfAborted();
-    const pause = pauseAfter(failure, { waitedMs: this.#wait.waitedMs, now: Date.now() });
+    const pause = this.#pauseAfter(failure);
     if ('end' in pause) throw new TurnLimit(pause.end, { cause: new ModelFailure(failure) });
     const elapsed = new ElapsedTime();
     const until = isoTime(Date.now() + pause.ms);
@@ -238,8 +243,8 @@ export class Turns implements AsyncDisposable {
     const startedMs = performance.now();
     const limit = new AbortController();
     const watch = setInterval(() => {
-      const { failure, waitedMs } = this.#wait;
-      const pause = failure && pauseAfter(failure, { waitedMs, now: Date.now() });
+      const { failure } = this.#wait;
+      const pause = failure && this.#pauseAfter(failure);
       if (failure && pause && 'end' in pause)
         limit.abort(new TurnLimit(pause.end, { cause: new ModelFailure(failure) }));
       else if (this.#workMs >= this.#turnEndsAtMs) limit.abort(new TurnLimit(tooLong));

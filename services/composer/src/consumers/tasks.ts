@@ -3,6 +3,7 @@ import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { NO_JUDGEMENT } from '../domain/judgement.ts';
 import { reasonToEnd } from '../domain/reason-to-end.ts';
+import { isRejected } from '../domain/rejection.ts';
 import { AUTOMATIC, type Team, isEnded } from '../domain/team.ts';
 import { type TeamInput } from '../domain/team-input.ts';
 import { type Parts } from '../parts.ts';
@@ -56,6 +57,7 @@ function inputOf(team: Team, task: tasks.TaskView, at: Instant): TeamInput | und
     result,
     feedback,
     ...(candidateRound !== undefined && { candidateRound }),
+    ...(isRejected(task) && { isRejected: true }),
   };
 }
 

@@ -16,6 +16,7 @@ import {
   WEIGHTS,
   type Scored,
 } from './match.ts';
+import { withoutReserves } from './fallbacks.ts';
 import { type Judgement } from './judgement.ts';
 import { reviewersFor, type TeamPreferences } from './review-rule.ts';
 import { skillTest } from './skills.ts';
@@ -128,10 +129,11 @@ function scoreAll(
   claims: readonly SeatClaim[] = [],
 ): Scored[] {
   return roles.flatMap((role) => {
+    const scores = agents
+      .filter((agent) => isCandidateFor(role, agent))
+      .map((agent) => scoreCandidate(agent, role, rules));
     const ranked = byPreference(
-      agents
-        .filter((agent) => isCandidateFor(role, agent))
-        .map((agent) => scoreCandidate(agent, role, rules)),
+      withoutReserves(scores, agents),
       rules.weights,
       agents.find((agent) => agent.is_default)?.agent_id,
     );

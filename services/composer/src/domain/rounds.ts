@@ -17,6 +17,8 @@ export interface TaskProgress {
   readonly feedback: number;
   /** The newest round whose commit can be reviewed before its result. */
   readonly candidateRound?: number;
+  /** Its pull request is closed, and counts against the executor. */
+  readonly isRejected?: true;
 }
 
 export type Next =

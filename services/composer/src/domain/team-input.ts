@@ -16,6 +16,7 @@ export interface ComposedSeat {
   readonly agentId: string | null;
   readonly score: number | null;
   readonly reasons: readonly string[];
+  readonly fallbacks?: readonly string[];
 }
 
 /** The part of a decision that the team stores. */

@@ -1,6 +1,7 @@
 import { CallError, tasks } from '@whoosh/contracts';
 import { type StepResult, type Transition } from '@whoosh/outbox/entities';
 import { assert, type Instant, unreachable } from '@whoosh/stdx';
+import { takeOver, withFallbacks } from './fallbacks.ts';
 import { type TeamRole } from './match.ts';
 import {
   afterFeedback,
@@ -49,7 +50,7 @@ export function step(team: Team | undefined, input: TeamInput): StepResult<Team>
     case 'assignment':
       return followAssignment(team, input);
     case 'task':
-      return followTask(team, input);
+      return withRejection(followTask(team, input), input);
     case 'set_status':
       return setStatus(team, input);
     default:
@@ -116,7 +117,7 @@ function newTeam({ at, id, taskId, attempt, name, projectName, ...input }: TeamI
 
 function composed(team: Team, input: Composed & { at: Instant }): TeamTransition {
   const { at, strategy, confidence, classification, missing } = input;
-  const members = input.seats.map((seat): Member => ({
+  const members = input.seats.map(({ fallbacks: _, ...seat }): Member => ({
     ...seat,
     status: 'assigned',
     deploymentId: null,
@@ -131,7 +132,7 @@ function composed(team: Team, input: Composed & { at: Instant }): TeamTransition
   const reason = members
     .map(({ role, agentId }) => `${role}: ${agentId?.replace(/^profile:/, '')}`)
     .join(', ');
-  const round = firstRound(rolesOf({ members }), input.noReviewer);
+  const round = withFallbacks(firstRound(rolesOf({ members }), input.noReviewer), input.seats);
   const started = { ...patch, status: 'composed', reason: null, round } as const;
   return transition(team, 'composed', started, { at, reason });
 }
@@ -303,6 +304,8 @@ function followTask(team: Team, input: TeamInputOf<'task'>): StepResult<Team> {
   const { at, result, feedback } = input;
   const round = openRound(team);
   if (round !== undefined && result?.round === round.number) {
+    const taken = takeOver(team, withQueue(round), result);
+    if (taken) return changedBy(follow({ ...team, ...taken }, { kind: 'round', round: taken.round }, at));
     const known = withResult(withQueue(round), result);
     const next = afterResult(known, result, { feedback, roles: rolesOf(team) });
     const begun = follow({ ...team, round: known }, next, at);
@@ -332,6 +335,17 @@ function followTask(team: Team, input: TeamInputOf<'task'>): StepResult<Team> {
     return unchanged(team);
   }
   return changedBy(follow(team, afterFeedback(team.round, feedback), at));
+}
+
+/** Notes for the track record that the pull request was closed or reopened. */
+function withRejection(before: StepResult<Team>, { at, isRejected }: TeamInputOf<'task'>): StepResult<Team> {
+  if (!('state' in before) || before.state.round === null || isEnded(before.state.status)) return before;
+  const { isRejected: wasRejected, ...round } = before.state.round;
+  if (wasRejected === isRejected) return before;
+  const reason = isRejected ? 'the pull request was closed without a merge' : 'the pull request was reopened';
+  const patch = { round: { ...round, ...(isRejected && { isRejected }) } };
+  const noted = transition(before.state, 'changed', patch, { at, reason });
+  return { state: noted.state, transitions: [...before.transitions, noted] };
 }
 
 /** A running agent gets an assignment only for the current round. */

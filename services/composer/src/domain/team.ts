@@ -43,6 +43,10 @@ export interface Round {
   /** Set while the agent of this round waits for a free slot. */
   readonly queued?: tasks.Queued | undefined;
   readonly earlyReview?: EarlyReview;
+  /** The profiles that were not tried yet, in their order. */
+  readonly fallbacks?: Readonly<Partial<Record<TeamRole, readonly string[]>>>;
+  /** Set while the pull request is closed and counts against the executor. */
+  readonly isRejected?: true;
 }
 
 /** The reviewer of the next round, who has started while the checks of this one run. */

@@ -7,8 +7,9 @@ import { HALF_LIVES_MAX, SEAT_HALF_LIFE_MS } from '../domain/balance.ts';
 export interface TrackRecord {
   /** The teams whose current round is its own. */
   readonly load: number;
-  /** This and `failed` count the teams in which it was the executor. */
+  /** This and `failed` count the teams in which it was the last executor. */
   readonly completed: number;
+  /** A rejected pull request, or a team that an administrator has set to failed. An agent that could not be started does not count. */
   readonly failed: number;
   /** The sum of `seatWeight()` over its seats, by role. */
   readonly recent_seats: Record<string, number>;
@@ -52,7 +53,8 @@ export async function trackRecords(
       coalesce(sum(power(0.5::float8, (${halfLives})::float8)) filter (where not is_load), 0) as recent
     from (
       select agent_id, assigned_at, false as is_load, (select role from team_roles where id = team_role_id),
-        (select status from teams where id = team_id)
+        (select case when round ->> 'isRejected' = 'true' then 'failed'
+          when deployment_status <> 'failed' then status end from teams where id = team_id) as status
       from unnest(${ids}::text[]) as agents (name) cross join lateral (
         select * from team_assignments where agent_id = name and team_id <> ${withoutTeam}
         order by assigned_at desc limit ${sql.lit(SEATS_MAX)}

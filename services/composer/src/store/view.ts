@@ -26,6 +26,7 @@ export function teamView(team: Team): teams.TeamView {
       reasons: [...member.reasons],
       deployment_id: member.deploymentId,
       deployment_status: member.deploymentStatus,
+      ...(team.round?.fallbacks?.[member.role] && { fallbacks: team.round.fallbacks[member.role]?.slice() }),
     })),
     round: team.round && {
       number: team.round.number,

@@ -6,9 +6,13 @@ import { type TaskCost } from './domain/cost-text.ts';
 const EARLIER_TASKS_MAX = 10;
 
 /** What the agents of a task have spent on models. A pull request without its cost is better than none, so this does not throw. */
-export async function costOf({ bus, log }: Pick<Service, 'bus' | 'log'>, taskId: string): Promise<TaskCost> {
+export async function costOf(
+  { bus, log }: Pick<Service, 'bus' | 'log'>,
+  taskId: string,
+  by: 'model' | 'profile' = 'model',
+): Promise<TaskCost> {
   try {
-    return await bus.call(usage.usageSummary, { task_id: taskId, by: 'model' });
+    return await bus.call(usage.usageSummary, { task_id: taskId, by });
   } catch (error) {
     log.warn({ err: error, task: taskId }, 'cost of the task unknown');
     return 'unknown';

@@ -21,6 +21,7 @@ import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
 import { hasDefect, judgeReadiness, type Readiness } from './domain/readiness.ts';
+import { costByProfile } from './domain/takeover-text.ts';
 import { caveatOf } from './domain/verdicts.ts';
 import { mayOfferScreenshots } from './later-heads/read-inputs.ts';
 import { type Admission, needsPerson, type Refusal } from './merge-queue/domain/entry.ts';
@@ -229,8 +230,9 @@ async function writeStatuses(
 async function readCost(deps: PublishDeps, { task, results, team, shown }: PullContext): Promise<string> {
   const cacheKey = [results.at(-1)?.id, team.isIdle && team.round].join(' ');
   if (shown.value.cost?.cacheKey === cacheKey) return shown.value.cost.text;
-  const cost = await costOf(deps, task.id);
-  const text = costText(cost);
+  const hasTakeover = results.some(({ takeover }) => takeover);
+  const cost = await costOf(deps, task.id, hasTakeover ? 'profile' : 'model');
+  const text = hasTakeover ? costByProfile(cost) : costText(cost);
   if (cost !== 'unknown') shown.note({ cost: { cacheKey, text } });
   return text;
 }

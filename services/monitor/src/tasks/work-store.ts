@@ -4,6 +4,7 @@ import {
   type previews,
   type proof,
   type reproduction,
+  type takeovers,
   type taskPlans,
   type tasks,
   type untested,
@@ -51,6 +52,7 @@ export interface NewResult extends AttemptKey {
   readonly answers: readonly contract.Answer[];
   readonly base?: contract.RoundBase | undefined;
   readonly times?: contract.RoundTimes | undefined;
+  readonly takeover?: (takeovers.Takeover & { readonly isReview?: boolean }) | undefined;
   readonly at: Instant;
 }
 
@@ -101,6 +103,7 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       base: optionalJson(result.base),
       setup: optionalJson(result.setup),
       times: optionalJson(result.times),
+      takeover: optionalJson(result.takeover),
       acceptance: optionalJson(result.acceptance),
       plan: optionalJson(result.plan),
       plan_differences: optionalJson(result.planDifferences),
@@ -177,6 +180,7 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     base: (row.base as contract.RoundBase | null) ?? undefined,
     setup: (row.setup as contract.VerifiedSetup | null) ?? undefined,
     times: (row.times as contract.RoundTimes | null) ?? undefined,
+    takeover: (row.takeover as NewResult['takeover'] | null) ?? undefined,
     at: row.submitted_at.getTime(),
     isPublished: row.published_at !== null,
     areRepliesDue: row.replies_due,

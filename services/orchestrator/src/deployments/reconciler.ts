@@ -272,7 +272,7 @@ export class Reconciler {
         isRepositoryImage: repositoryImage !== undefined,
         // The present settings of the profile, not those of the time when the agent was requested.
         environment: profile
-          ? { ...environment, WHOOSH_AGENT_PROFILE: JSON.stringify(profile) }
+          ? { ...environment, WHOOSH_AGENT_PROFILE: JSON.stringify({ ...profile, fallbacks: undefined }) }
           : environment,
         run: runMarker(begun),
         joinToken: token,

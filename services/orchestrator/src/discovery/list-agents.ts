@@ -48,10 +48,14 @@ export function listAgents({
       { cursor, limit, sort },
     );
     const builtin = new Set(profiles?.().filter(isBuiltin).map(profileAgentId));
+    const fallbacks = new Map(
+      profiles?.().map((one) => [profileAgentId(one), one.fallbacks?.map((id) => profileAgentId({ id }))]),
+    );
     const marked = items.map((one) => ({
       ...one,
       ...(one.agent_id === defaultAgentId?.() && { is_default: true as const }),
       ...(builtin.has(one.agent_id) && { is_builtin: true as const }),
+      ...(fallbacks.get(one.agent_id) && { fallbacks: fallbacks.get(one.agent_id) }),
     }));
     return { items: marked, next_cursor: nextCursor, discovered_count: count + unregistered.length };
   };

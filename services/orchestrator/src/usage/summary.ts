@@ -22,6 +22,9 @@ const GROUPS: Readonly<Record<Filter['by'], RawBuilder<string>>> = {
   task: sql`task_id::text`,
   repository: sql`coalesce(repository, '')`,
   day: DAY,
+  // An agent that WHOOSH has not started has no profile.
+  profile: sql`coalesce(
+    (select regexp_replace(profile_agent_id, '^profile:', '') from deployments where agent_id = model_calls.agent_id), agent_id)`,
 };
 
 /** Reads what finished model calls cost, and the present budgets. */
@@ -58,7 +61,7 @@ export async function readSummary(
     calls.executeTakeFirstOrThrow(),
     calls
       .select(GROUPS[by].as('name'))
-      .groupBy(GROUPS[by])
+      .groupBy(sql`name`)
       .orderBy('cost', 'desc')
       .orderBy('name')
       .limit(LIST_ITEMS_MAX)

@@ -21,6 +21,8 @@ export interface Failure {
   readonly budget?: string;
   /** No connection to the provider was made. */
   readonly isUnreachable?: boolean;
+  /** With `final`: the credit or a spending limit at the provider is used up. */
+  readonly hasNoCredit?: boolean;
 }
 
 const MESSAGE_CHARACTERS_MAX = 400;
@@ -37,6 +39,9 @@ const REQUEST_CODES =
 /** With the status and code of an ordinary rate limit: a spending cap, a quota of zero, a request that exceeds the limit by itself. */
 const NEVER_ENDS =
   /spend(?:ing)? (?:limit|cap)|credit balance|credits are depleted|insufficient balance|limit: 0(?![\d.])|request too large for|crossed budget/i;
+/** Among the final failures: the provider wants money. */
+const NO_CREDIT =
+  /insufficient.(?:quota|balance)|billing_|spend(?:ing)?.(?:limit|cap)|budget_exceeded|crossed budget|credit.balance|credits are depleted|API usage limits/i;
 /** Local servers answer with 500 when their setup or the request is wrong. */
 const WRONG_SETUP =
   /requires more system memory|requires --jinja|does not support tools|input is not supported|failed to parse (?:tools|messages)/i;
@@ -59,12 +64,18 @@ export function classify(status: number, headers: Headers, body: unknown, now: I
   const kind = kindOf(status, headers, error, message ?? '');
   const said = message === undefined ? '.' : `: ${message.replace(/(?<![.!?…])$/, '.')}`;
   const reason = `The model provider answered ${status < 300 ? 'with an error' : status}${said}`;
+  if (kind === 'final' && status !== 401 && (status === 402 || saysNoCredit(JSON.stringify(error ?? ''))))
+    return { kind, reason, hasNoCredit: true };
   if (kind === 'final') return { kind, reason: status === 401 ? `${reason} ${NEW_KEY}` : reason };
   return {
     kind,
     reason,
     endsAt: kind === 'limit' ? limitEnd(headers, error, now) : retryAfter(headers, now),
   };
+}
+
+export function saysNoCredit(text: string): boolean {
+  return NO_CREDIT.test(text);
 }
 
 /** The error in a document or an event of any API. */

@@ -7,6 +7,7 @@ import {
   ModelFailure,
   pauseAfter,
   repeatAfterMs,
+  takeoverCause,
 } from './failed-call.ts';
 
 const MINUTE_MS = 60_000;
@@ -82,4 +83,29 @@ test('the cause of a failed round comes from the model call, or from what an age
   expect(after(failure('ours', { budget: 'project' }))).toBe('project_budget');
   expect(failureCause(new Error('Invalid API key · Please run /login'))).toBe('model');
   expect(failureCause(new Error('It took too long.'))).toBe('work');
+});
+
+test.each([
+  [failure('limit', { endsAt: 9 * MINUTE_MS }), 0, false],
+  [failure('limit', { endsAt: 11 * MINUTE_MS }), 0, true],
+  [failure('limit'), 11 * MINUTE_MS, true],
+  [failure('transient'), 9 * MINUTE_MS, false],
+  [failure('transient'), 11 * MINUTE_MS, true],
+])('with a fallback, %j ends the wait after %s ms: %s', (one, waitedMs, ends) => {
+  expect('end' in pauseAfter(one, { waitedMs, now: 0, hasFallback: true })).toBe(ends);
+});
+
+test.each([
+  [failure('limit'), 'usage_limit'],
+  [failure('transient'), 'outage'],
+  [failure('final', { hasNoCredit: true }), 'credit'],
+  [failure('final'), undefined],
+  [failure('ours', { code: 'budget_exhausted', budget: 'task' }), undefined],
+])('after %j, the cause of a takeover is %s', (one, cause) => {
+  expect(takeoverCause(new Error('Any words.', { cause: new ModelFailure(one) }), true)).toBe(cause);
+});
+
+test('words about credit count only when the coding agent has failed with them', () => {
+  const error = new Error('Credit balance is too low');
+  expect([takeoverCause(error, true), takeoverCause(error, false)]).toEqual(['credit', undefined]);
 });

@@ -1,6 +1,6 @@
 /** What the host does after a model call has failed: repeat it, let the agent wait, or give up. */
-import { type Failure } from '@whoosh/agent-profiles/providers';
-import { type tasks } from '@whoosh/contracts';
+import { type Failure, saysNoCredit } from '@whoosh/agent-profiles/providers';
+import { type takeovers, type tasks } from '@whoosh/contracts';
 import { type Backoff, backoffCeilingMs, type Instant } from '@whoosh/stdx';
 
 const MINUTE_MS = 60_000;
@@ -58,6 +58,7 @@ const WAITS_MAX = {
   transient: { ms: HOUR_MS, text: 'an hour' },
   unknownEnd: { ms: 24 * HOUR_MS, text: 'a day' },
   knownEnd: { ms: 7 * 24 * HOUR_MS, text: 'a week' },
+  withFallback: { ms: 10 * MINUTE_MS, text: 'ten minutes' },
 } as const;
 const PAUSE_MS_MIN = 1_000;
 /** These pauses apply when the provider names no end. */
@@ -70,9 +71,14 @@ const PAUSES_MS = { outage: { min: 0, max: 5 * MINUTE_MS }, limit: { min: MINUTE
  */
 export function pauseAfter(
   { kind, reason, endsAt }: Failure,
-  { waitedMs, now }: { readonly waitedMs: number; readonly now: Instant },
+  {
+    waitedMs,
+    now,
+    hasFallback,
+  }: { readonly waitedMs: number; readonly now: Instant; readonly hasFallback?: boolean },
 ): { readonly ms: number } | { readonly end: string } {
-  const most = WAITS_MAX[kind !== 'limit' ? 'transient' : endsAt === undefined ? 'unknownEnd' : 'knownEnd'];
+  const wait = kind !== 'limit' ? 'transient' : endsAt === undefined ? 'unknownEnd' : 'knownEnd';
+  const most = WAITS_MAX[hasFallback === true ? 'withFallback' : wait];
   const knownMs = Math.max(0, (endsAt ?? now) - now);
   if (waitedMs + knownMs > most.ms)
     return { end: `${reason} This lasts longer than ${most.text}, so the agent has stopped waiting.` };
@@ -96,11 +102,11 @@ export function isWorthShowing(
 
 /** The `cause` of an error that a failed model call has led to. */
 export class ModelFailure extends Error {
-  readonly budget: string | undefined;
+  readonly failure: Failure;
 
-  constructor({ reason, budget }: Failure) {
-    super(reason);
-    this.budget = budget;
+  constructor(failure: Failure) {
+    super(failure.reason);
+    this.failure = failure;
   }
 }
 
@@ -111,6 +117,17 @@ const OWN_LOGIN_REFUSED =
 export function failureCause(error: unknown): tasks.FailureCause {
   if (!(error instanceof Error)) return 'work';
   if (error.cause instanceof ModelFailure)
-    return error.cause.budget === 'project' ? 'project_budget' : 'model';
+    return error.cause.failure.budget === 'project' ? 'project_budget' : 'model';
   return OWN_LOGIN_REFUSED.test(error.message) ? 'model' : 'work';
+}
+
+/** Why another profile could go on after this error. A budget of WHOOSH would refuse that one too. */
+export function takeoverCause(error: Error, isOfAgent: boolean): takeovers.TakeoverCause | undefined {
+  if (!(error.cause instanceof ModelFailure))
+    return isOfAgent && saysNoCredit(error.message) && OWN_LOGIN_REFUSED.test(error.message)
+      ? 'credit'
+      : undefined;
+  const { failure } = error.cause;
+  if (isPassing(failure)) return failure.kind === 'limit' ? 'usage_limit' : 'outage';
+  return failure.hasNoCredit === true ? 'credit' : undefined;
 }

@@ -19,8 +19,10 @@ import { reproducedPrompt } from '../../prompts/plan.ts';
 import { failedStepsPrompt } from '../../prompts/steps.ts';
 import { reviewItemsToAnswer } from '../../prompts/task.ts';
 import { type ExecutorAnswer } from '../../results/answer.ts';
+import { failedChecksText } from '../../results/failed-checks-text.ts';
 import { findingReviewItems } from '../../results/finding-review-items.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
+import { ChecksFailure } from '../../results/round-failure.ts';
 import { updateProblems } from '../../round/dependency-update.ts';
 import { prepare, type Prepared } from '../../round/prepare.ts';
 import { handOver } from '../../round/pull-request.ts';
@@ -104,7 +106,7 @@ class Executor {
   }
 
   async work(): Promise<ExecutorResult> {
-    const { signal, endPrograms, log } = this.#round;
+    const { signal, endPrograms, fallback, log } = this.#round;
     try {
       await using turns = await startTurns(this.#round, this.#prepared, 'executing');
       this.#conversation = new Conversation(
@@ -116,7 +118,10 @@ class Executor {
       while (await this.#takeFeedback());
       await this.#finish();
       if (this.#unreproduced !== undefined) return this.#withoutChange(this.#unreproduced);
-      return await this.#result();
+      const result = await this.#result();
+      if (fallback !== undefined && this.#isDone && this.#evidence.hasFailedCheck)
+        throw new ChecksFailure(failedChecksText(result));
+      return result;
     } catch (cause) {
       // What exists is pushed, so that a person or the next round can continue with it. After a cancel, the relay rejects this push, and
       // the work stays in its folder.
@@ -126,7 +131,7 @@ class Executor {
       const result = await this.#result(head);
       const checks = head === this.#prepared.branch.head ? result.checks : [];
       const answers = result.answers.filter(({ answer }) => answer !== 'fixed');
-      return { ...result, outcome: 'failed', checks, answers, ...failureOf(cause, log) };
+      return { ...result, outcome: 'failed', checks, answers, ...failureOf(cause, this.#round) };
     }
   }
 

@@ -44,9 +44,10 @@ async function savePage(db: Connection, { day, items }: Page, completeSince: Dat
   if (items.length === 0) return 0;
   const agents = items.flatMap(({ task_id, agents: all }) => all.map((agent) => ({ task_id, ...agent })));
   const { numAffectedRows = 0n } = await sql`
-    insert into attempt_costs as stored (task_id, attempt, day, repository_id, profile, cost, estimated_cost)
+    insert into attempt_costs as stored (task_id, attempt, day, repository_id, profile, cost, estimated_cost, parts)
     select tasks.id, work.attempt, ${day}::date, tasks.repository_id,
-      (array_agg(profile order by first_call_at))[1], sum(cost), sum(estimated_cost)
+      (array_agg(profile order by first_call_at))[1], sum(cost), sum(estimated_cost),
+      jsonb_agg(jsonb_build_object('profile', profile, 'cost', cost, 'estimated_cost', estimated_cost))
     from json_to_recordset(${JSON.stringify(agents)}::json)
       as spent (task_id uuid, first_call_at timestamptz, profile text, cost bigint, estimated_cost bigint)
     join tasks on tasks.id = spent.task_id and tasks.repository_id is not null
@@ -57,8 +58,7 @@ async function savePage(db: Connection, { day, items }: Page, completeSince: Dat
     where work.created_at >= ${completeSince}
     group by tasks.id, work.attempt order by tasks.id, work.attempt
     on conflict (task_id, attempt, day) do update
-      set cost = excluded.cost, estimated_cost = excluded.estimated_cost where excluded.cost > stored.cost`.execute(
-    db,
-  );
+      set cost = excluded.cost, estimated_cost = excluded.estimated_cost, parts = excluded.parts
+      where excluded.cost > stored.cost`.execute(db);
   return Number(numAffectedRows);
 }

@@ -45,7 +45,7 @@ const GAUGES = [
   gauge('whoosh_insights_estimated_usd', 'The estimated part of whoosh_insights_cost_usd', 'estimated_usd'),
 ];
 
-function gauge(name: string, help: string, figure: keyof insights.Figures) {
+function gauge(name: string, help: string, figure: Exclude<keyof insights.Figures, 'takeovers'>) {
   return { name, help, figure };
 }
 

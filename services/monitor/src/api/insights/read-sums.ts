@@ -23,11 +23,12 @@ const SUMS = sql`
   count(seconds)::int as timed,
   (select percentile_cont(0.5) within group (order by one) from unnest(array_agg(seconds)) one) as seconds,
   count(cost) filter (where state = 'merged')::int as priced,
-  coalesce(sum(cost) filter (where state in ('merged', 'closed', 'failed')), 0) as cost,
+  coalesce(sum(cost) filter (where state in ('merged', 'closed', 'failed', 'part')), 0) as cost,
   coalesce(sum(cost) filter (where state in ('closed', 'failed')), 0) as unmerged,
-  coalesce(sum(estimated_cost) filter (where state in ('merged', 'closed', 'failed')), 0) as estimated,
+  coalesce(sum(estimated_cost) filter (where state in ('merged', 'closed', 'failed', 'part')), 0) as estimated,
   coalesce(sum(cost) filter (where state = 'unfinished'), 0) as unfinished,
-  coalesce(sum(cost) filter (where state = 'other'), 0) as other`;
+  coalesce(sum(cost) filter (where state = 'other'), 0) as other,
+  count(*) filter (where state = 'takeover')::int as takeovers`;
 
 /** What `opensNoPullRequest` reads of an attempt, as a text such as "change answered" or "fix pushed". */
 const DELIVERY = sql`concat_ws(' ', work.request ->> 'goal', case when work.result ->> 'is_answer' = 'true' then 'answered' end,
@@ -112,41 +113,73 @@ function matches({ repository_id: id, repository_ids: ids, profile, work }: Filt
   return sql`${isInRepositories('repository_id', ids)} and ${isRepository} and ${isProfile} and ${isWork}`;
 }
 
-/** One row for each pull request that has ended in the period, and one for each day of other work. The result of a project branch has the cost of its steps. */
-function facts({ from, to, parts }: Period, filter: Filter): RawBuilder<unknown> {
+/**
+ * The work of the period, and its takeovers. After a takeover, two further rows move the cost of each agent from the author to its own
+ * profile. Their states count as cost, and as no pull request.
+ */
+function facts(period: Period, filter: Filter): RawBuilder<unknown> {
+  const { from, to, parts } = period;
   const starts = parts.map((part) => part.from);
-  const hasEnded = sql`pull.ended_at >= ${new Date(from)} and pull.ended_at < ${new Date(Date.parse(to) + DAY_MS)}`;
   return sql`(
     select repository_id, profile collate "C" as profile, width_bucket(day, ${starts}::date[]) - 1 as part, state, is_changed,
       has_requested_changes, seconds, cost, estimated_cost
     from (
-      select ${PULL_FACTS} from pull_outcomes pull left join attempt_costs using (task_id, attempt)
-      where pull.brief_id is null and ${hasEnded}
-      group by pull.task_id, pull.attempt
+      ${workRows(period, false)}
       union all
-      select ${PULL_FACTS} from pull_outcomes pull
-      left join pull_outcomes step on (step.brief_id, step.brief_attempt) = (pull.task_id, pull.attempt) and step.task_id <> step.brief_id
-      left join attempt_costs spent on (spent.task_id, spent.attempt) = (step.task_id, step.attempt)
-      where pull.brief_id = pull.task_id and ${hasEnded}
-      group by pull.task_id, pull.attempt
+      select task_id, attempt, repository_id, moved.profile, day,
+        case state when 'merged' then 'part' when 'closed' then 'failed' else state end,
+        null, null, null, moved.sign * own.cost, moved.sign * own.estimated_cost
+      from (${workRows(period, true)}) whole, unnest(whole.parts) as of_day,
+        jsonb_to_recordset(of_day) as own (profile text, cost float8, estimated_cost float8),
+        lateral (values (own.profile, 1), (whole.profile, -1)) as moved (profile, sign)
+      where own.profile is not null
       union all
-      select step.task_id, step.attempt, step.repository_id, coalesce(spent.profile, step.profile),
-        day, ${STATE_IN_PROJECT}, null, null, null, cost::float8, estimated_cost::float8
-      from pull_outcomes step
-      join attempt_costs spent using (task_id, attempt)
-      join briefs on (briefs.task_id, briefs.attempt) = (step.brief_id, step.brief_attempt)
-      where step.brief_id is not null and day between ${from}::date and ${to}::date and (step.task_id = step.brief_id
-        or not exists (select from pull_outcomes where (task_id, attempt) = (step.brief_id, step.brief_attempt)))
-      union all
-      select spent.task_id, spent.attempt, spent.repository_id,
-        coalesce(spent.profile, (
-          select agent from task_results where (task_id, attempt) = (spent.task_id, spent.attempt) order by round limit 1)),
-        day, ${STATE_WITHOUT_OUTCOME}, null, null, null, cost::float8, estimated_cost::float8
-      from attempt_costs spent
-      join task_attempts work using (task_id, attempt)
-      join tasks on tasks.id = spent.task_id
-      where day between ${from}::date and ${to}::date
-        and not exists (select from pull_outcomes where (task_id, attempt) = (spent.task_id, spent.attempt))
+      select task_id, stopped.attempt, repository_id, agent, (submitted_at at time zone 'UTC')::date, 'takeover', null, null, null, null, null
+      from task_results stopped join tasks on tasks.id = task_id
+      where takeover is not null and submitted_at >= ${new Date(from)} and submitted_at < ${new Date(Date.parse(to) + DAY_MS)}
     ) work where ${matches(filter)}
   ) facts`;
+}
+
+const COSTS_WITH_TAKEOVER = sql`(
+  select * from attempt_costs where (task_id, attempt) in (select task_id, attempt from task_results where takeover is not null))`;
+
+/**
+ * One row for each pull request that has ended in the period, and one for each day of other work. The result of a project branch has the cost of its steps.
+ *
+ * @param withParts only work with a takeover, and the costs of its agents in a further column
+ */
+function workRows({ from, to }: Period, withParts: boolean): RawBuilder<unknown> {
+  const hasEnded = sql`pull.ended_at >= ${new Date(from)} and pull.ended_at < ${new Date(Date.parse(to) + DAY_MS)}`;
+  const [join, costs, allParts, dayParts] = withParts
+    ? [sql`join`, COSTS_WITH_TAKEOVER, sql`, array_agg(spent.parts) as parts`, sql`, array[spent.parts]`]
+    : [sql`left join`, sql`attempt_costs`, sql``, sql``];
+  return sql`
+    select ${PULL_FACTS} ${allParts} from pull_outcomes pull ${join} ${costs} spent using (task_id, attempt)
+    where pull.brief_id is null and ${hasEnded}
+    group by pull.task_id, pull.attempt
+    union all
+    select ${PULL_FACTS} ${allParts} from pull_outcomes pull
+    left join pull_outcomes step on (step.brief_id, step.brief_attempt) = (pull.task_id, pull.attempt) and step.task_id <> step.brief_id
+    ${join} ${costs} spent on (spent.task_id, spent.attempt) = (step.task_id, step.attempt)
+    where pull.brief_id = pull.task_id and ${hasEnded}
+    group by pull.task_id, pull.attempt
+    union all
+    select step.task_id, step.attempt, step.repository_id, coalesce(spent.profile, step.profile),
+      day, ${STATE_IN_PROJECT}, null, null, null, cost::float8, estimated_cost::float8 ${dayParts}
+    from pull_outcomes step
+    join ${costs} spent using (task_id, attempt)
+    join briefs on (briefs.task_id, briefs.attempt) = (step.brief_id, step.brief_attempt)
+    where step.brief_id is not null and day between ${from}::date and ${to}::date and (step.task_id = step.brief_id
+      or not exists (select from pull_outcomes where (task_id, attempt) = (step.brief_id, step.brief_attempt)))
+    union all
+    select spent.task_id, spent.attempt, spent.repository_id,
+      coalesce(spent.profile, (
+        select agent from task_results where (task_id, attempt) = (spent.task_id, spent.attempt) order by round limit 1)),
+      day, ${STATE_WITHOUT_OUTCOME}, null, null, null, cost::float8, estimated_cost::float8 ${dayParts}
+    from ${costs} spent
+    join task_attempts work using (task_id, attempt)
+    join tasks on tasks.id = spent.task_id
+    where day between ${from}::date and ${to}::date
+      and not exists (select from pull_outcomes where (task_id, attempt) = (spent.task_id, spent.attempt))`;
 }

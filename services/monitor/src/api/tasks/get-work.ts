@@ -34,6 +34,7 @@ const TAKES = {
   takes_wrong_tests: true,
   takes_preview: true,
   takes_rule: true,
+  takes_takeover: true,
   takes_expectations: true,
 } as const;
 
@@ -117,7 +118,8 @@ export function getWork(deps: Shared) {
       ...(context.finished && { finished_projects: await withAmenders(deps, key, context.finished) }),
       pull_request: current.pullRequest,
       feedback,
-      rounds: shortenEarlier(results.map(roundRecord)),
+      // An executor would take a review that was left to a fallback for its own failure.
+      rounds: shortenEarlier(results.filter(({ takeover }) => !takeover?.isReview).map(roundRecord)),
     };
   };
 }

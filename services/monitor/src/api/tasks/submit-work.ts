@@ -12,6 +12,7 @@ import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { isAnsweredInReview } from '../../pull-requests/domain/round-answers.ts';
+import { takeoverComment } from '../../pull-requests/domain/takeover-text.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
 import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { isAnswer, isQuiet } from '../../tasks/domain/request.ts';
@@ -72,7 +73,9 @@ export function submitResult(deps: SubmitWorkDeps): HandlerOf<typeof workContrac
 export function submitReview(deps: SubmitWorkDeps): HandlerOf<typeof workContract.submitReview> {
   return async (request, ctx) => {
     const nothing = { title: null, notices: [], checks: [], hasChecks: false, recognised: [], answers: [] };
-    return taskView(await submit(deps, ctx, 'review', { ...nothing, ...cleanText(request) }));
+    const review = cleanText(request);
+    const takeover = review.takeover && { ...review.takeover, isReview: true };
+    return taskView(await submit(deps, ctx, 'review', { ...nothing, ...review, takeover }));
   };
 }
 
@@ -119,6 +122,8 @@ async function submit(
   const seat = await seatOf(bus, ctx);
   const refusal = refusalOfSeat(submission, ctx.principal ?? {}, seat);
   if (refusal !== undefined) throw refusal;
+  if (submitted.takeover && submitted.outcome !== 'failed')
+    throw new CallError('invalid_argument', '`takeover` needs the outcome `failed`.');
   const costs = submitted.plan
     ? await earlierCosts(deps, (await get(deps.db, taskId)).repositoryId ?? '')
     : [];
@@ -183,7 +188,11 @@ async function submit(
     const feedback = await workStore.feedback(unit.trx, { taskId, attempt });
     const written = plan
       ? planComments({ ...submitted, plan }, { before, costs, warnings: warningList(submitted.notices) })
-      : [(task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback)];
+      : [
+          takeoverComment(submitted) ??
+            (task.work && requestComment(task.work, shown, feedback)) ??
+            resultComment(submitted, feedback),
+        ];
     const pullRequest = task.work?.pullRequest?.number;
     const place = pullRequest === undefined ? {} : { pullRequest };
     const isInReview =

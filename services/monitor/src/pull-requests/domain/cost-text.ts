@@ -6,6 +6,7 @@ export type TaskCost =
   | {
       readonly cost_usd: number;
       readonly estimated_usd?: number | undefined;
+      readonly items?: readonly { readonly name: string; readonly cost_usd: number }[];
       readonly unknown_prices?: readonly { readonly model: string }[] | undefined;
     };
 
@@ -24,6 +25,6 @@ export function costText(cost: TaskCost): string {
   return `${dollars(all)}, ${part}. ${reason}`;
 }
 
-function dollars(amount: number): string {
+export function dollars(amount: number): string {
   return amount < 0.01 ? 'less than $0.01' : `$${amount.toFixed(2)}`;
 }

@@ -14,15 +14,17 @@ import {
 import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
 import { criteriaVerdict } from './step-criteria.ts';
+import { type StoppedResult, takeoverRow } from './takeover-text.ts';
 import { findSearched, untestedLines } from './untested.ts';
 import { headDetails, headRows, reviewVerdict } from './verdicts.ts';
 
 interface RowSources {
   readonly issue: Parameters<typeof filesUrl>[0];
-  readonly results: readonly (Pick<SubmittedResult, 'outcome' | 'head'> & {
-    readonly search?: untested.Search | undefined;
-    readonly planDifferences?: taskPlans.PlanDifferences | undefined;
-  })[];
+  readonly results: readonly (Pick<SubmittedResult, 'outcome' | 'head'> &
+    StoppedResult & {
+      readonly search?: untested.Search | undefined;
+      readonly planDifferences?: taskPlans.PlanDifferences | undefined;
+    })[];
   readonly evidence: Evidence;
   readonly cost: string;
 }
@@ -30,7 +32,9 @@ interface RowSources {
 export function tableRows(sources: RowSources): NamedRow[] {
   const { plan, criteria, runs, places, review } = rowsOf(sources, CELL);
   const cost = { name: 'Cost', state: 'info', lines: [sources.cost] } as const;
-  return [plan, criteria, ...runs, places, review, cost].filter((row) => row !== undefined);
+  return [plan, criteria, ...runs, places, review, takeoverRow(sources.results), cost].filter(
+    (row) => row !== undefined,
+  );
 }
 
 export function shownRows(sources: RowSources): NamedRow[] {
@@ -56,6 +60,7 @@ export function shownRows(sources: RowSources): NamedRow[] {
     ...briefRows(limited, evidence),
     reportsUntested(findSearched(results)?.search ?? {}) ? places : undefined,
     isUnreviewed ? undefined : named,
+    takeoverRow(results, [`Cost: ${sources.cost}`]),
   ].filter((row) => row !== undefined);
 }
 

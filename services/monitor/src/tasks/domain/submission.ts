@@ -87,6 +87,7 @@ export function roundResult({
   summary,
   feedback,
   cause,
+  takeover,
   is_answer: isAnswer,
   plan,
   reproduction,
@@ -99,6 +100,7 @@ export function roundResult({
   readonly summary: string;
   readonly feedback: number;
   readonly cause?: string | undefined;
+  readonly takeover?: tasks.RoundResult['takeover'];
   readonly is_answer?: boolean | undefined;
   readonly changes_criteria?: string[] | undefined;
   readonly plan?: object | undefined;
@@ -113,6 +115,7 @@ export function roundResult({
     reason,
     feedback,
     ...(outcome === 'failed' && cause !== undefined && { cause }),
+    ...(takeover && { takeover: { cause: takeover.cause, next: takeover.next } }),
     ...(isAnswer === true && { is_answer: true }),
     ...(outcome === 'no_change' && criteria && { changes_criteria: criteria }),
     ...(plan && { has_plan: true }),

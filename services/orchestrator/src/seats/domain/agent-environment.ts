@@ -23,6 +23,7 @@ export function seatEnvironment(
     ...(owner.kind === 'council'
       ? { CHORUS_COUNCIL_ID: owner.id }
       : { CHORUS_TEAM_ID: owner.id, WHOOSH_ROUND: String(seat.slot) }),
+    ...(seat.fallback !== undefined && { WHOOSH_FALLBACK: seat.fallback.replace(/^profile:/, '') }),
     CHORUS_TASK_ID: owner.taskId,
     CHORUS_TASK_ATTEMPT: String(owner.attempt),
     CHORUS_TASK_TITLE: withoutNul(title),

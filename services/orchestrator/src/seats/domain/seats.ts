@@ -23,6 +23,8 @@ export interface Seat {
   readonly agentId: string;
   /** The profile that the deployed agent uses. Null for a council: its role decides when the agent starts. */
   readonly profileAgentId: string | null;
+  /** The profile that takes over when this one cannot finish. */
+  readonly fallback?: string;
 }
 
 export function toOwner(kind: 'council' | 'team', view: councils.CouncilView | teams.TeamView): Owner {
@@ -62,12 +64,16 @@ export function teamSeats(view: teams.TeamView): Seat[] {
     ...(early ? [{ role: early.role, number: current.number + 1, holder: early.agent_id }] : []),
   ]
     .filter(({ holder }) => !isRunningAgent(holder))
-    .map(({ role, number: slot, holder }) => ({
-      role,
-      slot,
-      agentId: agentIdOf(role, slot, view.id),
-      profileAgentId: holder,
-    }));
+    .map(({ role, number: slot, holder }) => {
+      const fallback = view.members.find((member) => member.role === role)?.fallbacks?.[0];
+      return {
+        role,
+        slot,
+        agentId: agentIdOf(role, slot, view.id),
+        profileAgentId: holder,
+        ...(fallback !== undefined && { fallback }),
+      };
+    });
 }
 
 /** Whether the team only reports on the deployment of its current round. The event that began this round has changed all deployments. */

@@ -13,7 +13,7 @@ export interface Period extends Days {
   readonly parts: readonly Days[];
 }
 
-/** Costs are in millionths of a US dollar. All counts except `closed` are about merged pull requests. */
+/** Costs are in millionths of a US dollar. All counts except `closed` and `takeovers` are about merged pull requests. */
 export const NOTHING = {
   merged: 0,
   closed: 0,
@@ -28,6 +28,7 @@ export const NOTHING = {
   estimated: 0,
   unfinished: 0,
   other: 0,
+  takeovers: 0,
 };
 export type Sums = Readonly<typeof NOTHING>;
 
@@ -64,6 +65,7 @@ export function computeFigures(sums: Sums): insights.Figures {
     cost_per_merged_usd: priced === 0 ? null : toUsd(cost / priced),
     unfinished_usd: toUsd(sums.unfinished),
     other_usd: toUsd(sums.other),
+    ...(sums.takeovers > 0 && { takeovers: sums.takeovers }),
   };
 }
 

@@ -1,0 +1,2 @@
+ALTER TABLE attempt_costs DROP COLUMN parts;
+ALTER TABLE task_results DROP COLUMN takeover;
