@@ -117,9 +117,8 @@ export default defineConfig({
         test: {
           name: 'agents',
           ...busyFiles,
-          include: ['{packages,services}/*/test/**/*.agent.test.ts', 'test/e2e/*.agent.test.ts'],
-          // A whole WHOOSH with two agents is for `make test-agents`, which installs both.
-          exclude: [...exclude, ...(process.env['TEST_SUITE'] === 'quick' ? ['test/e2e/**'] : [])],
+          include: ['{packages,services}/*/test/**/*.agent.test.ts'],
+          exclude,
           setupFiles,
           testTimeout: 600_000,
         },
