@@ -82,7 +82,8 @@ test('two steps and a request for changes need four acts of a person, and few co
   await project.said(project.issue, /brief_done/);
 
   const comments = await project.allComments();
-  expect(comments.length, comments.join('\n---\n')).toBeLessThanOrEqual(13);
+  // A failure lists them all.
+  expect(comments.length > 13 ? comments : []).toEqual([]);
   const branches = await project.repository.api<{ name: string }[]>('GET', '/branches');
   expect(branches.map(({ name }) => name).filter((name) => !/kickoff|brief_/.test(name))).toEqual(['main']);
 }, 900_000);

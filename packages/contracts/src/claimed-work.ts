@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { AgentId, Id } from './common.ts';
 import { call } from './define.ts';
-import { WORK_STEPS, type WorkStep } from './words.ts';
+import { WORK_STEPS, type WorkStep } from './work-steps.ts';
 
 /** An agent without activity for this time is quiet. */
 export const QUIET_AFTER_SECONDS = 300;
@@ -11,7 +11,7 @@ export const FILES_MAX = 200;
 export const FILES_BYTES_MAX = 8 * 1024;
 const REPOSITORY_CHARACTERS_MAX = 256;
 
-export { STEP_WORDS, WORK_STEPS, type WorkStep } from './words.ts';
+export { STEP_WORDS, WORK_STEPS, type WorkStep } from './work-steps.ts';
 
 /** The keys of `metadata` that WHOOSH reads. All are optional. */
 export interface WorkMetadata {

@@ -3,6 +3,7 @@ import type { BriefView } from './briefs.ts';
 import type { TaskTimes } from './task-details.ts';
 import type { TaskView } from './tasks.ts';
 import { STEP_RULES } from './work-kinds.ts';
+import { STEP_WORDS, type WorkStep } from './work-steps.ts';
 
 type Task = Pick<
   TaskView,
@@ -75,28 +76,6 @@ export function transcriptText(
     ])
     .join('\n');
 }
-
-export const WORK_STEPS = [
-  'fetching',
-  'installing',
-  'agent',
-  'checks',
-  'proof',
-  'screenshots',
-  'review',
-] as const;
-export type WorkStep = (typeof WORK_STEPS)[number];
-
-/** What people read about each step. */
-export const STEP_WORDS: Readonly<Record<WorkStep, string>> = {
-  fetching: 'fetching the repository',
-  installing: 'installing',
-  agent: 'the agent works',
-  checks: 'running the checks',
-  proof: 'proving the change with its tests',
-  screenshots: 'taking screenshots',
-  review: 'reviewing',
-};
 
 /** What an agent does: the step of its host, which is more exact than the state, or the state while the agent itself works or waits. */
 export function activityOf({

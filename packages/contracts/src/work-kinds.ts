@@ -57,6 +57,8 @@ export interface WorkRules {
   readonly reportsToProject: boolean;
   /** One issue serves all runs, so no pull request closes it. */
   readonly reusesIssue: boolean;
+  /** WHOOSH closes its pull request when that is no longer needed, so a closed one is no rejection. */
+  readonly withdrawsItself?: true;
   /** When the issue gets status comments about work that no person has asked for. */
   readonly statusComments: 'always' | 'after_change' | 'never';
 
@@ -204,15 +206,24 @@ const TABLE = {
     evidence: {},
   },
   /** Upkeep repairs a default branch whose checks fail. */
-  branch_repair: { ...CHANGE, evidence: { asksForTest: true, repairsBase: true, keepsExpectations: true } },
+  branch_repair: {
+    ...CHANGE,
+    withdrawsItself: true,
+    evidence: { asksForTest: true, repairsBase: true, keepsExpectations: true },
+  },
   /** Upkeep repairs the failed dependency update of a bot, on a branch of its own. */
-  update_repair: { ...CHANGE, evidence: { keepsUpdate: true, keepsExpectations: true } },
+  update_repair: {
+    ...CHANGE,
+    withdrawsItself: true,
+    evidence: { keepsUpdate: true, keepsExpectations: true },
+  },
   /** Upkeep reviews a new pull request of a person. */
   first_review: { ...REVIEW, statusComments: 'never' },
   /** Upkeep carries out a recurring instruction. */
   schedule: {
     ...CHANGE,
     reusesIssue: true,
+    withdrawsItself: true,
     statusComments: 'after_change',
     words: { unchanged: 'nothing had to change' },
   },

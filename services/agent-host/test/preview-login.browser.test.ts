@@ -112,7 +112,7 @@ async function play(
     profile: { ...scripted, sandbox: { paths: [dirname(scripted.command[1] ?? '')] } },
     env: { CHROMIUM_BIN: browserPath() ?? '', ...env },
   });
-  expect(result.outcome, result.summary).toBe('done');
+  expect(result).toMatchObject({ outcome: 'done' });
   return result.preview;
 }
 

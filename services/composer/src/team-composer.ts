@@ -95,7 +95,7 @@ export class TeamComposer {
       // A team with another agent, or with a reviewer too many, is better than none. The pull request names the agent that the repository asks for.
       log.warn({ err: cause, task: task.id }, 'preferred agent of the repository not read');
       // The repository may have chosen its profile, which nothing may replace.
-      return { available: all.map(({ fallbacks: _, ...agent }) => agent) };
+      return { available: all.map(({ fallbacks: _fallbacks, ...agent }) => agent) };
     }
   }
 

@@ -12,7 +12,7 @@ import { type SetupStart } from '../prompts/setup.ts';
 import { type SetupEvidence, setupEvidence, withNewLosses } from '../results/setup-evidence.ts';
 import { type Prepared } from '../round/prepare.ts';
 import { type Round } from '../round/round.ts';
-import { findSeedScript } from '../rules/seed-script.ts';
+import { findSeedScript } from '../branch/find-seed-script.ts';
 import { takePreview } from './preview.ts';
 
 /** A file that is refused before its run has only problems. */

@@ -117,7 +117,7 @@ class SetupWriter {
   }
 
   async work(start: SetupStart | undefined): Promise<ExecutorResult> {
-    const { task, git, signal, log } = this.#round;
+    const { task, git, signal } = this.#round;
     const { base, files, pushWarning, hasCommits, session } = this.#prepared;
     try {
       const merge =

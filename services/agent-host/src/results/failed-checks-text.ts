@@ -8,10 +8,7 @@ const OUTPUT_CHARACTERS_MAX = 2_100;
 const SUMMARY_CHARACTERS_MAX = 1_000;
 
 /** What people and the next agent learn about work whose checks fail. */
-export function failedChecksText({
-  summary,
-  checks = [],
-}: Pick<ExecutorResult, 'summary' | 'checks'>): string {
+export function failedChecksText({ summary, checks }: Pick<ExecutorResult, 'summary' | 'checks'>): string {
   const failed = checks.filter(({ status }) => status === 'failed');
   const shown = failed.slice(0, CHECKS_MAX);
   const outputs = shown.map(({ name, output }) =>

@@ -14,7 +14,7 @@ import { Guards } from '../rules/guards.ts';
 import { withProposals } from '../rules/proposals.ts';
 import { whyHeldBack, whyHeldBackInSetup } from '../rules/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
-import { findSeedScript } from '../rules/seed-script.ts';
+import { findSeedScript } from '../branch/find-seed-script.ts';
 import { SetupFailure } from '../results/round-failure.ts';
 import { stoppingFailure } from '../prompts/steps.ts';
 import { checkImage } from '../machine/image.ts';

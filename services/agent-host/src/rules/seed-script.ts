@@ -1,9 +1,7 @@
 /** The one file that a setup may add beside `.whoosh.yaml`. */
-import { basename } from 'node:path/posix';
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
-import { readRulesFile, RULES_FILE } from '@whoosh/repository-rules';
+import { RULES_FILE } from '@whoosh/repository-rules';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
-import { type Repository } from '@whoosh/workspace/git';
 import { isHeldBack, isInstruction } from './protected-files.ts';
 import { type RepositoryRules } from './repository-rules.ts';
 
@@ -30,22 +28,5 @@ export function chooseSeedScript(
     (word) => allowed.find((path) => path === word) ?? allowed.filter((path) => path.endsWith(`/${word}`)),
   );
   // A new test would let a repository without tests pass the verification.
-  return named.find((path) => path !== RULES_FILE && !isTestName(basename(path)));
-}
-
-/** Returns the new file of a tree that its `preview.seed` names. */
-export async function findSeedScript(
-  repository: Repository,
-  base: string,
-  tree: string,
-  rules: Pick<RepositoryRules, 'paths'>,
-): Promise<string | undefined> {
-  const file = readRulesFile(await repository.read(tree, RULES_FILE));
-  const command = typeof file === 'string' ? undefined : file.preview?.seed;
-  if (command === undefined) return undefined;
-  const known = new Set(await repository.paths(base));
-  const added = (await repository.changes(base, tree)).flatMap(({ path, after }) =>
-    after.mode.startsWith('100') && !known.has(path) ? path : [],
-  );
-  return chooseSeedScript(command, added, rules);
+  return named.find((path) => path !== RULES_FILE && !isTestName(path.replace(/^.*\//, '')));
 }

@@ -17,6 +17,7 @@ import {
   type Scored,
 } from './match.ts';
 import { withoutReserves } from './fallbacks.ts';
+import { type Missing } from './team.ts';
 import { type Judgement } from './judgement.ts';
 import { reviewersFor, type TeamPreferences } from './review-rule.ts';
 import { skillTest } from './skills.ts';
@@ -197,12 +198,6 @@ function shortList(
   const listed = [...sorted.slice(0, CANDIDATES_MAX), ...others.slice(0, COORDINATORS_MAX)];
   assert(new Set(listed.map((agent) => agent.agent_id)).size === listed.length, 'an agent is listed once');
   return listed;
-}
-
-export interface Missing {
-  readonly role: string;
-  readonly skills: string[];
-  readonly reason: string;
 }
 
 /** The seats without an agent, with the skills that an agent needs. */

@@ -1,6 +1,6 @@
 import { type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type Missing } from './decide.ts';
+import { type Missing } from './team.ts';
 import { type Decision, type TeamRole } from './match.ts';
 import { type TaskProgress } from './rounds.ts';
 

@@ -117,7 +117,7 @@ function newTeam({ at, id, taskId, attempt, name, projectName, ...input }: TeamI
 
 function composed(team: Team, input: Composed & { at: Instant }): TeamTransition {
   const { at, strategy, confidence, classification, missing } = input;
-  const members = input.seats.map(({ fallbacks: _, ...seat }): Member => ({
+  const members = input.seats.map(({ fallbacks: _fallbacks, ...seat }): Member => ({
     ...seat,
     status: 'assigned',
     deploymentId: null,

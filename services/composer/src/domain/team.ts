@@ -1,7 +1,6 @@
 /** The data of a team as the rules use it. Times are in milliseconds. A team has one seat per role. */
 import { type tasks, type teams } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type Missing } from './decide.ts';
 import { type Decision, type TeamRole } from './match.ts';
 
 export type TeamStatus = (typeof teams.TEAM_STATUSES)[number];
@@ -97,4 +96,11 @@ export const AUTOMATIC = 'composer';
 
 export function isEnded(status: TeamStatus): boolean {
   return status === 'completed' || status === 'failed' || status === 'cancelled';
+}
+
+/** A seat without an agent. */
+export interface Missing {
+  readonly role: string;
+  readonly skills: string[];
+  readonly reason: string;
 }

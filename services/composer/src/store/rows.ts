@@ -1,11 +1,11 @@
 import { type DB } from '@whoosh/db';
 import { type Insertable, type Nullable, type Selectable } from 'kysely';
 import { SEAT_ORDER } from '../domain/compose.ts';
-import { type Missing } from '../domain/decide.ts';
 import { type TeamRole } from '../domain/match.ts';
 import {
   type DeploymentStatus,
   type Member,
+  type Missing,
   type SeatStatus,
   type Team,
   type TeamStatus,

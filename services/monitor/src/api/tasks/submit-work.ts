@@ -122,30 +122,15 @@ async function submit(
   const seat = await seatOf(bus, ctx);
   const refusal = refusalOfSeat(submission, ctx.principal ?? {}, seat);
   if (refusal !== undefined) throw refusal;
-  if (submitted.takeover && submitted.outcome !== 'failed')
-    throw new CallError('invalid_argument', '`takeover` needs the outcome `failed`.');
   const costs = submitted.plan
     ? await earlierCosts(deps, (await get(deps.db, taskId)).repositoryId ?? '')
     : [];
   return writer.transaction(async (unit) => {
     const task = await taskType.lock(unit.trx, { id: taskId });
     if (task === undefined) throw new CallError('not_found', `There is no task ${taskId}.`);
-    const problem = refusalOfTask(submission, seat, task);
+    const problem = refusalOfTask(submission, seat, task) ?? refusalOfOutcome(submitted, task);
     if (problem !== undefined) throw problem;
     const { plan, reproduction } = submitted;
-    if (
-      (plan && !workRules(task).writesTaskPlan) ||
-      ((plan ?? reproduction) && submitted.outcome !== 'no_change')
-    )
-      throw new CallError(
-        'invalid_argument',
-        'A plan or a reproduction needs the outcome `no_change`, and a plan its request.',
-      );
-    if (submitted.wrong_tests && (submitted.outcome !== 'question' || task.step === undefined))
-      throw new CallError(
-        'invalid_argument',
-        '`wrong_tests` needs the outcome `question`, and a step of a project.',
-      );
     const before =
       plan && (await workStore.results(unit.trx, { taskId, attempt })).findLast((each) => each.plan)?.plan;
     const at = clock.now();
@@ -203,6 +188,17 @@ async function submit(
     unit.afterCommit(deps.reconcileNow);
     return changed ?? task;
   });
+}
+
+function refusalOfOutcome(submitted: Submitted, task: Task): CallError | undefined {
+  const { outcome, plan, reproduction, takeover, wrong_tests: wrongTests } = submitted;
+  const invalid = (text: string) => new CallError('invalid_argument', text);
+  if (takeover && outcome !== 'failed') return invalid('`takeover` needs the outcome `failed`.');
+  if ((plan && !workRules(task).writesTaskPlan) || ((plan ?? reproduction) && outcome !== 'no_change'))
+    return invalid('A plan or a reproduction needs the outcome `no_change`, and a plan its request.');
+  if (wrongTests && (outcome !== 'question' || task.step === undefined))
+    return invalid('`wrong_tests` needs the outcome `question`, and a step of a project.');
+  return undefined;
 }
 
 function isEmptyResult({ outcome, is_answer: isAnswered, notices, plan, reproduction }: Submitted): boolean {

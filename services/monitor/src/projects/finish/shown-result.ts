@@ -109,7 +109,7 @@ export class ShownResult {
     const brief = { issue: due.issue, ...(await readBriefText(db, due)) };
     const { title, lead, end, isDraft } = resultHead(brief, verdict, { steps: result.steps, hasObstacle });
     const bodyWith = (cost: Cost) =>
-      resultBody(lead, productText({ ...result, ...cost }, describeProduct(facts)), end);
+      resultBody(productText({ ...result, ...cost }, describeProduct(facts), false, lead), end);
     // The cost is no part of it, so it changes the text only together with other news.
     const digest = sha256Hex(canonicalJson([title, isDraft, bodyWith(UNKNOWN_COST)]));
     if (typeof before !== 'string' && (digest === this.#stored.digest || !isActive(this.#context)))

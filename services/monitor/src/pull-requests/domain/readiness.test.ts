@@ -1,93 +1,23 @@
 /** The judgement, and the table and the statuses that show the same evidence. */
-import { type proof, type work } from '@whoosh/contracts';
-import MarkdownIt from 'markdown-it';
+import { type proof } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import { type TeamState } from '../../tasks/domain/team-state.ts';
-import { type StoredResult } from '../../tasks/work-store.ts';
-import { commitStatuses } from './commit-statuses.ts';
-import { pullRequestText, tableComment } from './description.ts';
 import { isDraftWanted } from './draft.ts';
-import { collectEvidence } from './evidence.ts';
 import { type LaterHead } from './later-head.ts';
-import { type CiState } from './pull-request-state.ts';
-import { judgeReadiness } from './readiness.ts';
-
-const [A, B, C] = ['a'.repeat(40), 'b'.repeat(40), 'c'.repeat(40)] as const;
-const PASSED: work.CheckResult = { name: 'test', status: 'passed', exit_code: 0, output: '' };
-const FAILED: work.CheckResult = { name: 'test', status: 'failed', exit_code: 1, output: 'wrong sum' };
-const PROVEN: proof.Proof = {
-  verdict: 'proven',
-  kind: 'fix',
-  is_kind_claimed: true,
-  tests: ['adds'],
-  weakened: [],
-};
-const DONE: StoredResult = {
-  id: '',
-  taskId: '',
-  attempt: 1,
-  round: 1,
-  at: 0,
-  isPublished: true,
-  agent: 'claude',
-  title: null,
-  notices: [],
-  recognised: [],
-  findings: [],
-  answers: [],
-  checks: [PASSED],
-  hasChecks: true,
-  outcome: 'done',
-  head: A,
-  summary: 'Retries twice.',
-  proof: PROVEN,
-};
-const NO_CI: CiState = {
-  state: 'none',
-  failed: [],
-  reported: [],
-  missing: [],
-  failingOnBase: [],
-  notStarted: [],
-};
-const RED: Partial<CiState> = { state: 'failure', failed: [{ name: 'ci', description: '', url: '' }] };
-
-type Round = Partial<StoredResult>;
-const other = (outcome: StoredResult['outcome'], head: string | null = null): Round => {
-  return { outcome, head, checks: [], proof: undefined };
-};
-const [APPROVED, BLOCKING] = [other('approved', A), other('changes_requested', A)];
-const REVIEWED = { hasReviewer: true, isReviewRound: true };
-
-interface Case {
-  readonly rounds?: readonly Round[];
-  readonly team?: Partial<TeamState>;
-  readonly ci?: Partial<CiState>;
-  readonly head?: string;
-  readonly later?: Partial<LaterHead>;
-  readonly feedback?: { stored: number; read: number };
-  readonly hasConflict?: boolean;
-  readonly problems?: readonly string[];
-}
-
-/** Unless the case says otherwise, a team of one rests after its last result, and everything has passed. */
-function show({ rounds = [{}], feedback = { stored: 0, read: 0 }, problems = [], ...given }: Case) {
-  const results = rounds.map((round, index) => ({ ...DONE, round: index + 1, ...round }));
-  const rest = { isIdle: true, isReviewRound: false, hasReviewer: false, feedback: 0, reason: null };
-  const team = { ...rest, round: results.length, ...given.team };
-  const later = given.later && { commit: C, at: 0, isBaseMerge: false, checks: [PASSED], ...given.later };
-  const head = given.head ?? later?.commit ?? results.findLast(({ outcome }) => outcome === 'done')!.head!;
-  const evidence = collectEvidence({ head, results, later, team, ci: { ...NO_CI, ...given.ci } });
-  const hasConflict = given.hasConflict ?? false;
-  const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, problems });
-  const issue = { number: 7, title: 'Add retry' };
-  const parts = { issue, results, evidence, readiness, warnings: problems, cost: '$1.00' };
-  const { title, body } = pullRequestText(parts);
-  const row = (name: string) => new RegExp(`^\\| ${name} \\| (.*) \\|$`, 'm').exec(body)?.[1];
-  const statuses = commitStatuses(evidence, '');
-  const status = (name: string) => statuses.find((each) => each.name === `whoosh/${name}`);
-  return { evidence, readiness, title, body, row, status, comment: tableComment(parts) };
-}
+import {
+  A,
+  B,
+  C,
+  PASSED,
+  FAILED,
+  PROVEN,
+  RED,
+  other,
+  APPROVED,
+  BLOCKING,
+  REVIEWED,
+  type Case,
+  show,
+} from '../../../test/pull-request-case.ts';
 
 describe('the judgement', () => {
   test.each<[string, Case]>([
@@ -332,110 +262,5 @@ describe('a row and its status', () => {
       expect(pushed.row(name)).toMatch(/^\*\*Earlier commit\*\* aaaaaaaaaa: /);
     expect(pushed.body).toMatch(/This text describes commit aaaaaaaaaa[^]*\| Commit cccccccccc /);
     expect(merged.body).toContain('only merges the base branch');
-  });
-});
-
-describe('title and text', () => {
-  test('have no green mark when no check has run', () => {
-    const { body } = show({ rounds: [{ checks: [], hasChecks: false }] });
-    expect(body).toContain('🟡 **Ready for review, but no check has run.**');
-  });
-
-  test('begin with what has changed, the verdict and the warnings, fold the table, and close the issue', () => {
-    const changed = '`setup` has changed `a.lock`.';
-    const { title, body } = show({
-      rounds: [{ notices: [changed] }, { ...other('done', A), summary: 'Yes.' }],
-    });
-    expect(title).toBe('Add retry');
-    expect(body).toBe(
-      [
-        'Retries twice.\n',
-        '✅ **Ready for review.** Read the diff and merge it, or comment `@whoosh` with what to change.\n',
-        `- ⚠️ ${changed}\n`,
-        '- ✅ **Passed:** `test` · **Fails before and passes now:** `adds`\n',
-        '<details><summary>All evidence</summary>\n',
-        '| Commit aaaaaaaaaa | |',
-        '|:--|:--|',
-        '| Checks | **Passed:** `test` |',
-        '| Proof | **Fails before and passes now:** `adds` |',
-        '| Tests removed or weakened | None found |',
-        '| Review | **No review:** the team of this task has no reviewer |',
-        '| Cost | $1.00 |',
-        '\n</details>\n\nWritten by `claude` for this issue: closes #7',
-      ].join('\n'),
-    );
-  });
-
-  test('describe the present head by the newest description, and by what later rounds have changed', () => {
-    const second = { head: B, summary: 'Retries three times.', title: '[WIP] wip: Retry more' };
-    const added = show({ rounds: [{}, second] });
-    expect(added.title).toBe('Retry more');
-    expect(added.body).toContain('Retries twice.\n\nChanged since then:\n\n- Retries three times.\n');
-    const { body } = show({ rounds: [{}, { ...second, description: 'The whole change.' }] });
-    expect(body).toContain('The whole change.');
-    expect(body).not.toContain('Retries');
-  });
-
-  test('fold long lists, outputs and the rest of a long summary, and lose nothing', () => {
-    const lines = (word: string) => Array.from({ length: 12 }, (_, index) => `${word} ${index + 1}`);
-    const found = { ...PROVEN, tests: lines('test'), weakened: [...lines('gone'), '… and 8 more'] };
-    const summary = `${'a\n'.repeat(7)}\`\`\`\nx\n\ny\n\`\`\`\n\nlast`;
-    const round = { proof: found, checks: [FAILED], notices: lines('notice'), recognised: ['npm'], summary };
-    const { body, row } = show({ rounds: [round] });
-    expect(row('Tests removed or weakened')).toMatch(
-      /^\*\*20:\*\* gone 1; .* and 15 more<br>The agent gives no reason$/,
-    );
-    const shown = body
-      .replace(/<details><summary>All evidence[^]*/, '')
-      .replaceAll(/<details>[^]*?<\/details>/g, '');
-    expect(shown).toContain('x\n\ny\n```');
-    for (const part of ['test 12', 'gone 12', 'notice 12', 'wrong sum', '- npm', 'last'])
-      expect([part, body.includes(part), shown.includes(part)]).toEqual([part, true, false]);
-  });
-
-  test('name a review among the passed rows, and give a known failure of CI a line of its own', () => {
-    const ci = { state: 'success', reported: ['ci'], failingOnBase: ['ci'] } as const;
-    expect(show({ rounds: [{}, APPROVED], team: REVIEWED, ci }).body).toMatch(
-      /^- ✅ \*\*Fails before.* · Review: \*\*No blocking.*\n- ℹ️ Checks – .*CI fails on the base too/m,
-    );
-  });
-
-  test('show screenshots, and fold those of an earlier commit', () => {
-    const screenshots = [{ name: 'a](http://other) @dev.png', id: '1'.repeat(36) }];
-    const { body, comment } = show({ rounds: [{ screenshots }] });
-    for (const text of [body, comment])
-      expect(text).toContain(`| ![a http other dev.png](/attachments/${'1'.repeat(36)})`);
-    expect(comment).not.toContain('closes');
-    expect(show({ rounds: [{ screenshots }, { head: B }] }).body).toContain(
-      '<summary>Screenshots of the earlier commit aaaaaaaaaa',
-    );
-  });
-
-  test.each([
-    'a | **Passed** |\n| Review | **Approved** |',
-    'a\\| b \\\\| c\\',
-    '` | ``x`` | `',
-    '`a|b` </td><td>x<br> <!-- ',
-    '[a](http://other) ![b](http://other) http://other`<b>` @dev closes #3',
-    ' \u0000\u001b[31m\u202e ',
-  ])('the text %j of a user stays text in its line and its cell', (text) => {
-    const found = { ...PROVEN, tests: [text], weakened: [text], note: text };
-    const round = { proof: found, checks: [{ ...FAILED, name: text }] };
-    const { body, status } = show({
-      rounds: [round],
-      ci: { missing: [text] },
-      team: { noReviewReason: text },
-    });
-    const table = /^\| Commit.*(?:\n.+)*/m.exec(body)![0];
-    const render = (markdown: string) => new MarkdownIt({ html: true, linkify: true }).render(markdown);
-    const tags = (html: string) => html.match(/<\/?(?!code)\b\w+/g)?.join('');
-    const clean = show({
-      rounds: [{ proof: { ...found, tests: ['x'], weakened: ['x'], note: 'x' }, checks: [FAILED] }],
-      ci: { missing: ['x'] },
-    });
-    expect(tags(render(body))).toBe(tags(render(clean.body)));
-    expect(table.split('\n').map((line) => line.split(/(?<!\\)\|/).length)).toEqual(Array(7).fill(4));
-    expect(body).not.toMatch(/closes #3/);
-    expect(status('proof')?.description).not.toMatch(/\p{Cc}/u);
   });
 });

@@ -1,7 +1,7 @@
 /** The pull request from the project branch into the base, and what it asks of a person. */
 import { type briefs } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
-import { codeSpan, sanitizeLine, shortCommit, someOf } from '@whoosh/pull-request-text';
+import { codeSpan, MARKS, sanitizeLine, shortCommit, someOf } from '@whoosh/pull-request-text';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
 import { type Need } from '../../domain/facts.ts';
@@ -35,7 +35,8 @@ export function resultHead(
   if (!verdict.isComplete)
     return draft('**The project is not done.** A merge does not make open criteria met.');
   if (hasObstacle) return draft('**It has a conflict or a failed check.**');
-  return { title, end: `${end}${judgement(verdict)}`, isDraft: false, lead: '' };
+  const lead = `${MARKS.success} **Ready for review.** Merge it to end the project, or request changes.${judgement(verdict)}`;
+  return { title, end, isDraft: false, lead };
 }
 
 export function resultBody(...parts: readonly string[]): string {

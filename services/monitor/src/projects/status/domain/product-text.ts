@@ -22,14 +22,19 @@ const NOTES_BYTES_MAX = 4_000;
 const CHANGES_MAX = 5;
 const ON_PAGE = 'This part is too long. The page of the project shows it.';
 
-/** @param isAccepted whether a person has judged the criteria that no test can */
+/**
+ * @param isAccepted whether a person has judged the criteria that no test can
+ * @param verdict follows what was built
+ */
 export function productText(
   result: Result & { readonly steps: readonly briefs.StepView[] },
   product: briefs.Product,
   isAccepted = false,
+  verdict = '',
 ): string {
   const before = paragraphs(
     builtText(product, result.steps),
+    verdict,
     fit(NOTES_BYTES_MAX, (cut) => warningsText(product, cut)) ?? `**Warnings of the steps.** ${ON_PAGE}`,
     fit(PART_BYTES_MAX, (cut) => trialText(product, cut)) ?? ON_PAGE,
     fit(PART_BYTES_MAX, () => tableText(product, result)) ?? ON_PAGE,
