@@ -117,7 +117,7 @@ export default defineConfig({
         test: {
           name: 'agents',
           ...busyFiles,
-          include: ['{packages,services}/*/test/**/*.agent.test.ts'],
+          include: ['{packages,services}/*/test/**/*.agent.test.ts', 'test/e2e/*.agent.test.ts'],
           exclude,
           setupFiles,
           testTimeout: 600_000,
