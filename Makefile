@@ -10,7 +10,7 @@ WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
 MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-operations test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-compose test-bare test-page test-install test-grow bench-idle-stack test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -45,6 +45,10 @@ test-unit: ## The unit tests alone, without any server
 test-slow test-details: export TEST_SUITE = slow
 test-slow: ## All other integration and end-to-end tests, with a few points of each crash matrix
 	$(DEVKIT)/check.ts verifier integration e2e
+
+test-operations: export TEST_SUITE = operations
+test-operations: ## An installation on one machine: `whoosh up` with its servers, backups, and the update from the data of each release
+	$(DEVKIT)/check.ts integration e2e
 
 test-details: ## The integration tests of test-slow alone (TESTS=services/monitor for some)
 	$(DEVKIT)/check.ts integration

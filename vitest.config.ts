@@ -8,7 +8,7 @@ const setupFiles = ['packages/testkit/src/file-setup.ts'];
 /** The tests of the verifier and its workspaces need no server, so their project has no global setup. */
 const VERIFIER_TESTS = 'packages/{verifier,workspace}/test/**/*.int.test.ts';
 
-/** `make test` sets `TEST_SUITE` to `quick`, and `make test-slow` to `slow`. */
+/** `make test` sets `TEST_SUITE` to `quick`, `make test-slow` to `slow`, and `make test-operations` to `operations`. */
 function suiteFiles(ending: string, all: readonly string[], others: readonly string[] = []) {
   const files = filesOfSuite(process.env['TEST_SUITE'], ending, all);
   return { include: files.include, exclude: [...exclude, ...files.exclude, ...others] };
@@ -35,7 +35,9 @@ const busyFiles = { ...startingPrograms, maxWorkers: 3 };
  */
 const waitingFiles = {
   ...startingPrograms,
-  maxWorkers: ['quick', 'slow'].includes(process.env['TEST_SUITE'] ?? '') ? 5 : busyFiles.maxWorkers,
+  maxWorkers: ['quick', 'slow', 'operations'].includes(process.env['TEST_SUITE'] ?? '')
+    ? 5
+    : busyFiles.maxWorkers,
   sequence: { groupOrder: 1 },
 };
 
@@ -92,7 +94,10 @@ export default defineConfig({
           tags: [{ name: 'gitea', description: 'Needs the real Gitea instead of the in-memory forge' }],
           ...suiteFiles(
             '.int.test.ts',
-            ['{packages,services}/*/test/**/*.int.test.ts', 'test/{integration,releases}/**/*.int.test.ts'],
+            [
+              '{packages,services}/*/test/**/*.int.test.ts',
+              'test/{integration,operations,releases}/**/*.int.test.ts',
+            ],
             [VERIFIER_TESTS],
           ),
           globalSetup,
@@ -187,7 +192,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           ...busyFiles,
-          ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
+          ...suiteFiles('.e2e.test.ts', ['test/{e2e,operations,releases}/**/*.e2e.test.ts']),
           globalSetup,
           setupFiles,
           testTimeout: 240_000,

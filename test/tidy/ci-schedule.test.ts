@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { simulateCi } from './simulate-ci.ts';
 
 const ALWAYS = ['test', 'test-slow', 'test-page'];
-const PARTS = 9;
+const PARTS = 10;
+const BEFORE_ROWS = [...ALWAYS, 'test-operations'];
 const LIMIT_SECONDS = 89 * 60;
 const COMMITS = ['1', '2', '3', '4', '5', '6', '7', '8'];
 
@@ -12,10 +13,10 @@ test('without a base, a fast host runs all parts, in an order that depends only 
   const first = await orders();
   expect(await orders()).toEqual(first);
   for (const started of first) expect(started).toHaveLength(PARTS);
-  expect(new Set(first.map((started) => started[ALWAYS.length])).size).toBeGreaterThan(2);
+  expect(new Set(first.map((started) => started[BEFORE_ROWS.length])).size).toBeGreaterThan(2);
 });
 
-test.each([1.15, 1.3, 1.45, 1.55])(
+test.each([1.15, 1.3, 1.45, 1.55, 1.7])(
   'a host that needs %s times as long, and then slows down, ends in time and names what it has left out',
   async (factor) => {
     const slowness = (part: string) => factor * (ALWAYS.includes(part) ? 1 : 1.4);
@@ -30,7 +31,7 @@ test.each([1.15, 1.3, 1.45, 1.55])(
 
 test('a short part runs although a long one before it does not fit', async () => {
   for (const commit of COMMITS)
-    expect((await simulateCi({ commit, slowness: () => 1.4 })).started).toEqual([...ALWAYS, 'test-k8s']);
+    expect((await simulateCi({ commit, slowness: () => 1.4 })).started).toEqual([...BEFORE_ROWS, 'test-k8s']);
 });
 
 test.each([
@@ -65,7 +66,7 @@ test('where only one long part of a row fits, it is the one whose files have cha
   const changed = ['docs/tutorials/first-pull-request.md', 'deploy/prometheus/alerts.yml'];
   for (const commit of COMMITS) {
     const { code, started, summary } = await simulateCi({ commit, slowness, changed });
-    expect([code, started[ALWAYS.length]]).toEqual([0, 'test-observability']);
+    expect([code, started[BEFORE_ROWS.length]]).toEqual([0, 'test-observability']);
     expect(summary).toMatch(/test-install: ok.*changed files: 1/);
     expect(summary).toMatch(/test-bench: NOT RUN.*changed files: 0/);
   }

@@ -4,7 +4,8 @@ import { ROOT } from './repository.ts';
 
 const SECONDS: Readonly<Record<string, number>> = {
   test: 830,
-  'test-slow': 2_315,
+  'test-slow': 1_915,
+  'test-operations': 400,
   'test-page': 285,
   'test-swarm': 1000,
   'test-compose': 900,

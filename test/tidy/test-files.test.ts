@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, matchesGlob, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { CRASH_TESTS, MAIN_TESTS } from '@whoosh/devkit/suites';
+import { CRASH_TESTS, MAIN_TESTS, OPERATIONS_TESTS } from '@whoosh/devkit/suites';
 import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
 import { simulateCi } from './simulate-ci.ts';
@@ -60,7 +60,7 @@ test('CI runs each test file once, except for the rolling updates, which make te
 
 test('each pattern of a suite names a file, and make test has integration tests of every service that has some', async () => {
   const isUnused = (pattern: string) => !TEST_FILES.some((file) => matchesGlob(file, pattern));
-  expect([...MAIN_TESTS, ...CRASH_TESTS].filter(isUnused)).toEqual([]);
+  expect([...MAIN_TESTS, ...OPERATIONS_TESTS, ...CRASH_TESTS].filter(isUnused)).toEqual([]);
   const servicesOf = (files: readonly string[]) =>
     new Set(files.flatMap((file) => /^services\/([^/]+)\/.*\.int\.test/.exec(file)?.[1] ?? []));
   expect(servicesOf(await filesRunBy('test'))).toEqual(servicesOf(TEST_FILES));

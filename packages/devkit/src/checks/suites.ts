@@ -1,6 +1,7 @@
 /**
- * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `slow` has all others, so a
- * new file runs in `make test-slow` until it is named here. `crashes` repeats the crash matrices with all their points, for `make chaos`.
+ * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `operations` has those of an
+ * installation on one machine. `slow` has all others, so a new file runs in `make test-slow` until it is named here. `crashes`
+ * repeats the crash matrices with all their points, for `make chaos`.
  * The verifier's tests need no server. They are a project of their own, which `make test-slow` runs whole.
  */
 
@@ -30,6 +31,13 @@ export const MAIN_TESTS: readonly string[] = [
   'test/e2e/{main-workflow,project}.e2e.test.ts',
 ];
 
+/** `whoosh up` with its servers, backups, and the update from the data of each release. */
+export const OPERATIONS_TESTS: readonly string[] = [
+  integration('packages/launcher', '*'),
+  'test/{operations,releases/data}/*.int.test.ts',
+  'test/{operations,releases/data}/*.e2e.test.ts',
+];
+
 export const CRASH_TESTS: readonly string[] = [
   integration('packages/db', '{connection-pool,transaction-pooler}'),
   integration('packages/outbox', '{inbox,inbox-crash}'),
@@ -50,5 +58,6 @@ export function filesOfSuite(
   const own = (patterns: readonly string[]) => patterns.filter((pattern) => pattern.endsWith(ending));
   if (suite === 'quick') return { include: own(MAIN_TESTS), exclude: [] };
   if (suite === 'crashes') return { include: own(CRASH_TESTS), exclude: [] };
-  return { include: [...all], exclude: suite === 'slow' ? own(MAIN_TESTS) : [] };
+  if (suite === 'operations') return { include: own(OPERATIONS_TESTS), exclude: [] };
+  return { include: [...all], exclude: suite === 'slow' ? own([...MAIN_TESTS, ...OPERATIONS_TESTS]) : [] };
 }

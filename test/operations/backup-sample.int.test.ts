@@ -1,4 +1,4 @@
-/** The sample Gitea server in a backup. `test/e2e/backup.e2e.test.ts` has a backup of the whole. */
+/** The sample Gitea server in a backup. `backup.e2e.test.ts` has a backup of the whole. */
 import { execFileSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { glob, mkdtemp, readFile, writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Each part of a backup against a real PostgreSQL and a real nats-server. `test/e2e/backup.e2e.test.ts` has the whole. */
+/** Each part of a backup against a real PostgreSQL and a real nats-server. `backup.e2e.test.ts` has the whole. */
 import { randomUUID } from 'node:crypto';
 import { appendFile, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
