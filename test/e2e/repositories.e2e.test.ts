@@ -31,7 +31,7 @@ test('reaches the mainframe', () => assert.fail('no mainframe'));\n`,
   });
   await repository.watch();
   const harmless = await repository.pullOf(await repository.order('echo notes > notes.md'));
-  expect(harmless.body).toMatch(/in the same way[\s\S]*reaches the mainframe/);
+  expect(harmless.body).toMatch(/also fail on the base:\s+```text\nreaches the mainframe[^]*in the same way/);
   expect(harmless.body).toContain('package.json');
   expect(harmless.draft).toBe(false);
   const broken = await repository.pullOf(
