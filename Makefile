@@ -47,7 +47,7 @@ test-slow: ## All other integration and end-to-end tests, with a few points of e
 	$(DEVKIT)/check.ts verifier integration e2e
 
 test-operations: export TEST_SUITE = operations
-test-operations: ## An installation on one machine: `whoosh up` with its servers, backups, and the update from the data of each release
+test-operations: ## Deployments without Docker: `whoosh up`, backups, updates from stored releases, the packed libraries, hosts as in containers, pools, clusters of pulses, a pooler and traces
 	$(DEVKIT)/check.ts integration e2e
 
 test-details: ## The integration tests of test-slow alone (TESTS=services/monitor for some)

@@ -12,7 +12,7 @@ part_paths() {
     test-observability) echo 'test/observability/|deploy/(prometheus|grafana)/|packages/lifecycle/src/telemetry/|.*metrics\.ts' ;;
     test-k8s) echo 'test/k8s/|deploy/k8s/|services/(pulse|reverb|agent-sim)/src/(config|main)\.ts' ;;
     test-install) echo 'test/install/|docs/tutorials/|package(-lock)?\.json|packages/devkit/(prepare|src/pack)|packages/launcher/([^/]*\.mjs|src/(compiled|home|servers|up)/)' ;;
-    test-operations) echo 'test/(operations|releases/data)/|migrations/|packages/(db|launcher|setup)/' ;;
+    test-operations) echo 'test/(operations|releases/data)/|migrations/|packages/(db|launcher|setup|workspace/src/isolation/container)/|services/(pulse|orchestrator/src/runtime)/' ;;
     test-bench) echo 'test/(bench|counts)/|services/agent-sim/' ;;
     *) return 1 ;;
   esac

@@ -4,8 +4,8 @@ import { ROOT } from './repository.ts';
 
 const SECONDS: Readonly<Record<string, number>> = {
   test: 830,
-  'test-slow': 1_915,
-  'test-operations': 400,
+  'test-slow': 1_715,
+  'test-operations': 600,
   'test-page': 285,
   'test-swarm': 1000,
   'test-compose': 900,

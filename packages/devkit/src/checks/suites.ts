@@ -1,6 +1,6 @@
 /**
- * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `operations` has those of an
- * installation on one machine. `slow` has all others, so a new file runs in `make test-slow` until it is named here. `crashes`
+ * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `operations` has those of
+ * deployments. `slow` has all others, so a new file runs in `make test-slow` until it is named here. `crashes`
  * repeats the crash matrices with all their points, for `make chaos`.
  * The verifier's tests need no server. They are a project of their own, which `make test-slow` runs whole.
  */
@@ -31,11 +31,18 @@ export const MAIN_TESTS: readonly string[] = [
   'test/e2e/{main-workflow,project}.e2e.test.ts',
 ];
 
-/** `whoosh up` with its servers, backups, and the update from the data of each release. */
+/** The ways to deploy WHOOSH that need no Docker Engine. Add no test of what it does for a task or a project. */
 export const OPERATIONS_TESTS: readonly string[] = [
   integration('packages/launcher', '*'),
   'test/{operations,releases/data}/*.int.test.ts',
   'test/{operations,releases/data}/*.e2e.test.ts',
+  'test/releases/surface/packed.int.test.ts',
+  integration('services/agent-host', '{container-limits,proxy-outage}'),
+  'services/agent-host/test/sandbox/{container,node-cache}.int.test.ts',
+  integration('services/orchestrator', 'compose-runtime'),
+  integration('services/pulse', '{brokers,five}'),
+  integration('packages/db', 'transaction-pooler'),
+  'test/e2e/{claimed-seats,running-agents,trace}.e2e.test.ts',
 ];
 
 export const CRASH_TESTS: readonly string[] = [
