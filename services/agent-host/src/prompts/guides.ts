@@ -2,7 +2,7 @@
 import { REMEMBERED_HEADING } from '@whoosh/agent-profiles';
 import { limited, marked } from './marked.ts';
 
-/** Of all files together. The remembered rules have the same limit again, so that a long file never displaces them. */
+/** The limit for all files together. The remembered rules have the same limit again, so that a long file never displaces them. */
 const CHARACTERS_MAX = 16_000;
 
 export interface Guide {

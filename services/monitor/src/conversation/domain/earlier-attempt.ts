@@ -4,7 +4,7 @@ import { secretsIn, truncateUtf8, visibleMarkdown } from '@whoosh/stdx';
 import { type UserComment } from './user-comment.ts';
 
 export const EARLIER_ATTEMPTS_MAX = 3;
-/** Of a summary, and of one comment. */
+/** The limit for a summary, and for each comment. */
 const TEXT_BYTES_MAX = 4 * 1024;
 const COMMENTS_BYTES_MAX = 12 * 1024;
 const DIFF_BYTES_MAX = 32 * 1024;
@@ -27,7 +27,7 @@ export interface Remark extends Pick<UserComment, 'body' | 'path' | 'line' | 'cr
 }
 
 export interface AttemptFacts extends StoredAttempt {
-  /** Of users with write access. */
+  /** The comments and reviews of users with write access. */
   readonly remarks: readonly Remark[];
   readonly diff: string | undefined;
   /** Whether Gitea has returned its pull request. */

@@ -5,7 +5,7 @@ import { type PullRequest } from '@whoosh/forge';
 import { secretsIn } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
 
-/** Of one comment. */
+/** One comment can propose this many rules. */
 const RULES_MAX = 10;
 
 export const RULES_MARKER = '<!-- whoosh: proposed rules -->';
