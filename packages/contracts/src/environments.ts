@@ -219,6 +219,7 @@ export const ProofOrder = Proof.pick({ kind: true, is_kind_claimed: true }).exte
   failing: FailingTests.optional(),
   update: UpdateOrder.optional(),
   keeps_expectations: z.boolean().optional().describe('Whether changed expectations need consent'),
+  project_base: z.string().optional().describe('The branch that the open project branch goes into'),
 });
 export type ProofOrder = z.infer<typeof ProofOrder>;
 

@@ -116,6 +116,7 @@ export const ProjectWork = z.object({
   assumptions: z.array(z.string()).optional(),
   out_of_scope: z.array(z.string()).optional(),
   folder: z.string().describe('Has the plan and the files of its tests. No step may change it'),
+  project_base: z.string().optional().describe('The branch that the open project branch goes into'),
   decisions: z.string().describe('The decision record of the plan'),
   criteria: z.array(Criterion).describe('All of the plan'),
   own_criteria: z.array(CriterionId).describe('Those that this step serves'),

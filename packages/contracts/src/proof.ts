@@ -42,6 +42,7 @@ export const ChangedExpectation = z.object({
     .boolean()
     .optional()
     .describe('Whether no run has shown that the new form fails on the base'),
+  is_weakened: z.boolean().optional().describe('Whether it needs consent, so that its test is in `weakened`'),
   count: z.int().min(1).describe('How many places have the same edit. The other fields name the first'),
 });
 export type ChangedExpectation = z.infer<typeof ChangedExpectation>;

@@ -116,6 +116,15 @@ test('changed expectations, removed tests and changed lines get rows that neithe
   );
 });
 
+test('an edit that needs consent is shown only with its weakened test', () => {
+  const items = [{ ...EDIT, was: '1', now: '2', is_weakened: true }];
+  const found = { ...PROVEN, weakened: ['taxes fails.'], expectations: { count: 1, items } };
+  expect(listRows({ checks: [PASSED], proof: found }).slice(2)).toMatchObject([
+    { answer: 'weakened', lines: ['1: taxes fails', 'a b.py:7 expects 2, was 1'] },
+  ]);
+  expect(runReport('Commit', { checks: [PASSED], proof: found, notices: [] })).not.toContain('expectation');
+});
+
 test('a report counts changed expectations in its verdict, links their places, and folds the rest', () => {
   const report = runReport('Commit', { checks: [PASSED], proof: DETAILED, notices: [], filesUrl: '/f' });
   expect(report).toMatch(/^✅ \*\*Commit has passed\. 19 changed expectations\./);

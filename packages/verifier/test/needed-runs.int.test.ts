@@ -76,6 +76,31 @@ describe('the runs', () => {
     });
   });
 
+  test('a step needs consent for the tests of its base branch and of its plan, but not for those of earlier steps', async () => {
+    await using origin = await TestRepository.create(
+      { checks: checksOf([CHECK.replace("'test/", "'test/**/")]) },
+      BASE,
+    );
+    const withTax = (tax: number) => {
+      const check = `assert.equal(tax, ${tax})`;
+      return {
+        ...code(0, tax),
+        'test/taxes.test.mjs': HEADER + testOf('taxes', check) + testOf('added', check),
+        'test/plan/c1.test.mjs': HEADER.replace('../', '../../') + testOf('planned', check),
+      };
+    };
+    const base = origin.commit(withTax(1));
+    const { proof } = await verifyChange(verifierOf(origin), {
+      base,
+      head: origin.commit(withTax(2)),
+      projectBase: origin.main,
+      order: { folder: 'test/plan', tests: [], required: [] },
+      proof: { title: 'Raise the tax' },
+    });
+    expect(proof?.weakened.map((line) => /"(\w+)"/.exec(line)?.[1])).toEqual(['planned', 'taxes']);
+    expect(proof?.expectations?.items).toMatchObject([{ count: 2, is_weakened: true }, { test: 'added' }]);
+  });
+
   test('a failure is tried on the base and repeated with only its test', async () => {
     expect(await verify(code(0, 2))).toMatchObject({
       ...ONCE,

@@ -34,11 +34,11 @@ export function detailRows(
   style: Style,
   filesUrl?: string,
 ): DetailRow[] {
-  const { expectations, removed = [], coverage: changed } = found ?? {};
+  const { removed = [], coverage: changed } = found ?? {};
   const row = (answer: DetailRow['answer'], detail: Detail | undefined): DetailRow[] =>
     detail?.lines.length ? [{ answer, name: DETAIL_ROWS[answer], state: 'info', ...detail }] : [];
   return [
-    ...row('expectations', expectations && describeExpectations(expectations, style, filesUrl)),
+    ...row('expectations', describeExpectations(selectExpectations(found, false), style, filesUrl)),
     ...row('removed', describeRemoved(removed, style)),
     ...row('coverage', changed && describeLines(changed, style, filesUrl)),
   ];
@@ -46,10 +46,25 @@ export function detailRows(
 
 /** Returns "2 changed expectations" for a headline, or nothing. */
 export function countExpectations(found: ProofDetails | null | undefined): string[] {
-  return found?.expectations ? [counted(found.expectations.count, 'changed expectation')] : [];
+  const { count } = selectExpectations(found, false);
+  return count > 0 ? [counted(count, 'changed expectation')] : [];
 }
 
-function describeExpectations(
+/** An edit that needs consent is shown with its weakened test, and nowhere else. */
+export function selectExpectations(
+  found: ProofDetails | null | undefined,
+  isWeakened: boolean,
+): NonNullable<ProofDetails['expectations']> {
+  const { count = 0, items = [] } = found?.expectations ?? {};
+  const weakened = items.filter((edit) => edit.is_weakened);
+  const others = items.filter((edit) => !edit.is_weakened);
+  // The list is cut at its end, where the others are.
+  const asked =
+    others.length === 0 && weakened.length > 0 ? count : weakened.reduce((sum, edit) => sum + edit.count, 0);
+  return isWeakened ? { count: asked, items: weakened } : { count: count - asked, items: others };
+}
+
+export function describeExpectations(
   { count, items: edits }: NonNullable<ProofDetails['expectations']>,
   style: Style,
   filesUrl: string | undefined,

@@ -4,7 +4,13 @@ import { causeOf, CHECK_CAUSES, isBlocking, lacksCheck } from '@whoosh/contracts
 import { lacksConsent } from '@whoosh/contracts/consent';
 import type { OpenAnswer } from '@whoosh/contracts/verification';
 import { checkGroups } from './check-groups.ts';
-import { type DetailRow, detailRows, type RowItem } from './detail-rows.ts';
+import {
+  describeExpectations,
+  type DetailRow,
+  detailRows,
+  type RowItem,
+  selectExpectations,
+} from './detail-rows.ts';
 import { judgeProof } from './proof-row.ts';
 import { countOf, names, PLAIN, someOf, type Style } from './style.ts';
 import { type Verdict, verdict } from './verdict.ts';
@@ -100,7 +106,7 @@ function judgeChecks({ checks, hasChecks, hasPassedCi }: RowEvidence, style: Sty
   return verdict(state, ...checkGroups(checks, style), ...(advice ? [advice] : []));
 }
 
-function judgeWeakened({ proof: found, isByAgent }: RowEvidence, style: Style): Verdict {
+function judgeWeakened({ proof: found, isByAgent, filesUrl }: RowEvidence, style: Style): Verdict {
   if (!found) return verdict('pending', 'Unknown');
   const { weakened, weakened_reason: reason, weakened_again: again, consents = [], removed } = found;
   if (weakened.length === 0)
@@ -110,10 +116,12 @@ function judgeWeakened({ proof: found, isByAgent }: RowEvidence, style: Style): 
     );
   const clause = (text: string): string => style.text(text.replace(/\.\s*$/, ''));
   const list = `${style.strong(`${countOf(weakened)}:`)} ${someOf(weakened, clause, '; ')}`;
-  if (!isByAgent) return verdict('failure', list);
+  const edits = describeExpectations(selectExpectations(found, true), style, filesUrl).lines;
+  if (!isByAgent) return verdict('failure', list, ...edits);
   return verdict(
     lacksConsent(found) ? 'failure' : 'success',
     list,
+    ...edits,
     ...(again && lacksConsent(found)
       ? [`${style.strong('New, so no earlier consent covers it:')} ${someOf(again.tests, clause, '; ')}`]
       : []),

@@ -18,7 +18,7 @@ import { type ChangedCode, findChangedCode } from '../coverage/domain/changed-co
 import { listMeasured, summariseLines } from '../coverage/domain/changed-lines.ts';
 import { measureChange } from '../coverage/measure-change.ts';
 import { type Change } from '../proof/domain/change/change.ts';
-import { type ConsentRule } from '../proof/domain/consent.ts';
+import { type ConsentRule, findProjectTests, type ProjectTests } from '../proof/domain/consent.ts';
 import { readFindings } from '../proof/domain/old-tests/weakened.ts';
 import { type Claim, type Kind, kindOf, type Purpose } from '../proof/domain/kind.ts';
 import { unknown } from '../proof/domain/runs/verdict.ts';
@@ -63,6 +63,8 @@ export interface VerifyRequest extends Commits {
   readonly guards?: readonly acceptance.Guard[];
   /** Whether the checks were recognised in the change, because the base has none. */
   readonly areNew?: boolean;
+  /** For a step on a project branch: the tip of the branch that the project goes into. */
+  readonly projectBase?: string | undefined;
   readonly hasStrictRules?: boolean | undefined;
   readonly proof?: ProofRequest | undefined;
   /** Is called whenever more is known. */
@@ -89,6 +91,7 @@ export class Verification {
   #change: Change | undefined;
   #code: readonly ChangedCode[] | undefined;
   #coverage: proofs.Proof['coverage'];
+  #projectTests: ProjectTests | undefined;
   #isFirst = false;
   #needed: readonly Check[] = [];
   #changed: readonly string[] = [];
@@ -110,6 +113,10 @@ export class Verification {
     opened.#change = await opened.#read(request);
     opened.#code = findChangedCode(opened.#change);
     opened.#isFirst = hasNoCode(await verifier.repository.paths(request.base));
+    const { projectBase, base: head, order } = request;
+    if (projectBase === undefined) return opened;
+    const base = await verifier.repository.mergeBase(projectBase, head);
+    opened.#projectTests = findProjectTests(await opened.#read({ base, head }), order?.folder);
     return opened;
   }
 
@@ -323,6 +330,7 @@ export class Verification {
       keepsExpectations: Boolean(order ?? wanted.failing ?? wanted.keepsExpectations),
       isRefactoring: this.#change !== undefined && findKind(this.#change, wanted).kind === 'refactoring',
       folders: guards.map(({ folder }) => folder),
+      projectTests: this.#projectTests,
     };
   }
 

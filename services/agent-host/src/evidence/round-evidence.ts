@@ -216,6 +216,7 @@ export class RoundEvidence {
       base: await branch.origin(head),
       order: this.#step?.acceptance,
       guards: guards.all,
+      projectBase: this.#round.git.repository.branches.get(this.#step?.project_base ?? ''),
     };
     const onAnswer = showAnswers(this.#round.transcript, task.consents);
     return await pipeline.open(

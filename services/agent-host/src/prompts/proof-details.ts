@@ -17,7 +17,12 @@ export const TABLE_DUTIES: string = [
 /** Tells a reviewer where to look, with the whole list of each row. */
 export function detailsPrompt(found: ProofDetails | undefined): string[] {
   const style = { ...PLAIN, name: (text: string) => `\`${text}\`` };
-  return detailRows(found, style).map(({ answer, name, lines, items }) => {
+  // The reviewer also gets the edits that people see among the weakened tests.
+  const expectations = found?.expectations && {
+    ...found.expectations,
+    items: found.expectations.items.map((edit) => ({ ...edit, is_weakened: false })),
+  };
+  return detailRows({ ...found, expectations }, style).map(({ answer, name, lines, items }) => {
     const all = [...lines, ...items.slice(NAMES_MAX).map(({ text }) => `- ${text}`)];
     return `# ${name}\n\n${DUTIES[answer]}\n\n${marked(answer, all.join('\n'))}`;
   });

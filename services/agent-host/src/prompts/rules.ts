@@ -64,7 +64,9 @@ export function rulesPrompt(
         : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),
       ...(task.project === undefined ? [] : [`- ${PLAN_RULE}`]),
       ...(needsConsentForExpectations(task)
-        ? ['- WHOOSH asks a maintainer to allow each changed expectation of an old test.']
+        ? [
+            `- WHOOSH asks a maintainer to allow each changed expectation of an old test${task.project?.project_base === undefined ? '' : ', unless an earlier step of this project has added that test'}.`,
+          ]
         : []),
       '- If you ask whether you may change, skip or remove an existing test, a snapshot or the settings of tests, add "allow" to the result: a list with the paths of these files. WHOOSH then offers the maintainer a line for the consent.',
       ...(task.consents ?? []).map(

@@ -69,6 +69,7 @@ export async function checkHead(
   const request = {
     ...commits,
     guards,
+    projectBase: repository.branches.get(renewal?.proof?.project_base ?? ''),
     proof: renewal?.proof
       ? { ...renewal.proof, keepsExpectations: renewal.proof.keeps_expectations }
       : pull?.proof,

@@ -40,6 +40,11 @@ export function describeProof(
   const cause = facts.isRepair ? undefined : findProofCause({ verdict, finding, kind }, facts);
   const edits = [...new Set(expectation.flatMap((each) => each.edits ?? []))];
   const weakened = facts.consent ? listWeakened(old, facts.consent) : [...old.weakened];
+  const asked = new Set(expectation.flatMap((each) => (weakened.includes(each.text) && each.edits) || []));
+  const items = [
+    ...groupEdits([...asked]).map((item) => ({ ...item, is_weakened: true })),
+    ...groupEdits(edits.filter((edit) => !asked.has(edit))),
+  ];
   const [adapted = [], removed = []] = [setup, removal].map((all) =>
     all.flatMap(({ name, text }) => (weakened.includes(text) ? [] : name)),
   );
@@ -59,7 +64,7 @@ export function describeProof(
     tests: [...tests],
     ...(failure !== undefined && { failure }),
     ...(edits.length > 0 && {
-      expectations: { count: edits.length, items: groupEdits(edits).slice(0, proofs.PROOF_ITEMS_MAX) },
+      expectations: { count: edits.length, items: items.slice(0, proofs.PROOF_ITEMS_MAX) },
     }),
     ...(removed.length > 0 && { removed }),
     ...(removal.length > 0 && {

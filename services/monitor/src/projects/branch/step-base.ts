@@ -14,6 +14,12 @@ export async function findStepBase(
   return step === undefined ? planned : presentBase(planned, (await readBranch(db, briefOf(step))).branch);
 }
 
+/** The branch that the project of a step goes into. Undefined unless its steps go into a project branch. */
+export async function findProjectBase(db: Connection, step: Task['step']): Promise<string | undefined> {
+  const branch = step && (await readBranch(db, briefOf(step))).branch;
+  return branch?.state === 'open' ? branch.baseBranch : undefined;
+}
+
 /** Returns the pull request as it is afterwards. A base that a person has chosen stays. */
 export async function followStepBase(
   db: Connection,

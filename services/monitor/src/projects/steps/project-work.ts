@@ -2,6 +2,7 @@
 import { acceptance as limits, type project } from '@whoosh/contracts';
 import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
+import { findProjectBase } from '../branch/step-base.ts';
 import { readBriefText } from '../brief-text.ts';
 import { orderForStep } from '../criteria/order-for-step.ts';
 import { readAcceptedComments } from '../planning/read-accepted-comments.ts';
@@ -44,8 +45,10 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
   const requests = others.filter(({ marks }) => marks.correction?.cause === 'request');
   const asked = new Map<number, string>();
   for (const each of requests) asked.set(each.step, await readWholeRequest(db, each));
+  const projectBase = await findProjectBase(db, link);
   return {
     ...link,
+    ...(projectBase !== undefined && { project_base: projectBase }),
     ...(failures !== undefined && { failures }),
     ...(remarks.length > 0 && { remarks: remarks.slice(0, limits.REMARKS_MAX) }),
     brief: { number: number ?? 0, title, body: truncate(body, BRIEF_CHARACTERS_MAX) },

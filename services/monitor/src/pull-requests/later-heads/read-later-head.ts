@@ -28,6 +28,7 @@ import {
 import { type PullContext } from '../pull-context.ts';
 import { needsRenewal, readPresentInputs, readRoundInputs } from './read-inputs.ts';
 import * as laterHeadStore from './store.ts';
+import { findProjectBase } from '../../projects/branch/step-base.ts';
 import { readGuards } from '../criteria/read-guards.ts';
 
 export interface LaterHeadDeps extends Pick<Service, 'db' | 'clock'> {
@@ -224,6 +225,7 @@ async function startRun(
 ): Promise<StoredHead> {
   const { task, due, remote, order, branch, present, submitted } = reading;
   const guards = await readGuards(db, due);
+  const projectBase = await findProjectBase(db, task.step);
   const wanted = {
     commit: head.commit,
     branch,
@@ -232,7 +234,7 @@ async function startRun(
     ...(order && { acceptance: order }),
     ...(guards.length > 0 && { guards }),
     ...(workRules(task).writesEnvironment && { is_setup: true }),
-    ...(head.renewal && { renewal: { proof: proofOrder(reading, head.renewal) } }),
+    ...(head.renewal && { renewal: { proof: proofOrder(reading, head.renewal, projectBase) } }),
   };
   const run = await newHeadRun(remote, task, wanted, clock.now());
   const started = { ...head, inputs: present, runId: run.id, runs: head.runs + 1 };
@@ -248,6 +250,7 @@ async function startRun(
 function proofOrder(
   { task, submitted: { proof } }: Reading,
   renewal: Renewal,
+  projectBase: string | undefined,
 ): environments.ProofOrder | undefined {
   const { verdict = 'unknown', cause } = renewal.proof ?? {};
   if (proof === undefined || (verdict !== 'unknown' && cause !== 'not_checked')) return undefined;
@@ -264,5 +267,6 @@ function proofOrder(
     failing,
     update,
     ...(keeps && { keeps_expectations: true }),
+    ...(projectBase !== undefined && { project_base: projectBase }),
   };
 }
