@@ -86,7 +86,13 @@ test('the qa-lead learns what is wrong with its tests, answers a point, and vote
   expect(council.written).toMatchObject([{ kind: 'gate_tests', path: `${FOLDER}/gate-tests.yaml` }]);
   expect(readGateTests(council.written[0]?.content).value.files).toEqual({ 'tea.sh': 'sh shop.sh\n' });
   expect(council.answers).toMatchObject([
-    { phase: 'propose', text: 'Written.\n\nRepaired.\n\nReady.', points: [{ point: 4 }] },
+    {
+      phase: 'propose',
+      text: expect.stringMatching(
+        /1 fails, as expected before its step\.\n\nWritten\.\n\nRepaired\.\n\nReady\.$/,
+      ),
+      points: [{ point: 4 }],
+    },
     { phase: 'critique', has_objection: false },
   ]);
   expect(council.votes.map(({ vote }) => vote)).toEqual(['yes', 'yes', 'yes', 'yes']);
@@ -135,6 +141,7 @@ test.for(bubblewrap ? ['off', 'on'] : ['off'])(
     expect(second).not.toContain('a.cjs');
     expect([critique, more]).toEqual([expect.stringContaining('now: criticise'), []]);
     expect(run.council.answers[0]?.text).not.toContain('still finds');
+    expect(run.council.answers[0]?.text).toContain('2 fail, as expected before their steps.');
     expect(readFileSync(join(run.host.folder, 'home/seen'), 'utf8')).toBe('tea\ntea\n');
   },
 );

@@ -6,3 +6,4 @@ export { findForbiddenEdits } from './environment-edits.ts';
 export { layersOf } from './steps.ts';
 export { readManifest } from './manifest.ts';
 export { readSteps } from './steps.ts';
+export { describeTriedTests, readTriedTests, type TriedTests, withTriedTests } from './tried-tests.ts';

@@ -1,6 +1,6 @@
 /** One turn of a member with its coding agent. The result is not submitted yet. */
 import { councils } from '@whoosh/contracts';
-import { type Documents, type Problem } from '@whoosh/repository-rules/plans';
+import { type Documents, type Problem, withTriedTests } from '@whoosh/repository-rules/plans';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { unjudgedVersions } from './domain/assignment.ts';
 import { draftsFor, mayDraft } from './domain/drafts.ts';
@@ -115,11 +115,8 @@ async function write(turn: Opened): Promise<TurnResult> {
     const problems = [...unusable, ...found];
     const changed = kinds.filter((kind) => documents[kind] !== turn.newest[kind]);
     const doubts = [...leftOut];
-    if (problems.length === 0)
-      doubts.push(
-        ...(turn.isListOnly ? [] : doubtsAboutForm(all, changed)),
-        ...(await workplace.tryOut(all, changed)),
-      );
+    const attempt = problems.length === 0 ? await workplace.tryOut(all, changed) : undefined;
+    if (attempt) doubts.push(...(turn.isListOnly ? [] : doubtsAboutForm(all, changed)), ...attempt.doubts);
     const asked = (answer.needsChange ?? []).filter((kind) => !kinds.includes(kind));
     const points = repairs === 0 && asked.length === 0 ? unanswered(turn, answer) : [];
     // An author may end with plain text, unless something is missing.
@@ -146,7 +143,7 @@ async function write(turn: Opened): Promise<TurnResult> {
         ...(draft && { draft }),
         // Only the author says that its document has changed.
         points: answer.points.filter((one) => !draft || changed.length > 0 || one.answer !== 'changed'),
-        text: `${answer.text}${note}`,
+        text: withTriedTests(`${answer.text}${note}`, attempt?.tried),
         votes: withDefects(votes, findProblems(all, context)),
         needsChange: [...asked, ...affected],
         documents,

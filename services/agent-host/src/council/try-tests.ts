@@ -1,6 +1,6 @@
 /** Runs the acceptance tests of a project plan before any member or person judges it. */
 import { type acceptance } from '@whoosh/contracts';
-import { PLANS_FOLDER, type Problem } from '@whoosh/repository-rules/plans';
+import { PLANS_FOLDER, type Problem, type TriedTests } from '@whoosh/repository-rules/plans';
 import { readGit, type Workspace } from '@whoosh/workspace';
 import { hasNoCode } from '@whoosh/workspace/domain';
 import { doubtAbout, namesInErrors, type TestFacts } from './domain/test-doubts.ts';
@@ -15,11 +15,12 @@ export async function tryTests(
   workspace: Workspace,
   tests: readonly acceptance.AcceptanceTest[],
   { paths, ...facts }: Omit<TestFacts, 'application'> & { readonly paths: readonly string[] },
-): Promise<Problem[]> {
+): Promise<{ doubts: Problem[]; tried: TriedTests }> {
   const isPrepared = !hasNoCode(paths) && workspace.steps.every(({ status }) => status !== 'failed');
   const limit = AbortSignal.timeout(ALL_TESTS_WITHIN_MS);
   const lines = [...new Set(tests.map(({ run }) => run))];
   const texts: string[] = [];
+  const tried = { ...untried(tests) };
   for (const [at, run] of lines.entries()) {
     if (limit.aborted) {
       texts.push(`The time was over before ${JSON.stringify(lines.slice(at))}. Run these tests yourself.`);
@@ -32,8 +33,14 @@ export async function tryTests(
       : undefined;
     const text = doubtAbout({ run, exitCode, output }, { ...facts, application });
     if (text !== undefined) texts.push(text);
+    if (exitCode === 0) tried.passing += 1;
+    else tried[text === undefined ? 'failing' : 'broken'] += 1;
   }
-  return texts.map((text) => ({ kind: 'gate_tests', text }));
+  return { doubts: texts.map((text) => ({ kind: 'gate_tests', text })), tried };
+}
+
+export function untried(tests: readonly acceptance.AcceptanceTest[]): TriedTests {
+  return { all: new Set(tests.map(({ run }) => run)).size, failing: 0, passing: 0, broken: 0 };
 }
 
 async function findDefined(workspace: Workspace, names: readonly string[]): Promise<string[]> {

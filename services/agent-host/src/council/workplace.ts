@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
-import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
+import { type Documents, type Problem, readPlan, type TriedTests } from '@whoosh/repository-rules/plans';
 import { type Check } from '@whoosh/environment-plan';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { assert } from '@whoosh/stdx';
@@ -29,7 +29,7 @@ import {
 } from './environment.ts';
 import { writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
-import { tryTests } from './try-tests.ts';
+import { tryTests, untried } from './try-tests.ts';
 
 /** After this time, the first council works without the files of the repository. */
 const CHECKOUT_WITHIN_MS = 300_000;
@@ -115,14 +115,21 @@ export class Workplace implements AsyncDisposable {
   }
 
   /** Prepares a second checkout with the files as they will be committed, and runs the tests there. */
-  async tryOut(documents: Documents, kinds: readonly ArtifactKind[]): Promise<Problem[]> {
+  async tryOut(
+    documents: Documents,
+    kinds: readonly ArtifactKind[],
+  ): Promise<{ doubts: Problem[]; tried?: TriedTests }> {
     const { folder, isolation } = this.#options;
     const { plan } = readPlan(documents);
     const hasTests = kinds.includes('gate_tests') && plan.tests.length > 0;
     const proposes =
       kinds.includes('scaffold_plan') && this.rulesFile === undefined && plan.rulesFile !== null;
     const file = readRulesFile(this.rulesFile ?? plan.rulesFile ?? '');
-    if ((!hasTests && !proposes) || typeof file === 'string') return [];
+    const withoutRun = (...doubts: Problem[]) => ({
+      doubts,
+      ...(hasTests && { tried: untried(plan.tests) }),
+    });
+    if ((!hasTests && !proposes) || typeof file === 'string') return withoutRun();
     // A server of the setup may hold a fixed port.
     if (!isolation.ownNetwork) await this.#workspace?.stopBackground();
     await using resources = new AsyncDisposableStack();
@@ -136,18 +143,19 @@ export class Workplace implements AsyncDisposable {
       await prepareCheckout(this.#options, this.#source, { file, checkout, home }),
     );
     if (workspace === undefined)
-      return [
-        { kind: proposes ? 'scaffold_plan' : 'gate_tests', text: `WHOOSH could not try it. ${TOO_SLOW}` },
-      ];
+      return withoutRun({
+        kind: proposes ? 'scaffold_plan' : 'gate_tests',
+        text: `WHOOSH could not try it. ${TOO_SLOW}`,
+      });
     const failed = workspace.steps.find(endsPreparation);
     if (failed !== undefined && proposes) {
       const what =
         failed.name === 'tools'
           ? 'Its tools cannot be installed'
           : `Its ${failed.name} fails before the first step`;
-      return [{ kind: 'scaffold_plan', text: `${what}:\n${outputOf(failed.output)}` }];
+      return withoutRun({ kind: 'scaffold_plan', text: `${what}:\n${outputOf(failed.output)}` });
     }
-    if (!hasTests) return [];
+    if (!hasTests) return withoutRun();
     const isBuilt = this.#input.steps.some(({ status }) => status === 'merged');
     const paths = this.#source?.paths ?? [];
     return await tryTests(workspace, plan.tests, { folder: this.#input.folder, isBuilt, documents, paths });

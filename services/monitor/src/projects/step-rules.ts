@@ -3,7 +3,7 @@ import { type ApprovalDeps } from '../pull-requests/merge-queue/admission/admit-
 import { type StepAdmission } from '../pull-requests/merge-queue/admission/rule.ts';
 import { type StepRules } from '../pull-requests/step-rules.ts';
 import { admitStep } from './admission/admit-step.ts';
-import { findStepBase, followStepBase } from './branch/step-base.ts';
+import { findProjectBase, findStepBase, followStepBase } from './branch/step-base.ts';
 import { briefOf } from './branch/store.ts';
 import { readDemands } from './criteria/order-for-step.ts';
 import { saveRefusal } from './progress/refusal-store.ts';
@@ -12,6 +12,7 @@ import { saveRefusal } from './progress/refusal-store.ts';
 export function stepRules({ db, clock }: Service, needs: ApprovalDeps): StepRules & StepAdmission {
   return {
     findBase: (task, planned) => findStepBase(db, task, planned),
+    findProjectBase: (step) => findProjectBase(db, step),
     followBase: (context, pull) => followStepBase(db, context, pull),
     readDemands: (step) => readDemands(db, step),
     admit: admitStep({ ...needs, db, clock }),

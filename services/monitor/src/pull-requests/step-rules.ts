@@ -7,6 +7,8 @@ import { type Demands } from './domain/step-criteria.ts';
 export interface StepRules {
   /** The branch into which the work goes now. */
   readonly findBase: (task: Pick<Task, 'step'>, planned: string) => Promise<string>;
+  /** The branch that the open project branch goes into. */
+  readonly findProjectBase: (step: Task['step']) => Promise<string | undefined>;
   /** Moves an open pull request to that branch, and returns it as it is afterwards. */
   readonly followBase: (
     context: { readonly task: Pick<Task, 'step'>; readonly remote: ForgeRepository },

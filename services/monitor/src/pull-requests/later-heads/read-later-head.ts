@@ -28,12 +28,13 @@ import {
 import { type PullContext } from '../pull-context.ts';
 import { needsRenewal, readPresentInputs, readRoundInputs } from './read-inputs.ts';
 import * as laterHeadStore from './store.ts';
-import { findProjectBase } from '../../projects/branch/step-base.ts';
+import { type StepRules } from '../step-rules.ts';
 import { readGuards } from '../criteria/read-guards.ts';
 
 export interface LaterHeadDeps extends Pick<Service, 'db' | 'clock'> {
   /** Starts the job that gives a new run its agent host. */
   readonly deployRuns: () => void;
+  readonly steps: StepRules;
   readonly mergeQueue: { findUpdated(attempt: AttemptKey): Promise<string | undefined> };
 }
 
@@ -218,14 +219,14 @@ async function followRun(deps: LaterHeadDeps, reading: Reading, head: StoredHead
 }
 
 async function startRun(
-  { db, clock, deployRuns }: LaterHeadDeps,
+  { db, clock, deployRuns, steps }: LaterHeadDeps,
   reading: Reading,
   head: StoredHead,
   before?: StoredHead,
 ): Promise<StoredHead> {
   const { task, due, remote, order, branch, present, submitted } = reading;
   const guards = await readGuards(db, due);
-  const projectBase = await findProjectBase(db, task.step);
+  const projectBase = await steps.findProjectBase(task.step);
   const wanted = {
     commit: head.commit,
     branch,
