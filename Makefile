@@ -158,6 +158,7 @@ gen: ## Write the generated files: message schemas, API documents, the schema of
 	$(NODE) packages/contracts/scripts/generate.ts
 	$(NODE) packages/repository-rules/scripts/generate-schema.ts
 	$(NODE) packages/ecosystems/scripts/generate-host-lists.ts
+	$(NODE) packages/ecosystems/scripts/generate-references.ts
 	$(NODE) packages/db/scripts/generate-schema.ts
 	$(DEVKIT)/references/generate.ts
 

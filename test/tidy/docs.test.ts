@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSections, referencePages } from '@whoosh/devkit';
+import { ecosystemPages } from '../../packages/ecosystems/scripts/reference-pages.ts';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const WRITTEN_WORDS_MAX = 25_000;
@@ -34,7 +35,9 @@ test(`docs/ has at most ${WRITTEN_WORDS_MAX} written words outside of docs/refer
   expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(WRITTEN_WORDS_MAX);
 });
 
-test.each(Object.entries(referencePages()))('%s is what `make gen` writes', (name, content) => {
+const GENERATED_PAGES = { ...referencePages(), ...(await ecosystemPages()) };
+
+test.each(Object.entries(GENERATED_PAGES))('%s is what `make gen` writes', (name, content) => {
   expect(read(name)).toBe(content);
 });
 
@@ -48,6 +51,29 @@ test('each link to a heading finds it', () => {
       .map(([link]) => `${name}: ${link}`),
   );
   expect(broken).toEqual([]);
+});
+
+/** These pages are about the code. */
+const FOR_CONTRIBUTORS = new Set(['docs/ARCHITECTURE.md', 'docs/DECISIONS.md']);
+/** Editors and code generators load these files. They are no pages for readers. */
+const SCHEMAS =
+  /^packages\/(?:contracts\/(?:schemas|asyncapi\.json)|repository-rules\/whoosh\.schema\.json)$/;
+
+test("no user's page links to a file among the code", () => {
+  const links = PAGES.filter(
+    (name) => /^(?:README\.md$|docs\/)/.test(name) && !FOR_CONTRIBUTORS.has(name),
+  ).flatMap((name) =>
+    Array.from(read(name).matchAll(/\](?:\(|: )(?!https?:)([^)\s#]+)/g), ([, file = '']) => ({
+      name,
+      target: join(dirname(name), file),
+    })),
+  );
+  expect(links.length).toBeGreaterThan(100);
+  expect(
+    links.filter(
+      ({ target }) => /^(?:packages|services)\b|(?:^|\/)src\b/.test(target) && !SCHEMAS.test(target),
+    ),
+  ).toEqual([]);
 });
 
 test('each setting has a description', () => {

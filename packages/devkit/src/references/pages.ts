@@ -5,6 +5,7 @@ import { addLauncherCommands, repositoryRoot } from '@whoosh/launcher';
 import { commandsPage } from './commands.ts';
 import { messagesPage } from './messages.ts';
 import { metricsPage } from './metrics.ts';
+import { migrationsPage } from './migrations.ts';
 import { repositoryFilePage, type Schema } from './repository-file.ts';
 import { settingsPage } from './settings.ts';
 
@@ -20,8 +21,11 @@ export function referencePages(): Record<string, string> {
   const schema = JSON.parse(read('packages/repository-rules/whoosh.schema.json')) as Schema;
   return {
     'docs/reference/commands.md': commandsPage(createProgram(processTerminal(), addLauncherCommands)),
-    'docs/reference/messages.md': messagesPage(),
+    'docs/reference/messages.md': messagesPage(
+      (name) => JSON.parse(read(`packages/contracts/schemas/${name}.schema.json`)) as Schema,
+    ),
     'docs/reference/metrics.md': metricsPage(new Map(sources.map((file) => [file, read(file)]))),
+    'docs/reference/migrations.md': migrationsPage(),
     'docs/reference/settings.md': settingsPage(read('.env.example')),
     'docs/reference/whoosh-yaml.md': repositoryFilePage(schema),
   };

@@ -9,6 +9,7 @@ export interface Schema {
   readonly anyOf?: readonly Schema[];
   readonly items?: Schema;
   readonly maxItems?: number;
+  readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: Schema | boolean;
 }
@@ -18,8 +19,12 @@ const SCHEMA = '../../packages/repository-rules/whoosh.schema.json';
 export function repositoryFilePage(schema: Schema): string {
   return page('`.whoosh.yaml`', 'the schema in packages/repository-rules', [
     `All keys are optional. [The manual](../REPOSITORIES.md#the-file) has an example. For completion in an editor, copy [the JSON Schema](${SCHEMA}) into your repository, and begin the file with \`# yaml-language-server: $schema=./whoosh.schema.json\`.`,
-    table(['key', 'value', 'meaning'], rowsBelow(schema, '')),
+    schemaTable(schema),
   ]);
+}
+
+export function schemaTable(schema: Schema): string {
+  return table(['key', 'value', 'meaning'], rowsBelow(schema, ''));
 }
 
 function rowsBelow(schema: Schema, path: string): string[][] {
