@@ -1,9 +1,9 @@
 /** The manual stays short, its references are current, and its links lead to headings that exist. */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSections, referencePages } from '@whoosh/devkit';
-import { ecosystemPages } from '../../packages/ecosystems/scripts/reference-pages.ts';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const WRITTEN_WORDS_MAX = 25_000;
@@ -35,7 +35,14 @@ test(`docs/ has at most ${WRITTEN_WORDS_MAX} written words outside of docs/refer
   expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(WRITTEN_WORDS_MAX);
 });
 
-const GENERATED_PAGES = { ...referencePages(), ...(await ecosystemPages()) };
+const ECOSYSTEM_PAGES = JSON.parse(
+  execFileSync(
+    process.execPath,
+    [join(ROOT, 'packages/ecosystems/scripts/generate-references.ts'), '--print'],
+    { encoding: 'utf8' },
+  ),
+) as Record<string, string>;
+const GENERATED_PAGES = { ...referencePages(), ...ECOSYSTEM_PAGES };
 
 test.each(Object.entries(GENERATED_PAGES))('%s is what `make gen` writes', (name, content) => {
   expect(read(name)).toBe(content);
