@@ -83,7 +83,7 @@ test('two steps and a request for changes need four acts of a person, and few co
 
   const comments = await project.allComments();
   // A failure lists them all.
-  expect(comments.length > 13 ? comments : []).toEqual([]);
+  expect(comments.length > 9 ? comments : []).toEqual([]);
   const branches = await project.repository.api<{ name: string }[]>('GET', '/branches');
   expect(branches.map(({ name }) => name).filter((name) => !/kickoff|brief_/.test(name))).toEqual(['main']);
 }, 900_000);

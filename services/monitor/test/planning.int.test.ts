@@ -111,7 +111,7 @@ test('a revision that fails, is closed or is merged keeps its points, and the la
   const amendment = await on.pull(number);
   expect(amendment).toMatchObject({ title: 'Amend the plan for Links', base: { ref: 'main' } });
   expect(amendment.body).toMatch(
-    /^## What changes[^]*tests\*\* `acceptance\/count.sh`\n- \*\*New step\*\* Build count[^]*existing `.whoosh.yaml` of `main` stays/,
+    /^## Why\n\n> `dev` in #2: Count the clicks\.[^]*## What changes[^]*tests\*\* `acceptance\/count.sh`\n- \*\*New step\*\* Build count[^]*existing `.whoosh.yaml` of `main` stays/,
   );
 
   await dev.comment(REPO, number, '@whoosh why a step of its own?');

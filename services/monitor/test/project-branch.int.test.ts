@@ -72,7 +72,8 @@ test('feedback on the result is answered there, and only a request that changes 
   const { number } = (await project.untilNeed('Please review and merge')).result!;
   const ask = async (body: string) =>
     project.untilStarted(`request:comment:${(await on.dev.comment(REPO, number, body)).id}`);
-  const points = async () => (await on.sql.query<{ body: string }>('select body from brief_points')).rows;
+  const points = async () =>
+    (await on.sql.query<{ body: string }>('select body, path, number from brief_points')).rows;
 
   await (await on.forge.createUser('visitor')).comment(REPO, number, '@whoosh add a logo');
   await on.dev.comment(REPO, number, 'I will look at it tomorrow.');
@@ -102,9 +103,15 @@ test('feedback on the result is answered there, and only a request that changes 
   ]);
   expect(await points()).toEqual([]);
 
-  await project.submit(await ask('@whoosh remove a.txt'), { changes_criteria: ['A'] });
+  const contrary = await ask('@whoosh remove a.txt');
+  await project.submit(contrary, { changes_criteria: ['A'] });
   await project.untilComment(number, '**Passed to the council**');
-  expect(await points()).toEqual([{ body: expect.stringContaining('remove a.txt') }]);
+  expect(await points()).toEqual([
+    { body: expect.stringContaining('remove a.txt'), path: expect.stringContaining('manifest'), number },
+  ]);
+  await project.untilComment(contrary.number!, '**The council amends the plan**');
+  const onStep = JSON.stringify(await on.dev.comments(REPO, contrary.number!));
+  expect(onStep).not.toMatch(/Nothing to change|Close the issue|closes this issue/);
   expect(JSON.stringify(await on.dev.comments(REPO, number))).not.toContain('Not started');
 
   await on.dev.editIssue(REPO, number, { state: 'closed' });
@@ -161,11 +168,15 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.untilBrief(async () => (await project.feedback(d!)).length > 0);
   await project.submit(d!.task, { round: 2, feedback: 1 });
   for (const { task } of [b!, c!]) await playTeam(on, task, { round: 1 });
-  await project.untilNeed(`#${b!.number}** (step 2), because its base is not the project branch`);
+  await project.untilNeed(
+    `#${b!.number}** for the step #${b!.task.number}, because its base is not the project branch`,
+  );
   // The reason names `renovate`, unless Gitea has no entry for a push that follows the opening so closely.
-  const { needs } = await project.untilNeed(`#${c!.number}** (step 3), because`);
-  expect(needs.find((need) => need.includes('(step 3)'))).toContain('has pushed');
-  await project.untilNeed(`#${d!.number}** (step 4), because \`dev\` requests changes`);
+  const { needs } = await project.untilNeed(`#${c!.number}** for the step #${c!.task.number}, because`);
+  expect(needs.find((need) => need.includes(`step #${c!.task.number},`))).toContain('has pushed');
+  await project.untilNeed(
+    `#${d!.number}** for the step #${d!.task.number}, because \`dev\` requests changes`,
+  );
   await project.approve(d!);
   await project.untilStep('d', 'merged');
 

@@ -23,7 +23,8 @@ import { type CiState } from './domain/pull-request-state.ts';
 import { hasDefect, judgeReadiness, type Readiness } from './domain/readiness.ts';
 import { costByProfile } from './domain/takeover-text.ts';
 import { caveatOf } from './domain/verdicts.ts';
-import { mayOfferScreenshots } from './later-heads/read-inputs.ts';
+import { setupOffer } from './domain/setup-text.ts';
+import { hasRulesFile, mayOfferScreenshots } from './later-heads/read-inputs.ts';
 import { type Admission, needsPerson, type Refusal } from './merge-queue/domain/entry.ts';
 import { type MergeQueue } from './merge-queue/merge-queue.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
@@ -103,6 +104,7 @@ export async function showReadiness(
     warnings: [...problems, ...warnings],
     cost,
     offersScreenshots: await mayOfferScreenshots(context, open.pull),
+    hasRulesFile: setupOffer(evidence.checks) !== '' && (await hasRulesFile(context, open.pull)),
   };
   const pull = await writeText(deps, context, open.pull, { ...pullRequestText(parts), draft });
   const isReady = readiness.state === 'ready';

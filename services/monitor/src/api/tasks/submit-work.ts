@@ -10,7 +10,7 @@ import {
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { warningList } from '@whoosh/pull-request-text';
 import { cleanText } from '@whoosh/stdx';
-import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
+import { resultComment, unchangedStepComment } from '../../pull-requests/domain/issue-comments.ts';
 import { isAnsweredInReview } from '../../pull-requests/domain/round-answers.ts';
 import { takeoverComment } from '../../pull-requests/domain/takeover-text.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
@@ -176,6 +176,9 @@ async function submit(
       : [
           takeoverComment(submitted) ??
             (task.work && requestComment(task.work, shown, feedback)) ??
+            (task.step && task.work?.pullRequest === null
+              ? unchangedStepComment(submitted, task.step, feedback)
+              : undefined) ??
             resultComment(submitted, feedback),
         ];
     const pullRequest = task.work?.pullRequest?.number;

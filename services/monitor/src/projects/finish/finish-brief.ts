@@ -2,6 +2,7 @@
 import { type briefs } from '@whoosh/contracts';
 import { type Step } from '@whoosh/repository-rules/plans';
 import { sha256Hex } from '@whoosh/stdx';
+import { WEAKENS_TESTS } from '../admission/domain/step-admission.ts';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { isActive } from '../branch/find-target.ts';
 import { readBranch, saveBranch } from '../branch/store.ts';
@@ -127,7 +128,7 @@ async function takeFeedback(
   if (branch?.result === undefined || !isActive(context)) return false;
   const { view, feedbackSince: since = 0 } = branch.result;
   const result = { number: view.number, since, councilId: project.merged.councilId, steps };
-  const hasAsked = await reportCorrections(deps, context, steps);
+  const hasAsked = await reportCorrections(deps, context, steps, project.merged.folder);
   const hasAdded =
     branch.state === 'open' && view.state !== 'closed' && (await collectRequests(deps, context, result));
   if (hasAsked || hasAdded) await repeatNow(deps, context);
@@ -194,12 +195,13 @@ async function listRefusedSteps({ db }: FinishDeps, steps: readonly briefs.StepV
     db,
     ready.flatMap(({ task_id: id }) => id ?? []),
   );
-  return ready.flatMap(({ step, task_id: id, pull_request: pull }) => {
+  return ready.flatMap(({ issue, task_id: id, pull_request: pull }) => {
     const refusal = refusals.get(id ?? '');
     if (refusal === undefined || pull === null) return [];
+    const remedy = refusal === WEAKENS_TESTS ? '' : ' Remove the cause, or merge it yourself.';
     return {
       key: `merge_step_${pull.number}_${sha256Hex(refusal).slice(0, 8)}`,
-      text: `**WHOOSH does not merge #${pull.number}** (step ${step}), because ${refusal}. Remove the cause, or merge it yourself.`,
+      text: `**WHOOSH does not merge #${pull.number}** for the step #${issue}, because ${refusal}.${remedy}`,
     };
   });
 }

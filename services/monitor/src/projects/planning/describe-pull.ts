@@ -16,7 +16,7 @@ import { readCosts } from './read-costs.ts';
 import { readProgress } from './read-progress.ts';
 import { reply, type Run } from './run.ts';
 
-type Content = Pick<PlanPull, 'branch' | 'baseBranch' | 'planPath' | 'objections'>;
+type Content = Pick<PlanPull, 'branch' | 'baseBranch' | 'planPath' | 'objections' | 'tried' | 'reasons'>;
 
 interface Description {
   readonly title: string;
@@ -69,7 +69,7 @@ export async function openPull(
 
 /** The fields of a pull request that nobody has read yet. */
 export function storedPull({ record }: Run, content: Content): Omit<PlanPull, 'view'> {
-  const { branch, baseBranch, planPath, objections } = content;
+  const { branch, baseBranch, planPath, objections, tried, reasons } = content;
   const counts = { planNumber: record.state.planNumber, revisions: 0, timesClosed: 0 };
   const unread = {
     closedAt: null,
@@ -77,7 +77,16 @@ export function storedPull({ record }: Run, content: Content): Omit<PlanPull, 'v
     described: '',
     text: eitherOf(),
   };
-  return { branch, baseBranch, planPath, objections, ...counts, ...unread };
+  return {
+    branch,
+    baseBranch,
+    planPath,
+    objections,
+    ...(tried && { tried }),
+    ...(reasons && { reasons }),
+    ...counts,
+    ...unread,
+  };
 }
 
 /** Validates the plan at this commit, and writes the text for it. Returns the stored pull request. */
@@ -137,6 +146,8 @@ async function describe(run: Run, content: Content, ref: string, isAmendment: bo
     plan,
     problems,
     objections,
+    tried: content.tried,
+    reasons: content.reasons,
     question,
     cost,
     amends,

@@ -1,11 +1,10 @@
 /** The councils after the first one. One runs at a time, for a revision of an open pull request or for an amendment of the merged plan. */
 import { councils, type project } from '@whoosh/contracts';
-import { escape } from '../../base/domain/markdown.ts';
 import { presentBranch } from '../../pull-requests/find-own-pull.ts';
 import { findProjectBranch } from '../branch/store.ts';
 import { type FurtherCouncil, isOpen, nextCouncil, type PlanPull, withUnplanned } from './domain/planning.ts';
 import { reviewItemsForCouncil } from './domain/review-item.ts';
-import { conflictText, failedText, INTERRUPTED, notStartedText } from './domain/replies.ts';
+import { conflictText, failedText, failureReason, INTERRUPTED, notStartedText } from './domain/replies.ts';
 import { publishAmendment, publishRevision } from './publish-result.ts';
 import { findCouncil, readResult } from './read-council.ts';
 import { reply, replyForCouncil, type Run } from './run.ts';
@@ -88,7 +87,9 @@ export async function followCouncil(
       });
     return interrupt(run, running, pull);
   }
-  return isRunning ? council : fail(run, running, escape(council.reason ?? `it was ${council.status}`));
+  return isRunning
+    ? council
+    : fail(run, running, failureReason(council.reason ?? `it was ${council.status}`));
 }
 
 async function publish(run: Run, running: FurtherCouncil, councilId: string): Promise<undefined> {
@@ -120,7 +121,7 @@ async function fail(run: Run, { pull, afterPoint }: FurtherCouncil, why: string)
     ({ point }) => point > afterPoint && point <= state.lastPoint,
   );
   const isRevision = pull !== null;
-  const reason = `The council failed: ${why.replace(/\.$/, '')}.`;
+  const reason = `The council failed: ${why}`;
   const unplanned = withUnplanned(state, points, { reason, isRevision });
   // On the brief, the need says the same.
   if (isRevision || unplanned === null) await replyForCouncil(run, pull, failedText(why, isRevision));

@@ -24,7 +24,7 @@ export async function openPlan(run: Run, kickoff: Kickoff): Promise<void> {
   // to Gitea: during an outage, an administrator could add the first coding agent.
   const profiles = await bus.call(agents.listAgents, { source: 'profile', limit: 1 });
   if (profiles.items.length === 0) return record.change({ withoutPull: 'no_agent' });
-  const { documents, objections, secrets } = await readResult(run, kickoff.councilId);
+  const { documents, objections, secrets, tried } = await readResult(run, kickoff.councilId);
   if (Object.keys(documents).length === 0) return record.change({ withoutPull: 'no_documents' });
   if (secrets.length > 0) {
     throw new Blocked(
@@ -38,7 +38,7 @@ export async function openPlan(run: Run, kickoff: Kickoff): Promise<void> {
   const { branch, councilId } = kickoff;
   const baseBranch = known?.baseBranch ?? (await presentBranch(remote, kickoff.baseBranch));
   const planPath = await ensureBranch(run, { branch, baseBranch, documents }, known);
-  const pull = await openPull(run, { branch, baseBranch, planPath, objections }, known);
+  const pull = await openPull(run, { branch, baseBranch, planPath, objections, tried }, known);
   const pullRequest = pull.view.number;
   await closeEarlierPulls(run);
   const { answered, followed } = await writeAnswers(run, councilId, pullRequest, { type: 'first_plan' });

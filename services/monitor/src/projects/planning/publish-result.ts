@@ -14,12 +14,12 @@ import {
   planChanges,
 } from './domain/plan-files.ts';
 import { type FurtherCouncil, isOpen, type PlanPull } from './domain/planning.ts';
-import { type Outcome } from './domain/replies.ts';
+import { type Outcome, reasonQuotes } from './domain/replies.ts';
 import { withFollowed } from './domain/accepted-comments.ts';
 import { followPull, readSoon } from './follow-pull.ts';
 import { type CouncilResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';
-import { settleReviewItems } from './store.ts';
+import { listOpenReviewItems, settleReviewItems } from './store.ts';
 
 type Completed = CouncilResult & FurtherCouncil & { readonly councilId: string };
 /** Why the result is not published. */
@@ -52,7 +52,13 @@ export async function publishRevision(
     ...council.objections,
     ...standing.filter(({ role }) => council.objections.every((one) => one.role !== role)),
   ];
-  stored = { ...stored, planPath, objections, ...(isNew && { planNumber: council.request.plan_number }) };
+  stored = {
+    ...stored,
+    planPath,
+    objections,
+    ...(isNew && { planNumber: council.request.plan_number }),
+    ...(council.tried && { tried: council.tried }),
+  };
   if (isOpen(stored)) stored = await describeAgain(run, stored, pull, tip);
   return conclude(
     run,
@@ -82,7 +88,10 @@ export async function publishAmendment(
       message: `Amend the plan of the council for #${due.issue}`,
     });
   }
-  const pull = await openPull(run, { branch, baseBranch, planPath, objections: council.objections }, known);
+  const points = await listOpenReviewItems(run.db, due);
+  const reasons = reasonQuotes(points.filter(({ point }) => point <= run.record.state.lastPoint));
+  const { objections, tried } = council;
+  const pull = await openPull(run, { branch, baseBranch, planPath, objections, tried, reasons }, known);
   await conclude(run, council, pull, { type: 'amended' });
   if (known !== undefined) await readSoon(run, pull);
   return undefined;

@@ -1,6 +1,6 @@
 /** What the council service knows about the councils of a brief. */
 import { councils } from '@whoosh/contracts';
-import { type Documents } from '@whoosh/repository-rules/plans';
+import { type Documents, readTriedTests, type TriedTests } from '@whoosh/repository-rules/plans';
 import { maskSecrets, secretsIn } from '@whoosh/stdx';
 import { type Objection } from './domain/planning.ts';
 import { type OpenReviewItem } from './domain/review-item.ts';
@@ -17,6 +17,8 @@ export interface CouncilResult {
   readonly objections: readonly Objection[];
   /** The kinds of secrets in the documents. */
   readonly secrets: readonly string[];
+  /** Undefined when the council has kept its tests, or their author has no host. */
+  readonly tried: TriedTests | undefined;
 }
 
 export async function findCouncil(
@@ -50,7 +52,10 @@ export async function readResult({ bus, tokens }: Run, councilId: string): Promi
       isVote: false,
     })),
   ];
+  const { items: answers } = await bus.call(councils.listAnswers, { council_id: councilId });
+  const written = answers.filter(({ role, phase }) => role === 'qa-lead' && phase !== 'critique');
   return {
+    tried: written.map(({ text }) => readTriedTests(text)).findLast((each) => each !== undefined),
     documents: Object.fromEntries(texts),
     objections: objections.map((each) => ({ ...each, reason: maskSecrets(each.reason, tokens()) })),
     secrets: secretsIn(texts.map(([, content]) => content).join('\n'), tokens()),

@@ -69,6 +69,8 @@ export interface DescriptionParts {
   readonly cost: string;
   /** It changes pages, and its base has no `preview`. */
   readonly offersScreenshots?: boolean;
+  /** A base with a `.whoosh.yaml` has had its setup, so none is offered. */
+  readonly hasRulesFile?: boolean;
 }
 
 export function pullRequestText(parts: DescriptionParts): { title: string; body: string } {
@@ -121,7 +123,7 @@ function report(parts: DescriptionParts, setup = ''): string[] {
     criteriaDetails(evidence.criteria),
     checkDetails(evidence.checks ?? []),
     consentOffer(evidence),
-    lead === '' ? setupOffer(checks) : '',
+    lead === '' && parts.hasRulesFile !== true ? setupOffer(checks) : '',
     parts.offersScreenshots === true ? SCREENSHOT_OFFER : '',
     setup,
     preview(done, evidence),

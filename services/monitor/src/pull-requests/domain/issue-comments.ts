@@ -1,6 +1,6 @@
 /** The comments on an issue about the results of its agents and about its pull request. */
 import { code } from '../../base/domain/markdown.ts';
-import { tasks, type work } from '@whoosh/contracts';
+import { type project, tasks, type work } from '@whoosh/contracts';
 import { sanitizeMarkdown, warningList } from '@whoosh/pull-request-text';
 import { answerList, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
@@ -57,6 +57,31 @@ export function resultComment(
     default:
       return undefined;
   }
+}
+
+/** The project goes on by itself after a step without a change, so that is mere progress, unless a person has written on the step. */
+export function unchangedStepComment(
+  result: Pick<ResultText, 'round' | 'outcome' | 'agent' | 'summary' | 'notices' | 'answers'> & {
+    readonly changes_criteria?: readonly string[] | undefined;
+  },
+  { corrects }: Pick<project.StepLink, 'corrects'>,
+  feedback: readonly work.Feedback[],
+): StatusComment | undefined {
+  const { round, outcome, agent, summary, notices, answers, changes_criteria: criteria } = result;
+  if (outcome !== 'no_change') return undefined;
+  const heading =
+    criteria !== undefined && corrects === 'request'
+      ? `**The council amends the plan**, because this request changes ${criteria.map(code).join(', ')}. ${code(agent)} says:`
+      : `${notices.length > 0 ? '**No pull request**' : '**Nothing to change**'}, says ${code(agent)}:`;
+  const parts = [heading, warningList(notices), sanitizeMarkdown(summary), answerList(answers, feedback)];
+  // A warning can name a change that only a person may make. A correction gets its answer on the result.
+  const isProgress =
+    notices.length === 0 && (corrects !== undefined || feedback.every(({ author }) => author === null));
+  return {
+    topic: `round_${round}`,
+    body: parts.filter((part) => part !== '').join('\n\n'),
+    ...(isProgress && { notice: { code: 'progress' } }),
+  };
 }
 
 /**

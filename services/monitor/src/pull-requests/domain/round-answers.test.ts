@@ -100,7 +100,7 @@ test.each([
   ['no_change', 'line_comment', true, true],
   ['question', 'line_comment', false, true],
   ['question', 'line_comment', true, false],
-  ['failed', 'line_comment', false, false],
+  ['failed', 'line_comment', false, true],
   ['no_change', 'comment', false, false],
 ] as const)('%s about a %s, as a step: %s, needs no comment: %s', (outcome, kind, isStep, expected) => {
   expect(isAnsweredInReview({ outcome, answers: answers('declined') }, [point(kind, 'ada')], isStep)).toBe(

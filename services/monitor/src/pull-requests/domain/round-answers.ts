@@ -54,13 +54,18 @@ export function isAnsweredInReview(
     outcome,
     answers,
     ...more
-  }: Pick<ResultText, 'outcome' | 'answers'> & { readonly reproduction?: unknown },
+  }: Pick<ResultText, 'outcome' | 'answers'> & {
+    readonly reproduction?: unknown;
+    readonly takeover?: unknown;
+  },
   feedback: readonly work.Feedback[],
   isStep: boolean,
 ): boolean {
   // The question of a step can be about a wrong test, which has a comment of its own.
   const fits =
-    (outcome === 'no_change' && more.reproduction === undefined) || (outcome === 'question' && !isStep);
+    (outcome === 'no_change' && more.reproduction === undefined) ||
+    (outcome === 'failed' && !more.takeover) ||
+    (outcome === 'question' && !isStep);
   return (
     fits &&
     feedback.some(
@@ -77,8 +82,8 @@ export function roundAnswer(
   const { outcome, answers, notices } = result;
   if (!isDone(result)) {
     if (!isAnsweredInReview(result, feedback, isStep)) return { text: '', isAwaited: false };
-    const question = outcome === 'question' ? resultComment(result, feedback) : undefined;
-    return { text: question?.body ?? roundComment(result, feedback, []), isAwaited: true };
+    const need = outcome === 'no_change' ? undefined : resultComment(result, feedback);
+    return { text: need?.body ?? roundComment(result, feedback, []), isAwaited: true };
   }
   const before = results.slice(0, results.indexOf(result)).findLast(isDone);
   const isNew = ({ number, created_at: at }: work.Feedback): boolean =>

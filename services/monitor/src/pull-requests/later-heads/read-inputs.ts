@@ -36,6 +36,11 @@ export async function mayOfferScreenshots(
   return lacksPreview(await readRulesSource(context.remote.branches, repositoryIdOf(context), baseCommit));
 }
 
+export async function hasRulesFile(context: PullContext, { baseCommit }: PullRequest): Promise<boolean> {
+  if (!baseCommit) return false;
+  return (await readRulesSource(context.remote.branches, repositoryIdOf(context), baseCommit)) !== undefined;
+}
+
 /** A result that names no base gets the inputs at its first reading, so an upgrade starts no run. */
 export async function readRoundInputs(
   db: Connection,

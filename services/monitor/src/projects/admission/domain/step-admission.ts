@@ -16,6 +16,8 @@ import { LABEL } from '../../branch/domain/branch-text.ts';
 import { type ProjectBranch, type ProjectLabel } from '../../branch/domain/project-branch.ts';
 
 export const NO_LABEL = `its brief no longer has the label ${LABEL} from a user with write access`;
+export const WEAKENS_TESTS =
+  'it removes or weakens tests. If that is right, allow it as the pull request says, or merge it yourself';
 
 /** Gitea writes a push into the timeline in the background, and can lose that entry. */
 const PUSH_ENTRY_MS_MAX = 20_000;
@@ -64,11 +66,7 @@ export function judgeStep(facts: StepFacts): Admission | Refusal {
   );
   const hold = findObjection(votes) ?? findMissingApprovals(approvals, facts.required);
   if (hold !== undefined) return { refusal: hold };
-  if (facts.weakensTests)
-    return {
-      refusal:
-        'it removes or weakens tests. If that is right, allow it as the pull request says, or merge it yourself',
-    };
+  if (facts.weakensTests) return { refusal: WEAKENS_TESTS };
   const outsider = pushes.find(({ isTrusted }) => !isTrusted);
   if (outsider !== undefined)
     return {

@@ -1,4 +1,6 @@
 /** Answers feedback where it was given, and hands a request that changes a criterion to the council. */
+import { FILE_NAMES } from '@whoosh/repository-rules/plans';
+import { code } from '../../../base/domain/markdown.ts';
 import { type Shared } from '../../../tasks/shared.ts';
 import * as workStore from '../../../tasks/work-store.ts';
 import { type BriefContext } from '../../parts.ts';
@@ -10,11 +12,16 @@ import { correctionReply, councilRequest } from './domain/replies.ts';
 
 type Deps = Pick<Shared, 'db' | 'clock' | 'comments'>;
 
-/** Returns whether the council has got a new request. */
+/**
+ * Returns whether the council has got a new request.
+ *
+ * @param folder has the plan
+ */
 export async function reportCorrections(
   deps: Deps,
   { due }: BriefContext,
   steps: readonly JudgedStep[],
+  folder: string,
 ): Promise<boolean> {
   const { db, clock, comments } = deps;
   let hasAsked = false;
@@ -27,11 +34,14 @@ export async function reportCorrections(
     // Only a person's request may start a council, because such councils have no limit.
     if (criteria !== undefined && correction.by != null) {
       const body = councilRequest(
-        await readWholeRequest(db, step),
+        // The point names its author.
+        (await readWholeRequest(db, step)).replace(`${code(correction.by)} writes:\n\n`, ''),
         criteria,
         step.work?.result?.reason ?? '',
       );
-      const point = { key: topic, kind: 'comment', author: correction.by, body } as const;
+      // With the file of the criteria, their author gets the point first.
+      const place = { path: `${folder}/${FILE_NAMES.kickoff_manifest[0]}`, number: correction.pull };
+      const point = { key: topic, kind: 'comment', author: correction.by, body, ...place } as const;
       if (await addReviewItem(db, due, point, clock.now())) hasAsked = true;
     }
     const reply = correctionReply(step, due.issue, summary);

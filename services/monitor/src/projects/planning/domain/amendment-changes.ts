@@ -54,7 +54,7 @@ export function amendmentChanges(
       before.criteria,
       plan.criteria,
       ({ id }) => id,
-      (one) => `${code(one.id)} ${text(one.text)}${one.by_person ? ' (for a person)' : ''}`,
+      (one, old) => `${code(one.id)} ${criterionText(one)}${old ? ` **Before:** ${criterionText(old)}` : ''}`,
     ),
     ...(before.decisions.trim() === plan.decisions.trim()
       ? []
@@ -64,6 +64,10 @@ export function amendmentChanges(
     ...lists('exclusion', ({ outOfScope }) => outOfScope),
     ...lists('open question', ({ openQuestions }) => openQuestions),
   ];
+}
+
+function criterionText(one: Plan['criteria'][number]): string {
+  return `${text(one.text)}${one.by_person ? ' (for a person)' : ''}`;
 }
 
 function compare<Item>(

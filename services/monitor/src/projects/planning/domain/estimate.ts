@@ -32,6 +32,8 @@ export function estimateText({ councils, earlierTasks, budget }: CostFacts, step
       : budget === null
         ? 'no limit.'
         : `${dollars(budget)}.${isOver ? ' **The estimate exceeds it.**' : ''} The work stops when it is used up.`;
+  if (each <= 0 && councils !== 'unknown')
+    return `Unknown, because WHOOSH has no recorded cost yet. Budget of the project: ${limit}`;
   return [
     ...(steps === 0 ? [] : [`- ${estimate}`]),
     `- Planning so far: ${costText(councils).replace(/\.?$/, '.')}`,

@@ -1,11 +1,10 @@
 /** What the planning of a brief needs from a person, and what its council does. */
 import { type councils } from '@whoosh/contracts';
 import { saysShortWait } from '@whoosh/contracts/sentences';
-import { escape } from '../../../base/domain/markdown.ts';
 import { type Need, WAITS_FOR_REPLY } from '../../domain/facts.ts';
 import { isOpen, type Planning, type PlanPull } from './planning.ts';
 import { bullets, objectionLine } from './pull-text.ts';
-import { NEW_ATTEMPT } from './replies.ts';
+import { failureReason, NEW_ATTEMPT, withRemedy } from './replies.ts';
 
 /** The pull request has the whole lists. */
 const LINES_MAX = 5;
@@ -33,7 +32,10 @@ export function pullNeeds({ pulls, withoutPull, council }: Planning): Need[] {
 
 export function unplannedNeeds({ unplanned, council, pulls }: Planning): Need[] {
   if (unplanned === null || council !== null || pulls[0]?.view.state !== 'merged') return [];
-  const text = `**The plan lacks a requested change.** ${unplanned.reason} The steps go on with the merged plan, but the project cannot be done by itself. To start another council, which gets the same points, mention \`@whoosh\` in a comment.`;
+  const text = withRemedy(
+    `**The plan lacks a requested change.** ${unplanned.reason}`,
+    `The steps go on with the merged plan, but the project cannot be done by itself. To start another council, which gets the same points, mention \`@whoosh\` in a comment.`,
+  );
   return [{ key: `amendment_failed_${unplanned.point}`, text }];
 }
 
@@ -56,10 +58,10 @@ function reviewText({ view, revisions, objections, concerns }: PlanPull, isFirst
 }
 
 export function endedNeed({ status, reason }: councils.CouncilView): Need {
-  const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
+  const why = failureReason(reason ?? 'no reason given');
   return {
     key: 'council_failed',
-    text: `**Council ${status}**: ${why}. To start a new attempt, ${NEW_ATTEMPT}.`,
+    text: withRemedy(`**Council ${status}**: ${why}`, `To start a new attempt, ${NEW_ATTEMPT}.`),
   };
 }
 

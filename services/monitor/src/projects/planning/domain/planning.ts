@@ -1,5 +1,6 @@
 /** The pull requests and the further councils of a brief, and what starts the next council. */
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
+import { type TriedTests } from '@whoosh/repository-rules/plans';
 import { type Instant } from '@whoosh/stdx';
 import { type OwnText } from '../../../pull-requests/domain/own-text.ts';
 import { type OpenReviewItem } from './review-item.ts';
@@ -38,6 +39,10 @@ export interface PlanPull {
   readonly timesClosed: number;
   readonly planPath: string | null;
   readonly objections: readonly Objection[];
+  /** The newest run of the tests that its councils have written. */
+  readonly tried?: TriedTests | undefined;
+  /** Why an amendment exists: quotes in Markdown. */
+  readonly reasons?: readonly string[] | undefined;
   readonly concerns: Concerns;
   /** While it is open. */
   readonly proposed?: Omit<briefs.ProposedPlan, 'pull_request'> | undefined;

@@ -1,8 +1,10 @@
+import { tasks } from '@whoosh/contracts';
 import { type Plan } from '@whoosh/repository-rules/plans';
 import { expect, test } from 'vitest';
+import { councilRequest } from '../../finish/corrections/domain/replies.ts';
 import { type CostFacts, estimateText } from './estimate.ts';
 import { proposedPlan, type PullFacts, pullText } from './pull-text.ts';
-import { answersText } from './replies.ts';
+import { answersText, failedText, failureReason, reasonQuotes } from './replies.ts';
 
 const step = { description: '', dependsOn: [], criteria: [] };
 const plan: Plan = {
@@ -122,6 +124,34 @@ test('an amendment begins with its changes, folds the plan, and estimates only w
     rules_file: null,
     steps: [{ depends_on: [] }, { depends_on: [1] }],
   });
+});
+
+test('a plan says what its tests did, and has no empty section', () => {
+  const { body } = pullText({
+    ...facts,
+    plan: { ...plan, assumptions: [], openQuestions: [] },
+    objections: [],
+    tried: { all: 1, failing: 1, passing: 0, broken: 0 },
+  });
+  expect(body).toContain('acceptance tests: 1 fails, as expected before its step.\n\n## Commands');
+  expect(body).not.toMatch(/Assumptions|Open questions|Dissent/);
+});
+
+test('an amendment quotes its request, and shows the old text of a criterion', () => {
+  const body = councilRequest('Count words.', ['C1'], 'C1 wants\nlines.');
+  const point = { point: 1, kind: 'comment', author: 'dev', body, path: 'a', line: null, number: 9 } as const;
+  const before = { ...plan, criteria: plan.criteria.with(0, { id: 'C1', text: 'Old.', by_person: false }) };
+  const amends = { before, built: [], testFiles: [] };
+  expect(pullText({ ...facts, amends, reasons: reasonQuotes([point]) }).body).toMatch(
+    /^## Why\n\n> `dev` in #9: Count words\.\n\n## What changes[^#]*`C1` It counts\. \*\*Before:\*\* Old\./,
+  );
+});
+
+test('a failed council gets one remedy, and its details keep their lines', () => {
+  const reason = `qa-lead cannot work: No plan.\n\n- \`a\`: It is missing.\n\n\`\`\`\n{}\n\`\`\`. ${tasks.RETRY_HINT}`;
+  expect(failedText(failureReason(reason), false)).toMatch(
+    /^[^\n]+No plan\. The plan is unchanged[^\n]+\n\n- `a`: It is missing\.\n\n```\n\{\}\n```$/,
+  );
 });
 
 test('texts of agents close no issue, notify nobody, and hide nothing', () => {

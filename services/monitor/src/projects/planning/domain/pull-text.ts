@@ -1,12 +1,19 @@
 /** The text of the pull request with a plan or an amendment. Its merge is a person's consent, so it names everything that follows. */
 import { briefs } from '@whoosh/contracts';
 import { codeBlock, codeSpan, sanitizeLine } from '@whoosh/pull-request-text';
-import { FILE_NAMES, layersOf, type Plan, type Problem, type Step } from '@whoosh/repository-rules/plans';
+import {
+  describeTriedTests,
+  FILE_NAMES,
+  layersOf,
+  type Plan,
+  type Problem,
+  type Step,
+} from '@whoosh/repository-rules/plans';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
 import { type CostFacts, estimateText } from './estimate.ts';
 import { projectName } from './plan-files.ts';
-import { type Objection } from './planning.ts';
+import { type Objection, type PlanPull } from './planning.ts';
 import { type Amended, amendmentChanges } from './amendment-changes.ts';
 
 const TITLE_CHARACTERS_MAX = 200;
@@ -16,7 +23,7 @@ const NODE_CHARACTERS_MAX = 40;
 const GRAPH_CHARACTERS_MAX = 5_000;
 const RULES_FILE = '`.whoosh.yaml`';
 
-export interface PullFacts {
+export interface PullFacts extends Pick<PlanPull, 'tried' | 'reasons'> {
   readonly issue: number;
   readonly title: string;
   readonly folder: string;
@@ -55,23 +62,22 @@ export function objectionLine({ role, documents, reason, isVote }: Objection): s
 }
 
 export function pullText(facts: PullFacts): { readonly title: string; readonly body: string } {
-  const { plan, problems, objections, amends } = facts;
+  const { plan, problems, objections, amends, reasons = [] } = facts;
+  const tried = facts.tried && plan.tests.length > 0 ? [describeTriedTests(facts.tried)] : [];
   const toBuild = plan.steps.filter(({ id }) => amends?.built.includes(id) !== true).length;
   const scope = scopeText(facts);
   const whole = [
     ...(plan.steps.length === 0 ? [] : ['## Steps', stepsText(facts), '## Criteria', criteriaText(plan)]),
-    '## Assumptions',
-    bullets([...heldProposal(facts.question), ...plan.assumptions]) || 'The plan names none.',
+    ...(amends === undefined ? tried : []),
+    ...section('Assumptions', bullets([...heldProposal(facts.question), ...plan.assumptions])),
   ];
   const doubts = [
-    '## Open questions',
-    bullets(plan.openQuestions) || 'The plan names none.',
-    '## Dissent',
-    bullets(objections.map(objectionLine)) || 'No member of the council has a standing objection.',
+    ...section('Open questions', bullets(plan.openQuestions)),
+    ...section('Dissent', bullets(objections.map(objectionLine))),
   ];
   const merge = ['## What a merge starts', mergeText(facts)];
   const commands = ['## Commands that a merge allows', ...commandsText(facts)];
-  const cost = ['## Estimated cost', estimateText(facts.cost, toBuild)];
+  const cost = section('Estimated cost', estimateText(facts.cost, toBuild));
   const changes = changesOf(facts)
     ?.map((line) => `- ${line}`)
     .join('\n');
@@ -80,9 +86,11 @@ export function pullText(facts: PullFacts): { readonly title: string; readonly b
     ...(changes === undefined
       ? [...scope, ...whole, ...doubts, ...commands, ...cost, ...merge]
       : [
+          ...section('Why', reasons.join('\n\n')),
           '## What changes',
           changes || 'No step, criterion or command changes. The diff shows the rest.',
-          ...(plan.openQuestions.length + objections.length > 0 ? doubts : []),
+          ...tried,
+          ...doubts,
           ...cost,
           ...merge,
           '<details><summary>The whole plan with this amendment</summary>',
@@ -126,6 +134,10 @@ export function proposedPlan(facts: PullFacts): Omit<briefs.ProposedPlan, 'pull_
     commands: testScript(plan),
     rules_file: rules.head === rules.base ? null : (rules.head ?? null),
   };
+}
+
+function section(heading: string, text: string): string[] {
+  return text === '' ? [] : [`## ${heading}`, text];
 }
 
 function short(text: string): string {

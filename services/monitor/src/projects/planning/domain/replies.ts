@@ -1,5 +1,5 @@
 /** What WHOOSH tells people about their points. */
-import { type councils } from '@whoosh/contracts';
+import { type councils, tasks } from '@whoosh/contracts';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
 import { code, escape } from '../../../base/domain/markdown.ts';
 import { authorsWords } from '../../../conversation/domain/user-comment.ts';
@@ -8,6 +8,7 @@ import { type OpenReviewItem, REVIEW_ITEM_CHARACTERS_MAX } from './review-item.t
 import { bullets } from './pull-text.ts';
 
 const QUOTE_CHARACTERS_MAX = 300;
+const REASONS_MAX = 5;
 const VERDICTS = { changed: 'Changed', declined: 'Declined', answered: 'Answered' } as const;
 export const NEW_ATTEMPT = 'remove the label and set it again';
 
@@ -52,11 +53,37 @@ function headline(outcome: Outcome): string {
   return `**The council has revised the plan** in ${outcome.commit}.${paths === '' ? '' : ` It has removed ${paths}.`} Its answers:`;
 }
 
-function quote({ author, kind, body, path, line }: OpenReviewItem): string {
+/** The points that an amendment is for, each with the place where it was written. */
+export function reasonQuotes(points: readonly OpenReviewItem[]): string[] {
+  const rest = points.length - REASONS_MAX;
+  return [
+    ...points.slice(0, REASONS_MAX).map((one) => quote(one, one.number === null ? '' : ` in #${one.number}`)),
+    ...(rest > 0 ? [`The comment below has ${rest} more.`] : []),
+  ];
+}
+
+function quote({ author, kind, body, path, line }: OpenReviewItem, source = ''): string {
   const who = author === null ? (kind === 'changed_brief' ? 'An edit of the brief' : 'WHOOSH') : code(author);
+  // The path of a comment only says which member gets it.
   const place =
-    path === null ? '' : ` on ${codeSpan(line === null ? path : `${path}:${line}`, QUOTE_CHARACTERS_MAX)}`;
-  return `> ${who}${place}: ${sanitizeLine(authorsWords(body), QUOTE_CHARACTERS_MAX)}`;
+    path === null || kind === 'comment'
+      ? ''
+      : ` on ${codeSpan(line === null ? path : `${path}:${line}`, QUOTE_CHARACTERS_MAX)}`;
+  return `> ${who}${source}${place}: ${sanitizeLine(authorsWords(body), QUOTE_CHARACTERS_MAX)}`;
+}
+
+/** The reason of a council as Markdown, without the council's own remedy, which fits only the first one. */
+export function failureReason(reason: string): string {
+  const [first = '', ...details] = reason.replace(tasks.RETRY_HINT, '').trim().split('\n\n');
+  // The council ends the reason with a period, also after a block of code.
+  const rest = sanitizeMarkdown(details.join('\n\n').replace(/(?<=```)\.$/, ''));
+  return [`${escape(first).replace(/\.$/, '')}.`, ...(rest === '' ? [] : [rest])].join('\n\n');
+}
+
+/** Puts the remedy after the first paragraph of a reason, and before its details. */
+export function withRemedy(reason: string, remedy: string): string {
+  const [first = '', ...details] = reason.split('\n\n');
+  return [`${first.replace(/\.$/, '')}. ${remedy}`, ...details].join('\n\n');
 }
 
 /** @param reason Markdown */
@@ -64,7 +91,7 @@ export function failedText(reason: string, isRevision: boolean): string {
   const wayOn = isRevision
     ? 'This pull request is unchanged. Comment here to start another council, or push your own change.'
     : 'The plan is unchanged. To start another council, mention `@whoosh` in a comment.';
-  return `**The council failed**: ${reason.replace(/\.$/, '')}. ${wayOn} It gets the same points again.`;
+  return withRemedy(`**The council failed**: ${reason}`, `${wayOn} It gets the same points again.`);
 }
 
 export function conflictText(paths: readonly string[]): string {

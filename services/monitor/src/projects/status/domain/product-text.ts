@@ -95,7 +95,14 @@ function trialText({ trial, branch }: briefs.Product, cut: Cut): string {
 function tableText({ commit, table }: briefs.Product, result: Result): string {
   return rowTable(`Commit ${shortCommit(commit)}`, '', [
     ...table,
-    { name: 'Cost', lines: [costText(result)] },
+    {
+      name: 'Cost',
+      lines: [
+        costText(result)
+          .replace(/^./, (first) => first.toUpperCase())
+          .replace(/\.$/, ''),
+      ],
+    },
   ]);
 }
 

@@ -1,14 +1,15 @@
 import { type briefs } from '@whoosh/contracts';
 import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 
-/** Such as "3 of 6 steps merged, 1 skipped, 4 of 9 criteria pass". Trials and dropped steps do not count. */
+/** Such as "3 of 6 steps merged, 1 skipped, 4 of 9 criteria pass". Trials, dropped steps and feedback without a change do not count. */
 export function progressText(
   steps: readonly briefs.StepView[],
   criteria: readonly briefs.CriterionView[],
   isAccepted: boolean,
 ): string {
   const counted = steps.filter(
-    ({ kind, status }) => STEP_RULES[kind].opensPullRequest && status !== 'dropped',
+    ({ kind, status, corrects }) =>
+      STEP_RULES[kind].opensPullRequest && status !== 'dropped' && !(corrects && status === 'unchanged'),
   );
   const { length: all } = counted;
   const parts = [

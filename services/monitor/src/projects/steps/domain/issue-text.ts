@@ -98,9 +98,9 @@ export function changeFeedback({ title, body }: IssueText): string {
   return `The plan has changed this step. The following text replaces your task. Adapt your work to it.\n\n# ${title}\n\n${body.replace(/\n\n<!-- whoosh:[^\n]*$/, '')}`;
 }
 
-/** Undefined for a merged step, whose pull request tells why its issue is closed. */
-export function closingComment({ status }: JudgedStep, brief: number): StatusComment | undefined {
-  if (status === 'merged') return undefined;
+/** Undefined for a merged step, whose pull request tells why its issue is closed, and for a correction without a change, whose result does. */
+export function closingComment({ status, marks }: JudgedStep, brief: number): StatusComment | undefined {
+  if (status === 'merged' || (status === 'unchanged' && marks.correction)) return undefined;
   const body =
     status === 'dropped'
       ? `**Dropped**: the plan for #${brief} no longer has this step, so WHOOSH closes this issue.`

@@ -80,7 +80,7 @@ export function correctionReply(step: JudgedStep, brief: number, summary = ''): 
   return undefined;
 }
 
-/** What the council reads about a request that an agent has handed over. */
+/** What the council reads about a request that an agent has handed over. The quote for people leaves out a note of this form. */
 export function councilRequest(request: string, criteria: readonly string[], summary: string): string {
-  return `${request}\n\n[This was written on the result of the project, whose steps are merged. It changes these criteria: ${criteria.join(', ')}. Amend them and their tests, and add a new step that builds the whole request. The agent that has read it says: ${summary}]`;
+  return `${request}\n\n[This is about the result of the project, whose steps are merged. It changes these criteria: ${criteria.join(', ')}. Amend them and their tests, and add a new step that builds the whole request. The agent that has read it says: ${summary.replaceAll(/\s+/g, ' ')}]`;
 }
