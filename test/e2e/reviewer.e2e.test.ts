@@ -175,5 +175,5 @@ test('a correction becomes a rule that a person merges, and the author and the r
       /<rules-\w+>\n## Rules from reviews\n\n- Prices are whole `cents`\. \(\[source]\(\S+\/pulls\/2#issuecomment-\d+\)\)\n<\/rules/,
     );
   const { body } = await repository.api<{ body: string }>('GET', `/pulls/${pull}`);
-  expect(body.split('<details>')[0]).toContain('Changes the rules for agents: AGENTS.md');
+  expect(body).toMatch(/^⚠️ Changes the rules for agents: AGENTS\.md/);
 }, 240_000);

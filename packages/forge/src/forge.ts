@@ -60,8 +60,8 @@ export interface Forge {
   readonly state: string;
   /** What the forge's clock shows now, or up to a second less. Undefined before the first response. */
   readonly time: Instant | undefined;
-  /** The same forge for a caller that waits only seconds: without retries, and until `signal` aborts. */
-  within(signal: AbortSignal): Forge;
+  /** The same forge for a caller that waits only seconds: without retries, and until `signal` aborts. Each request has `requestMs`. */
+  within(signal: AbortSignal, requestMs?: number): Forge;
   /** Always asks the server, so a result also means that it works. */
   getServer(): Promise<Server>;
   /** Undefined when the token may not read its user and has not written a comment yet. */

@@ -57,6 +57,7 @@ export const [APPROVED, BLOCKING] = [other('approved', A), other('changes_reques
 export const REVIEWED = { hasReviewer: true, isReviewRound: true };
 
 export interface Case {
+  readonly rulesWarning?: string | undefined;
   readonly rounds?: readonly Round[];
   readonly team?: Partial<TeamState>;
   readonly ci?: Partial<CiState>;
@@ -78,7 +79,15 @@ export function show({ rounds = [{}], feedback = { stored: 0, read: 0 }, problem
   const hasConflict = given.hasConflict ?? false;
   const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, problems });
   const issue = { number: 7, title: 'Add retry' };
-  const parts = { issue, results, evidence, readiness, warnings: problems, cost: '$1.00' };
+  const parts = {
+    issue,
+    results,
+    evidence,
+    readiness,
+    warnings: problems,
+    cost: '$1.00',
+    rulesWarning: given.rulesWarning,
+  };
   const { title, body } = pullRequestText(parts);
   const row = (name: string) => new RegExp(`^\\| ${name} \\| (.*) \\|$`, 'm').exec(body)?.[1];
   const statuses = commitStatuses(evidence, '');

@@ -58,8 +58,8 @@ class Gitea implements Forge {
     return this.#requests.serverTime;
   }
 
-  within(signal: AbortSignal): Forge {
-    const api = this.#api.with({ signal, retriesMax: 0, timeoutMs: CALL_TIMEOUT_MS });
+  within(signal: AbortSignal, requestMs = CALL_TIMEOUT_MS): Forge {
+    const api = this.#api.with({ signal, retriesMax: 0, timeoutMs: requestMs });
     return new Gitea(this.#requests, api, this.#sessions);
   }
 

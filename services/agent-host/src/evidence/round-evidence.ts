@@ -140,9 +140,11 @@ export class RoundEvidence {
       async () => await this.present?.prove(earlier?.head === head && !isOpen ? earlier.proof : undefined),
     );
     await this.makeWay();
-    const { proof } = await this.describe(head, task);
-    const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof) !== undefined;
-    return proof && workRules(task).evidence.asksForTest && !wasAsked ? proofPrompt(proof) : undefined;
+    const { proof, checks } = await this.describe(head, task);
+    const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof, earlier.checks) !== undefined;
+    return proof && workRules(task).evidence.asksForTest && !wasAsked
+      ? proofPrompt(proof, checks)
+      : undefined;
   }
 
   /** A commit that was not checked has only what its files show. The monitor starts a pending search later, so that nobody waits for it. */

@@ -48,3 +48,14 @@ test.for([
     expect(prompt?.includes('cart.js:2')).toBe(hasTurn || undefined);
   },
 );
+
+test.for([
+  ['unknown', 'failed', false],
+  ['unknown', 'failed_before', true],
+  ['no_test', 'failed', true],
+] as const)('a fix (%s) whose check has %s is asked for a test: %s', ([verdict, status, hasTurn]) => {
+  const prompt = proofPrompt({ verdict, kind: 'fix', is_kind_claimed: false, tests: [], weakened: [] }, [
+    { status },
+  ]);
+  expect(prompt !== undefined).toBe(hasTurn);
+});

@@ -1,4 +1,4 @@
-import { type proof as proofs } from '@whoosh/contracts';
+import { type proof as proofs, type work } from '@whoosh/contracts';
 import { detailRows, evidenceRows, PLAIN } from '@whoosh/pull-request-text/rows';
 import { marked } from './marked.ts';
 
@@ -23,10 +23,15 @@ const REQUESTS = {
  * The request for the one further turn, when the row of the proof does not pass: for a bug fix, for tests that are flaky or do not run, and for
  * blocks that no test runs.
  */
-export function proofPrompt(found: proofs.Proof): string | undefined {
+export function proofPrompt(
+  found: proofs.Proof,
+  checks: readonly Pick<work.CheckResult, 'status'>[] = [],
+): string | undefined {
   const { verdict, finding, cause, kind, note, weakened, coverage } = found;
   if (cause !== undefined && cause !== 'first_code') return undefined;
   if (verdict === 'proven' || evidenceRows({ proof: found }).proof.state === 'success') return undefined;
+  // The agent has had its turns for the failed check, and another test would not repair it.
+  if (verdict === 'unknown' && checks.some(({ status }) => status === 'failed')) return undefined;
   const isFix = kind === 'fix';
   const isUnreliable = finding === 'flaky' || finding === 'not_run';
   const blocks = detailRows({ coverage }, PLAIN).flatMap(({ items }) => items.map(({ text }) => text));

@@ -62,7 +62,7 @@ export async function showReadiness(
 ): Promise<JudgedPull> {
   const { task, results, team, shown } = context;
   const { checks: ci, later, criteria, hasConflict, hasForeignCommits } = open;
-  const { problems = [], warnings = [] } = shown.value.diff ?? {};
+  const { problems = [], warnings = [], rulesWarning } = shown.value.diff ?? {};
   const evidence = collectEvidence({ head: open.pull.headCommit, results, later, criteria, ci, team });
   const feedback = { stored: open.feedback, read: task.work.result?.feedback ?? 0 };
   const facts = { evidence, results, feedback, hasConflict, hasForeignCommits, problems };
@@ -88,7 +88,7 @@ export async function showReadiness(
     reviewer: deps.reviewer,
     own: {
       readyFeedback: shown.value.ready?.feedback,
-      problems: [...problems, ...warnings],
+      problems: [...problems, ...warnings, ...(rulesWarning === undefined ? [] : [rulesWarning])],
       isWaiting: readiness.state === 'waiting',
       verdict: verdictLine(readiness, caveatOf(evidence)),
       onVerdict: () => shown.save({ answered: { cacheKey: verdictKey } }),
@@ -102,6 +102,7 @@ export async function showReadiness(
     evidence,
     readiness,
     warnings: [...problems, ...warnings],
+    rulesWarning,
     cost,
     offersScreenshots: await mayOfferScreenshots(context, open.pull),
     hasRulesFile: setupOffer(evidence.checks) !== '' && (await hasRulesFile(context, open.pull)),

@@ -14,7 +14,7 @@ import { hiddenTextComment, quoteHidden } from '../../tasks/domain/hidden-text.t
  * @param all the comments of the issue and its pull request
  */
 export function refusalComment(
-  { author, number }: UserComment,
+  { author, number, body: text }: UserComment,
   reason: RefusalReason,
   all: readonly UserComment[],
 ): PlacedComment | undefined {
@@ -30,7 +30,8 @@ export function refusalComment(
   const isAnswer = ({ body }: UserComment) =>
     [topic, `gesture_${reason}`].includes(topicOf(body) ?? '') && body.includes(who);
   if (all.some((each) => each.isOwn && each.number === number && isAnswer(each))) return undefined;
-  const body = `**Not passed on**: ${why}, so the agent does not get this user's comments.`;
+  const rule = /^ {0,3}@\S+[ \t]+remember\b/im.test(text) ? ', and no rule is proposed' : '';
+  const body = `**Not passed on**: ${why}, so the agent does not get this user's comments${rule}.`;
   return { topic, body, pullRequest: number };
 }
 

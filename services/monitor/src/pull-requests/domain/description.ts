@@ -41,6 +41,7 @@ const TITLE_CHARACTERS_MAX = 200;
 const IN_PROGRESS = /^((wip:|\[wip\]:?)\s*)+/i;
 const LATER_SUMMARY_CHARACTERS_MAX = 400;
 const LATER_SUMMARIES_SHOWN_MAX = 3;
+const WARNING_CHARACTERS_MAX = 1_000;
 
 export interface DescribedResult extends ResultText {
   readonly description?: string | undefined;
@@ -65,6 +66,7 @@ export interface DescriptionParts {
   readonly readiness: Readiness;
   /** What the monitor has found in the files and commits. */
   readonly warnings: readonly string[];
+  readonly rulesWarning?: string | undefined;
   /** Markdown for one line. */
   readonly cost: string;
   /** It changes pages, and its base has no `preview`. */
@@ -81,6 +83,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
   const chosen = done.findLast((result) => result.title !== null)?.title ?? issue.title;
   const title = sanitizeLine(chosen, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
   const body = paragraphs(
+    rulesLine(parts),
     ...story(done),
     laterHeadNote(evidence),
     ...report(parts, setupText(newest)),
@@ -93,9 +96,15 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
 /** For a pull request whose text a person has edited. */
 export function tableComment(parts: DescriptionParts): string {
   return paragraphs(
+    rulesLine(parts),
     ...report(parts),
     'A person has edited the text of this pull request, so WHOOSH keeps this comment current instead.',
   );
+}
+
+/** No item of a list, because a summary that begins with a list would continue it. */
+function rulesLine({ rulesWarning }: DescriptionParts): string {
+  return rulesWarning === undefined ? '' : `⚠️ ${sanitizeLine(rulesWarning, WARNING_CHARACTERS_MAX)}`;
 }
 
 function paragraphs(...parts: readonly string[]): string {

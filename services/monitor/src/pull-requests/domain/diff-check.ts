@@ -11,6 +11,8 @@ export interface CheckedDiff {
   readonly problems: readonly string[];
   /** What people should read first. The agent host lets only files pass that the rules of the repository allow. */
   readonly warnings: readonly string[];
+  /** Set when files change that coding agents load. It stands above the agent's text. */
+  readonly rulesWarning?: string;
   /** True when the change can be seen in a web application. */
   readonly changesPages?: boolean;
 }
@@ -40,13 +42,14 @@ export function checkDiff(
   const warnings = [
     sensitive.length > 0 &&
       `Changes files with special rights: ${sensitive.join(', ')}. Read them before CI runs them.`,
-    instructions.length > 0 &&
-      `Changes the rules for agents: ${instructions.join(', ')}. After the merge, later tasks follow them.`,
   ].filter((warning) => warning !== false);
   return {
     secrets: secretsIn(addedLines(diff ?? ''), known),
     problems,
     warnings,
+    ...(instructions.length > 0 && {
+      rulesWarning: `Changes the rules for agents: ${instructions.join(', ')}. After the merge, later tasks follow them.`,
+    }),
     ...(changesPages(files, diff) && { changesPages: true }),
   };
 }

@@ -30,8 +30,10 @@ interface Proposal {
 /** Without files, nothing has to change. */
 type Change = { readonly refusal: string } | { readonly path: string; readonly files: Commit['files'] };
 
-/** Limits how long the lock is held. */
-const WITHIN_MS = 60_000;
+/** Together they limit how long the lock is held: PostgreSQL ends a transaction that is idle for a minute. */
+const WITHIN_MS = 40_000;
+/** A commit or a pull request runs Gitea's hooks, which take several seconds on a busy server. */
+const REQUEST_MS = 15_000;
 const MESSAGE = 'Add a rule for agents';
 
 export async function proposeRules(deps: ProposeRulesDeps, proposal: Proposal): Promise<RulesOutcome> {
@@ -44,7 +46,7 @@ export async function proposeRules(deps: ProposeRulesDeps, proposal: Proposal): 
       await sql`select pg_advisory_xact_lock(hashtext('monitor rules'), hashtext(${String(proposal.giteaId)}))`.execute(
         trx,
       );
-      const remote = forge.within(AbortSignal.timeout(WITHIN_MS)).repository(proposal.giteaId);
+      const remote = forge.within(AbortSignal.timeout(WITHIN_MS), REQUEST_MS).repository(proposal.giteaId);
       return propose(remote, branchPrefix, proposal);
     });
   } catch (error) {
@@ -58,7 +60,7 @@ export async function proposeRules(deps: ProposeRulesDeps, proposal: Proposal): 
   }
 }
 
-async function propose(
+export async function propose(
   remote: ForgeRepository,
   branchPrefix: string,
   { key, rules }: Proposal,
@@ -68,17 +70,30 @@ async function propose(
   const obstacle = findObstacle(repository);
   if (obstacle !== undefined) return { refusal: obstacle };
   const { defaultBranch: base } = repository;
+  const file = readRulesFile(await branches.findFile(RULES_FILE, base));
+  const head = rulesBranch((typeof file === 'string' ? undefined : file.branch_prefix) ?? branchPrefix, key);
+  // An interrupted try can have left its branch. Since then, other rules can have got a pull request, or be merged.
+  const dropLeftover = async (): Promise<void> => {
+    if ((await branches.exists(head)) && (await pulls.findOwn(base, head)) === undefined)
+      await branches.delete(head);
+  };
   const open = (await pulls.listOpen()).find(collectsRules);
   if (open?.headBranch) {
+    if (open.headBranch !== head) await dropLeftover();
     const added = await addRules(remote, open.headBranch, rules);
     // A person can have merged it just before the commit.
     if ('refusal' in added || (await pulls.find(open.number))?.state === 'open')
       return { ...added, pull: open.number };
   }
-  const file = readRulesFile(await branches.findFile(RULES_FILE, base));
-  const head = rulesBranch((typeof file === 'string' ? undefined : file.branch_prefix) ?? branchPrefix, key);
   const change = await findChange(remote, base, rules);
-  if ('refusal' in change || change.files.length === 0) return change;
+  if ('refusal' in change) return change;
+  const [wanted] = change.files;
+  if (wanted === undefined) {
+    await dropLeftover();
+    return change;
+  }
+  if ((await branches.exists(head)) && (await branches.findFile(change.path, head)) !== wanted.content)
+    await dropLeftover();
   if (!(await branches.exists(head))) await branches.create(head, base, { ...change, message: MESSAGE });
   const { number } = await ensurePullRequest(remote, { base, head }, rulesText(change.path));
   return { path: change.path, pull: number };
