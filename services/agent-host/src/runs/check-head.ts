@@ -4,7 +4,7 @@
  */
 import { environments, type upkeep } from '@whoosh/contracts';
 import { isBlocking } from '@whoosh/contracts/check-verdicts';
-import { findBreakage, type Pipeline, Verification } from '@whoosh/verifier';
+import { findBreakage, type Pipeline, type ProofRequest, Verification } from '@whoosh/verifier';
 import { showAnswers } from '../evidence/show-answers.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { explainChecks } from '../results/explain-checks.ts';
@@ -70,9 +70,7 @@ export async function checkHead(
     ...commits,
     guards,
     projectBase: repository.branches.get(renewal?.proof?.project_base ?? ''),
-    proof: renewal?.proof
-      ? { ...renewal.proof, keepsExpectations: renewal.proof.keeps_expectations }
-      : pull?.proof,
+    proof: renewal?.proof ? proofRequestOf(renewal.proof) : pull?.proof,
     onAnswer: showAnswers(transcript),
   };
   const verification = isTip
@@ -161,4 +159,8 @@ export async function findMergedInto(
     if (conflicts.length === 0 && tree === (await repository.treeOf(head))) found.push(commit);
   }
   return found.slice(0, environments.BASE_MERGES_MAX);
+}
+
+function proofRequestOf(order: environments.ProofOrder): ProofRequest {
+  return { ...order, keepsExpectations: order.keeps_expectations };
 }
