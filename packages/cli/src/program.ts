@@ -1,5 +1,4 @@
 /** The command line of `whoosh`: its commands, and what happens with their results and errors. */
-import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import tab from '@bomb.sh/tab/commander';
 import { Command, CommanderError } from 'commander';
@@ -23,6 +22,7 @@ import { type Context } from './context.ts';
 import { plainText } from './domain/plain-text.ts';
 import { RestClient } from './rest/rest-client.ts';
 import { type Terminal } from './terminal.ts';
+import { describeVersion } from './version.ts';
 
 interface GlobalOptions {
   readonly url?: string;
@@ -32,7 +32,7 @@ interface GlobalOptions {
 
 /** The headings of the help. The commands of the launcher come before them. */
 const GROUPS = {
-  'Work:': 'task brief repos upkeep insights prove',
+  'Work:': 'task brief repos upkeep insights prove skill',
   'Look and repair:': 'status doctor explain agents councils teams reports dead-letters',
   'Sign in:': 'login logout connect disconnect token',
   'Configure:': 'gitea sign-in settings receivers tempo llm complete',
@@ -69,7 +69,11 @@ export async function runProgram(
 export function createProgram(terminal: Terminal, addCommands?: (program: Command) => void): Command {
   const program = new Command('whoosh')
     .description('Turns issues into the work of AI agents, and shows what they do.')
-    .version(version())
+    .option('-V, --version', 'print the version and its commit')
+    .on('option:version', () => {
+      terminal.write(describeVersion());
+      throw new CommanderError(0, 'commander.version', '');
+    })
     .option('--json', 'print JSON')
     .option('--url <address>', 'of WHOOSH; also WHOOSH_URL')
     .option('--token-file <file>', 'with the token; also WHOOSH_TOKEN_FILE or WHOOSH_TOKEN')
@@ -108,11 +112,6 @@ export function createProgram(terminal: Terminal, addCommands?: (program: Comman
   }
   program.commandsGroup('Help:').helpCommand(true);
   return program;
-}
-
-function version(): string {
-  const manifest = readFileSync(new URL('../package.json', import.meta.url), 'utf8');
-  return (JSON.parse(manifest) as { version: string }).version;
 }
 
 function runner(program: Command, terminal: Terminal): Run {

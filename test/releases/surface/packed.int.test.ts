@@ -100,7 +100,7 @@ test('the client command installs alone', async () => {
   const help = await run(tool('node'), [command, '--help']);
   expect(help.stdout).toContain('Usage: whoosh [options] [command]');
   const version = await run(tool('node'), [command, '--version']);
-  expect(version.stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
+  expect(version.stdout).toMatch(/^\d+\.\d+\.\d+\+[\da-f]{8,}(?:\.modified)?\n$/);
 });
 
 test('the SDK installs alone, with types and all entry points', async () => {

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, readFile, rm, writeFile, glob } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { commitOfCheckout } from '@whoosh/cli/version';
 import { repositoryRoot } from '@whoosh/launcher';
 import { npmPack, writeManifest } from './npm-pack.ts';
 import {
@@ -59,7 +60,8 @@ export async function packLibraries(out: string): Promise<string[]> {
       await cp(join(source, file), join(folder, file));
     await cp(join(repositoryRoot, 'LICENSE'), join(folder, 'LICENSE'));
     const isAlone = SELF_CONTAINED.includes(name);
-    await writeManifest(folder, isAlone ? await bundleParts({ folder, manifest }, libraries) : manifest);
+    const written = isAlone ? await bundleParts({ folder, manifest }, libraries) : manifest;
+    await writeManifest(folder, { ...written, gitHead: commitOfCheckout() });
     if (name !== ONLY_BUNDLED) tarballs.push(await npmPack(folder, out));
     libraries.push({ folder, manifest });
   }
