@@ -1,20 +1,26 @@
-/** `make test-act`: where act passes, `whoosh prove` must pass, and where act fails, it must not. */
+/** `make test-act`: where act passes, `whoosh prove` must pass, and where act fails, it must not. The recipe for Actions must work too. */
 import { ensurePackage } from '../conda-programs.ts';
+import { ACT_VERSION } from './act.ts';
 import { CASES } from './cases.ts';
-import { ACT_VERSION, compare } from './compare.ts';
+import { compare, type Comparison } from './compare.ts';
+import { tryRecipe } from './recipe.ts';
 
-const names = process.env['ONLY']?.match(/[^,\s]+/g) ?? Object.keys(CASES);
-const unknown = names.filter((name) => !Object.hasOwn(CASES, name));
+const TRIALS: Readonly<Record<string, () => Comparison[] | Promise<Comparison[]>>> = {
+  ...Object.fromEntries(Object.entries(CASES).map(([name, given]) => [name, () => compare(given)])),
+  recipe: tryRecipe,
+};
+const names = process.env['ONLY']?.match(/[^,\s]+/g) ?? Object.keys(TRIALS);
+const unknown = names.filter((name) => !Object.hasOwn(TRIALS, name));
 if (unknown.length > 0) {
-  console.error(`Unknown: ${unknown.join(', ')}. The cases are: ${Object.keys(CASES).join(', ')}.`);
+  console.error(`Unknown: ${unknown.join(', ')}. The cases are: ${Object.keys(TRIALS).join(', ')}.`);
   process.exit(2);
 }
 
 await ensurePackage('act', ACT_VERSION);
-const chosen = Object.entries(CASES).filter(([name]) => names.includes(name));
+const chosen = Object.entries(TRIALS).filter(([name]) => names.includes(name));
 let agreed = 0;
-for (const [name, given] of chosen) {
-  const comparisons = compare(given);
+for (const [name, trial] of chosen) {
+  const comparisons = await trial();
   const wrong = comparisons.filter(({ isRight }) => !isRight);
   console.log(
     `${wrong.length === 0 ? 'ok  ' : 'FAIL'} ${name.padEnd(20)} ${comparisons.map(({ summary }) => summary).join('; ')}`,

@@ -41,6 +41,9 @@ function createCheckout() {
     XDG_CACHE_HOME: root.path,
     GIT_CONFIG_GLOBAL: '/dev/null',
     WHOOSH_AGENT_EGRESS: 'none',
+    GITHUB_BASE_REF: '',
+    GITHUB_STEP_SUMMARY: '',
+    CI_COMMIT_TARGET_BRANCH: '',
   };
   const git = (...args: string[]) =>
     execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@localhost', ...args], {
@@ -182,6 +185,52 @@ test('--last judges a merge as one change, goes on after a bad commit, and reuse
   expect((await prove(['--last', '3', 'main', '--markdown', '--no-sandbox'])).output).toMatch(
     /\| Explain a \\\| b \|\n\n1 change: 1 passed[^]*git fetch --deepen=2/,
   );
+});
+
+test('in a job, the base and its rules count, and the summary has the result', async () => {
+  const { cwd, git, commit, prove } = createCheckout();
+  const summary = join(cwd, '../summary.md');
+  const job = { GITHUB_BASE_REF: 'main', GITHUB_WORKSPACE: cwd, GITHUB_STEP_SUMMARY: summary };
+  const skipped = testOf('adds zero', '(1, 0) === 1').replace(')(', ').skip(');
+  commit('Add', { ...FIX, ...TEST, 'zero.test.js': skipped, '.whoosh.yaml': 'checks: ["true"]' });
+  // As in Woodpecker, the local branch with the name of the target is the change.
+  expect(await prove(['--in-job'], job)).toMatchObject({
+    code: 2,
+    errors: expect.stringMatching(
+      /fetch-depth: 0.*git fetch origin \S*main:refs\/remotes\/origin\/main/,
+    ) as string,
+  });
+  git('update-ref', 'refs/remotes/origin/main', 'HEAD~');
+  const { code, output } = await prove(['--in-job'], job);
+  expect(output).toMatch(
+    /uses that of the base[^]*Passed: tests[^]*✗ Tests removed or weakened.*adds zero[^]*Next step: Restore/,
+  );
+  expect(readFileSync(summary, 'utf8')).toMatch(
+    /No result[^]*needs your attention[^]*adds zero[^]*Next step/,
+  );
+  expect(code).toBe(1);
+});
+
+test('in a job, a test that meets its own data in a server is unknown, and the data stays', async () => {
+  const { cwd, git, commit, prove } = createCheckout();
+  const database = join(cwd, '../database');
+  commit('Add a server', {
+    '.whoosh.yaml': `${readFileSync(join(cwd, '.whoosh.yaml'), 'utf8')}\nservices: { db: postgres }\nenv: { DATABASE: '{db.data}' }`,
+  });
+  git('switch', '-qc', 'fix');
+  const inserts = `require('node:fs').writeFileSync(process.env.DATABASE, 'row', { flag: 'wx' }) ?? require('./add.js')`;
+  commit('fix: add', { ...FIX, 'two.test.js': TEST['two.test.js'].replace("require('./add.js')", inserts) });
+  const { code, output } = await prove(['--in-job', '--json'], { DATABASE: database });
+  expect([code, JSON.parse(output), readFileSync(database, 'utf8')]).toMatchObject([
+    3,
+    {
+      plan: { services: [] },
+      checks: [{ status: 'passed' }, { note: expect.stringContaining('a server of the job') as string }],
+      proof: { verdict: 'unknown' },
+      next_steps: [expect.stringContaining('data of earlier runs')],
+    },
+    'row',
+  ]);
 });
 
 test('--plan prints the steps as a file with their sources, and runs nothing', async () => {

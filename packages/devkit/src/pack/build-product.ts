@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, globSync, statSync } from 'node:fs';
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cliManifest, commitOfCheckout } from '@whoosh/cli/version';
 import { repositoryRoot } from '@whoosh/launcher';
 import { build as viteBuild } from 'vite';
 import { bundlePrograms, dependencyFolders } from './bundle-programs.ts';
@@ -21,6 +22,7 @@ const DATA_FILES = [
   'deploy/**/*',
   'migrations/*',
   'packages/cli/package.json',
+  'packages/launcher/skills/*/SKILL.md',
   'packages/repository-rules/whoosh.schema.json',
   'services/agent-sim/workloads/*',
   `${SWAGGER_UI}/{package.json,swagger-ui.css,swagger-ui-bundle.js,swagger-ui-bundle.js.LICENSE.txt,favicon-32x32.png}`,
@@ -35,6 +37,8 @@ export async function buildProduct(folder: string): Promise<void> {
   const ofPage = await buildPage(join(folder, 'services', 'gateway', 'page-dist'));
   await copyDataFiles(folder);
   await writeManifest(folder, await describeBuild(folder));
+  // The commit is no part of the hash, so a change of documentation needs no new images.
+  await writeManifest(join(folder, 'packages/cli'), { ...cliManifest(), gitHead: commitOfCheckout() });
   for (const [file, module] of bundled.namedFiles) {
     if (CHECKOUT_ONLY.test(file) || existsSync(join(folder, file))) continue;
     throw new Error(`${module} needs ${file}, which is not in the package. Add it to DATA_FILES.`);

@@ -170,6 +170,8 @@ export interface PlanOptions {
   readonly isIsolated: boolean;
   /** The ids of the repairs to apply. Unknown ones are ignored. */
   readonly repairs?: readonly string[] | undefined;
+  /** The names of the variables of the CI job in which the plan runs. That job provides the tools and servers. */
+  readonly jobVariables?: readonly string[] | undefined;
 }
 
 /** How to prepare and check a checkout, in this order: tools, install, services, setup, checks. */

@@ -21,6 +21,7 @@ Example:
 
 const PROVE_HELP = `
 The base is where the change has left the default branch. A commit that this branch has already is compared with its parent.
+In a job of Gitea Actions or Woodpecker, the base is the target of the pull request.
 Without a change, it shows how the repository is installed, and runs its checks. Your files, index and branches stay as they are.
 Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 unknown.
 
@@ -141,6 +142,7 @@ function addProve(program: Command): void {
     .description('check and prove a change in this git checkout, without a server, key or model')
     .argument('[commit]', 'default: the working tree, with its untracked files')
     .option('--base <branch>', 'compare with this branch, tag or commit')
+    .option('--in-job', "use the tools, variables and servers of this CI job, and the base's .whoosh.yaml")
     .option('--json', 'print JSON')
     .option('--kind <kind>', 'say what the change is: fix, feature, refactoring or other')
     .option('--last <number>', 'judge the last changes of the current or the named branch, one line each')
@@ -155,6 +157,12 @@ function addProve(program: Command): void {
     .option('--no-untested', 'leave that search out')
     .addHelpText('after', PROVE_HELP);
   run(prove, async () => (await import('./prove.ts')).prove);
+  run(
+    program
+      .command('skill')
+      .description('print a SKILL.md that teaches a coding agent to use `whoosh prove`'),
+    async () => (await import('./skill.ts')).skill,
+  );
 }
 
 function addServiceCommands(program: Command): void {

@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { plainText } from '@whoosh/cli/plain-text';
 import { ConfigError } from '@whoosh/lifecycle/config';
+import { sanitizeLine } from '@whoosh/pull-request-text';
 import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutEvidence, listChanges, proposeForCheckout, verifyCheckout } from '@whoosh/verifier';
 import { InvalidInput, UserCheckout } from '@whoosh/workspace';
@@ -15,6 +16,7 @@ import {
   jsonHistory,
   markdownHistory,
 } from '../prove/domain/history-report.ts';
+import { nextSteps } from '../prove/domain/next-steps.ts';
 import {
   describeSubject,
   earlyAnswers,
@@ -24,6 +26,7 @@ import {
   type Result,
   terminalReport,
 } from '../prove/domain/report.ts';
+import { chooseSubject, readJobVariables, writeSummary } from '../prove/job.ts';
 import { judgeHistory } from '../prove/judge-history.ts';
 import { chooseLogins } from '../prove/logins.ts';
 import { openMachine } from '../prove/machine.ts';
@@ -35,6 +38,7 @@ type Reported = Pick<CheckoutEvidence, 'runs'> & { readonly result: Result };
 const EXIT_UNKNOWN = EXIT.unavailable;
 /** A shell reports a signal as this number plus the number of the signal. */
 const EXIT_SIGNAL = 128;
+const ERROR_CHARACTERS_MAX = 2_000;
 const STOPPED = 'This run was stopped, so the report has only what was known by then.';
 
 export async function prove(options: Options): Promise<void> {
@@ -42,8 +46,9 @@ export async function prove(options: Options): Promise<void> {
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(name, () => stop.abort(new CliError(EXIT_SIGNAL + constants.signals[name], 'Stopped.')));
-  const fail = (cause: unknown): never => {
+  const fail = async (cause: unknown): Promise<never> => {
     stop.signal.throwIfAborted();
+    await summarise(`**No result.** ${sanitizeLine(messageOf(cause), ERROR_CHARACTERS_MAX)}`);
     // An error of this machine says nothing about the change, so it must not look like a failed check.
     throw new CliError(
       cause instanceof InvalidInput || cause instanceof ConfigError ? EXIT.usage : EXIT_UNKNOWN,
@@ -62,19 +67,21 @@ export async function prove(options: Options): Promise<void> {
 
 async function reportChange(options: Options, signal: AbortSignal): Promise<Reported> {
   const { evidence: found, isConfined } = await verify(options, signal);
-  const evidence = signal.aborted ? { ...found, notices: [STOPPED, ...found.notices] } : found;
+  const notices = signal.aborted ? [STOPPED, ...found.notices] : found.notices;
+  const evidence = { ...found, notices, nextSteps: nextSteps(found, options.inJob === true) };
   const result = overallResult(evidence, signal.aborted);
   const format = options.markdown ? markdownReport : terminalReport;
   printReport(options.json ? jsonReport(evidence, result, isConfined) : format(evidence));
+  await summarise(markdownReport(evidence));
   return { result, runs: evidence.runs };
 }
 
 async function reportHistory(options: Options, signal: AbortSignal): Promise<Reported> {
-  const { args, last, sandbox, json, markdown } = options;
+  const { args, last, json, markdown } = options;
   const checkout = await UserCheckout.open(process.cwd(), signal);
   const { changes: wanted, notices } = await listChanges(checkout, args[0], Number(last));
   await using resources = new AsyncDisposableStack();
-  const machine = await openMachine({ checkout: checkout.folder, sandbox, say }, resources);
+  const machine = await openMachine({ ...options, checkout: checkout.folder, say }, resources);
   say(
     [
       ...notices,
@@ -86,13 +93,15 @@ async function reportHistory(options: Options, signal: AbortSignal): Promise<Rep
     ...machine,
     ...proofOptions(options),
     logins: chooseLogins(options),
+    jobVariables: await readJobVariables(checkout, options),
     ...(!json && { untested: false }),
     signal,
   };
   const changes = await judgeHistory(checkout, wanted, all, json || markdown ? printOnStderr : printOnStdout);
   const history = { changes, left: wanted.length - changes.length, notices };
-  if (json) printReport(jsonHistory(history, machine.isolation.isConfined));
+  if (json) printReport(jsonHistory(history, machine.isolation.isConfined, options.inJob === true));
   else printReport(markdown ? markdownHistory(history) : `\n${historySummary(history)}`);
+  await summarise(markdownHistory(history));
   const runs = changes.flatMap(({ found }) => (typeof found === 'string' ? [] : found.runs));
   return { result: historyResult(history), runs };
 }
@@ -103,6 +112,10 @@ function printReport(report: string | object): void {
   printOnStdout(
     typeof report === 'string' ? plainText(maskSecrets(report)) : JSON.stringify(report, mask, 2),
   );
+}
+
+function summarise(markdown: string): Promise<void> {
+  return writeSummary(plainText(maskSecrets(markdown)), say);
 }
 
 function say(text: string): void {
@@ -129,20 +142,20 @@ async function verify(
   options: Options,
   signal: AbortSignal,
 ): Promise<{ evidence: CheckoutEvidence; isConfined: boolean }> {
-  const { args, base, sandbox } = options;
   const checkout = await UserCheckout.open(process.cwd(), signal);
+  const subject = await chooseSubject(checkout, options);
   await using resources = new AsyncDisposableStack();
-  const machine = await openMachine({ checkout: checkout.folder, sandbox, say }, resources);
+  const machine = await openMachine({ ...options, checkout: checkout.folder, say }, resources);
   let shown: readonly string[] = [];
   const evidence = await verifyCheckout(checkout, {
     ...machine,
     ...proofOptions(options),
     logins: chooseLogins(options),
-    commit: args[0],
-    base,
+    jobVariables: await readJobVariables(checkout, options),
+    ...subject,
     signal,
     transcript: resources.use(showCommands(say, machine.isolation)),
-    onStart: (subject) => say(`${describeSubject(subject)}\n`),
+    onStart: (found) => say(`${describeSubject(found)}\n`),
     onAnswer(known) {
       const answers = earlyAnswers(known);
       for (const answer of answers) if (!shown.includes(answer)) say(maskSecrets(answer));

@@ -18,11 +18,14 @@ const Settings = SandboxSettings.extend({
   WHOOSH_AGENT_EXTRA_RUNS_MAX: integer(availableParallelism(), { min: 0 }),
 });
 const UNCONFINED = 'No sandbox: the install and the checks of this repository run as your user.';
+const IN_JOB =
+  'The checks use the tools, variables and servers of this job, without a sandbox. `tools` and `services` of `.whoosh.yaml` do not apply.';
 
 interface Wanted {
   readonly checkout: string;
   /** By default, the sandbox is used where it works. */
-  readonly sandbox: boolean | undefined;
+  readonly sandbox?: boolean | undefined;
+  readonly inJob?: boolean | undefined;
   readonly say: PrintLine;
 }
 
@@ -80,9 +83,9 @@ export async function openMachine(
   };
 }
 
-async function findSandbox({ sandbox, say }: Wanted): Promise<string | undefined> {
-  if (sandbox === false) {
-    say(UNCONFINED);
+async function findSandbox({ sandbox, inJob, say }: Wanted): Promise<string | undefined> {
+  if (sandbox === false || inJob) {
+    say(inJob ? IN_JOB : UNCONFINED);
     return undefined;
   }
   try {

@@ -17,6 +17,7 @@ const KINDS_OF_FILES = new Set(['dependencies', 'configuration', 'tooling', 'doc
 export interface Options {
   readonly args: readonly string[];
   readonly base?: string;
+  readonly inJob?: boolean;
   readonly json?: boolean;
   readonly kind?: string;
   readonly last?: string;
@@ -45,6 +46,9 @@ export function proofOptions({
 function findProblem(options: Options): string | undefined {
   const { json, markdown, plan, kind, last } = options;
   if (json && markdown) return 'Choose either --json or --markdown.';
+  if (options.inJob && options.sandbox)
+    return 'The sandbox hides the servers of the job, so choose either --in-job or --sandbox.';
+  if (plan && options.inJob) return '--plan runs nothing, so leave out --in-job.';
   if (plan && (json || markdown)) return '--plan prints YAML, so leave out --json and --markdown.';
   if (kind !== undefined && !KINDS.has(kind))
     return KINDS_OF_FILES.has(kind)

@@ -1,21 +1,10 @@
 /** Verifies the work in a checkout on this machine, as a pull request with that work would be verified. */
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { type proof, type untested, type work } from '@whoosh/contracts';
 import { type OpenAnswer, type RunRecord } from '@whoosh/contracts/verification';
-import { isCiFile, offerTranslation, proposedRulesFile } from '@whoosh/environment-plan';
+import { offerTranslation, proposedRulesFile } from '@whoosh/environment-plan';
 import { RULES_FILE } from '@whoosh/repository-rules';
-import { decodeFile, pathList } from '@whoosh/stdx';
-import {
-  type CommitRules,
-  InvalidInput,
-  openLocalRepository,
-  readCommitRules,
-  rulesWithFile,
-  type UserCheckout,
-  WorkspaceError,
-} from '@whoosh/workspace';
-import { type Repository } from '@whoosh/workspace/git';
+import { pathList } from '@whoosh/stdx';
+import { type CommitRules, type UserCheckout, WorkspaceError } from '@whoosh/workspace';
 import { judgeAlone } from '../checks/domain/judge-alone.ts';
 import { withLeftOut } from '../checks/domain/left-out.ts';
 import { findBlockingStep, nameMissingProgram } from '../checks/domain/preparation.ts';
@@ -26,9 +15,11 @@ import { Pipeline } from '../pipeline/pipeline.ts';
 import { type ProofRequest, type Verification } from '../pipeline/verification.ts';
 import { type Purpose } from '../proof/domain/kind.ts';
 import { findUntested } from '../untested/find-untested.ts';
-import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
+import { type ChosenCommits } from './choose-commits.ts';
+import { doubtRepeats } from './domain/doubt-repeats.ts';
 import { readTitle } from './history.ts';
 import { localStores } from './local-stores.ts';
+import { type OpenOptions, openSubject, type WantedSubject } from './open-subject.ts';
 
 /** What is about to be verified. Without a change, `base` is undefined. */
 export type Subject = ChosenCommits & Pick<CommitRules, 'plan'>;
@@ -44,16 +35,17 @@ export interface CheckoutEvidence extends Subject {
 
 export interface CheckoutOptions
   extends
-    WantedCommits,
+    WantedSubject,
     Pick<Purpose, 'statedKind'>,
     Pick<ProofRequest, 'isStrict'>,
-    Pick<VerifierOptions, 'logins'>,
     Pick<
       VerifierOptions,
       'isolation' | 'cache' | 'slots' | 'folder' | 'run' | 'timeoutMs' | 'transcript' | 'signal' | 'log'
     > {
   /** Whether to search for changes that no test needs. The default is in `.whoosh.yaml`. */
   readonly untested?: boolean | undefined;
+  /** The title of its pull request. By default, the commits give it. */
+  readonly title?: string | undefined;
   /** Whether the remembered repairs also count for a run without a change. */
   readonly keepsRepairs?: boolean;
   /** Is called before the checks. A repair can still change the plan. */
@@ -62,9 +54,8 @@ export interface CheckoutOptions
 }
 
 /**
- * The rules are those of the change, so that a person can try them before a commit. All else follows a pull request: the files of the base
- * decide what is recognised, and only the base's install is cached. When nothing but the rules differs from the base, the checks run once,
- * and no failure is excused. When the signal stops it, it returns what is known by then.
+ * As in a pull request, the files of the base decide what is recognised, and only the base's install is cached. Without a change, the checks
+ * run once, and no failure is excused. When the signal stops it, it returns what is known by then.
  */
 export async function verifyCheckout(
   checkout: UserCheckout,
@@ -79,6 +70,7 @@ export async function verifyCheckout(
     ...local,
     ...localStores(results.folder, options.isolation.isConfined),
     rules,
+    ...(options.jobVariables && { variables: options.jobVariables }),
     isTrusted: true,
     repositoryKey: checkout.gitFolder,
     findDefaultCommit: () => rules.commit,
@@ -102,7 +94,7 @@ export async function verifyCheckout(
   try {
     await pipeline.plan({ anew: base === undefined && !options.keepsRepairs });
     if (base) {
-      const title = await readTitle(local.repository, base.commit, head);
+      const title = options.title ?? (await readTitle(local.repository, base.commit, head));
       verification = await pipeline.open({
         base: base.commit,
         head,
@@ -112,7 +104,7 @@ export async function verifyCheckout(
     }
     options.onStart(describe());
     return describe(
-      await (verification ? checkChange(verification, rules.file, options.untested) : checkAlone(pipeline)),
+      await (verification ? checkChange(verification, rules.file, options) : checkAlone(pipeline)),
     );
   } catch (error) {
     if (!options.signal.aborted) throw error;
@@ -139,52 +131,14 @@ export async function proposeForCheckout(checkout: UserCheckout, options: OpenOp
   return uncovered.length === 0 ? proposed : proposed + warning;
 }
 
-type OpenOptions = WantedCommits &
-  Pick<CheckoutOptions, 'logins'> &
-  Parameters<typeof openLocalRepository>[1];
-
-async function openSubject(checkout: UserCheckout, options: OpenOptions) {
-  const local = await openLocalRepository(checkout, options);
-  const { repository } = local;
-  const chosen = await chooseCommits(checkout, repository, options);
-  const { head } = chosen;
-  const text = await readOwnRules(checkout, repository, head);
-  const own = await readCommitRules(repository, head, text);
-  if (typeof own === 'string') throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${own}.`);
-  const changed = (await repository.changes(chosen.base?.commit ?? head, head)).map(({ path }) => path);
-  const base = changed.some((path) => path !== RULES_FILE) ? chosen.base : undefined;
-  const rules = base
-    ? { ...(await rulesWithFile(repository, base.commit, own.file)), source: own.source }
-    : own;
-  const hasNewWorkflow = changed.some(isCiFile) && own.planWith(true).workflows !== undefined;
-  const notices = [
-    ...chosen.notices,
-    ...ruleNotices(own, text !== undefined || (base !== undefined && changed.includes(RULES_FILE)), options),
-    ...(hasNewWorkflow ? ['The change edits a workflow. WHOOSH reads only those of the base.'] : []),
-  ];
-  return { local, rules, commits: { ...chosen, base, notices } };
-}
-
-/** Returns the file of the working tree when it is uncommitted, or when the commit has none. */
-async function readOwnRules(
-  checkout: UserCheckout,
-  repository: Repository,
-  head: string,
-): Promise<string | undefined> {
-  const text = await readFile(join(checkout.folder, RULES_FILE)).then(decodeFile, () => undefined);
-  if (text === undefined) return undefined;
-  const commits = [head, (await checkout.findCommit('HEAD')) ?? head];
-  const known = await Promise.all(commits.map((commit) => repository.read(commit, RULES_FILE)));
-  const isCommitted = known.some((each) => each?.replaceAll('\r', '') === text.replaceAll('\r', ''));
-  return isCommitted && known[0] !== undefined ? undefined : text;
-}
-
 async function checkChange(
   verification: Verification,
   { untested_changes: mode, untested_minutes: minutes }: CommitRules['file'],
-  isAsked: boolean | undefined,
+  { untested: isAsked, jobVariables }: CheckoutOptions,
 ): Promise<Found> {
-  const { run, ...found } = await verification.finish();
+  const { run, ...finished } = await verification.finish();
+  const flaky = [...(run?.flaky?.keys() ?? [])].map(({ name }) => name);
+  const found = jobVariables ? { ...finished, ...doubtRepeats(finished, flaky) } : finished;
   // This change is often the base of the next one, which then need not repeat its failures.
   if (run?.missing.length === 0)
     await verification.verifier.stored.store(verification.request.head, run.outcomes, false);
@@ -205,19 +159,6 @@ async function checkChange(
   return result
     ? { ...found, untested: result }
     : without('it needs tests that run, and changed code that is no refactoring');
-}
-
-function ruleNotices({ plan, notices }: CommitRules, hasChanged: boolean, { logins }: OpenOptions): string[] {
-  const { image } = plan;
-  const secrets = plan.secrets.filter((name) => logins?.variables[name] === undefined);
-  return [
-    ...notices,
-    ...(hasChanged
-      ? [`This run uses your changed \`${RULES_FILE}\`. A pull request uses that of its base.`]
-      : []),
-    ...(secrets.length > 0 ? [`The install runs without the secrets ${pathList(secrets)}.`] : []),
-    ...(image === undefined ? [] : [`The checks run on this machine, and not in the image \`${image}\`.`]),
-  ];
 }
 
 async function checkAlone(pipeline: Pipeline): Promise<Found> {

@@ -2,6 +2,7 @@ import {
   type EnvironmentPlan,
   isCiFile,
   neededFiles,
+  type PlanOptions,
   planRepository,
   type RepositoryFiles,
   unmatchedPathNotices,
@@ -17,7 +18,9 @@ import { assert, canonicalJson } from '@whoosh/stdx';
 import { type Repository } from '../git/repository.ts';
 import { hasNoCode } from './domain/new-project.ts';
 
-export interface CommitRules {
+type InJob = Pick<PlanOptions, 'jobVariables'>;
+
+export interface CommitRules extends InJob {
   /** It has neither repairs nor steps of a CI, until a pipeline has replaced it. */
   readonly plan: EnvironmentPlan;
   /** Equal arguments give the same object. */
@@ -51,7 +54,7 @@ export async function readCommitRules(
     ...rulesFileNotices(source),
     ...unmatchedPathNotices(file, paths),
   ];
-  return { ...(await rulesWithFile(repository, commit, file, paths)), source, notices };
+  return { ...(await rulesWithFile(repository, commit, file, { knownPaths: paths })), source, notices };
 }
 
 /** Completes a file, which need not be that of the commit, by the other files of the commit. */
@@ -59,13 +62,14 @@ export async function rulesWithFile(
   repository: Repository,
   commit: string,
   file: RulesFile,
-  knownPaths?: readonly string[],
+  { knownPaths, jobVariables }: { readonly knownPaths?: readonly string[] } & InJob = {},
 ): Promise<CommitRules> {
   const paths = knownPaths ?? (await repository.paths(commit));
   const files = { paths, texts: new Map<string, string>() };
   for (const path of neededFiles(files)) files.texts.set(path, (await repository.read(commit, path)) ?? '');
   return {
-    ...openPlans(file, files),
+    ...openPlans(file, files, { jobVariables }),
+    ...(jobVariables && { jobVariables }),
     commit,
     file,
     source: undefined,
@@ -74,11 +78,15 @@ export async function rulesWithFile(
   };
 }
 
-function openPlans(file: RulesFile, files: RepositoryFiles): Pick<CommitRules, 'plan' | 'planWith'> {
+function openPlans(
+  file: RulesFile,
+  files: RepositoryFiles,
+  { jobVariables }: InJob = {},
+): Pick<CommitRules, 'plan' | 'planWith'> {
   const [plans, today] = [new Map<string, EnvironmentPlan>(), new Date().toISOString()];
   const planWith: CommitRules['planWith'] = (isIsolated, repairs = []) =>
     plans.getOrInsertComputed(JSON.stringify([isIsolated, repairs]), () =>
-      planRepository(file, files, { today, isIsolated, repairs }),
+      planRepository(file, files, { today, isIsolated, repairs, jobVariables }),
     );
   return { plan: planWith(false), planWith };
 }
@@ -105,12 +113,11 @@ export async function bareRules(repository: Repository, commit: string): Promise
   return { file: typeof file === 'string' ? empty : file, source, commit, ...plans, notices: [] };
 }
 
-/** Returns the detected steps of a commit. The files of CI are those of `base`. */
+/** Returns the detected steps of a commit. The rules and the files of CI are those of the base. */
 async function planOf(
   repository: Repository,
   commit: string,
-  file: RulesFile,
-  base: string,
+  { file, commit: base, jobVariables }: CommitRules,
 ): Promise<EnvironmentPlan> {
   const paths = [
     ...(await repository.paths(base)).filter(isCiFile),
@@ -119,7 +126,7 @@ async function planOf(
   const files = { paths, texts: new Map<string, string>() };
   for (const path of neededFiles(files))
     files.texts.set(path, (await repository.read(isCiFile(path) ? base : commit, path)) ?? '');
-  return openPlans(file, files).plan;
+  return openPlans(file, files, { jobVariables }).plan;
 }
 
 /**
@@ -131,13 +138,14 @@ async function planOf(
 export async function planOfChange(
   repository: Repository,
   head: string,
-  { file, plan, commit }: CommitRules,
+  rules: CommitRules,
   isStep: boolean,
 ): Promise<EnvironmentPlan> {
+  const { plan } = rules;
   if (plan.workflows !== undefined || plan.repairs.length > 0) return plan;
   const isUnchecked = !hasTests(plan);
   if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
-  const own = await planOf(repository, head, file, commit);
+  const own = await planOf(repository, head, rules);
   if (isUnchecked && hasTests(own)) return own;
   const withChecks = { ...own, checks: plan.checks, projects: plan.projects, leftOut: plan.leftOut };
   return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;

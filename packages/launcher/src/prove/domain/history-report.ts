@@ -11,6 +11,7 @@ import {
 } from '@whoosh/pull-request-text';
 import { beginningOf, maskSecrets } from '@whoosh/stdx';
 import { type CheckoutEvidence, type PastChange } from '@whoosh/verifier';
+import { nextSteps } from './next-steps.ts';
 import { jsonReport, MARKS, type Result } from './report.ts';
 
 const REASON_CHARACTERS_MAX = 72;
@@ -55,7 +56,7 @@ export function markdownHistory(history: History): string {
   return [table, historySummary(history), warningList(history.notices)].filter(Boolean).join('\n\n');
 }
 
-export function jsonHistory(history: History, isConfined: boolean): object {
+export function jsonHistory(history: History, isConfined: boolean, isInJob: boolean): object {
   const { changes, left, notices } = history;
   return {
     result: historyResult(history),
@@ -66,7 +67,10 @@ export function jsonHistory(history: History, isConfined: boolean): object {
       title,
       result,
       reason: findReason(found, PLAIN),
-      report: typeof found === 'string' ? null : jsonReport(found, result, isConfined),
+      report:
+        typeof found === 'string'
+          ? null
+          : jsonReport({ ...found, nextSteps: nextSteps(found, isInJob) }, result, isConfined),
     })),
   };
 }

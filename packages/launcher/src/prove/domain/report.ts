@@ -1,13 +1,12 @@
 /** What `whoosh prove` prints. The rows and their verdicts are those of a pull request. */
 import { type work } from '@whoosh/contracts';
 import { planText } from '@whoosh/contracts/plan-words';
-import { CHECK_CAUSES, isBlocking } from '@whoosh/contracts/check-verdicts';
+import { isBlocking } from '@whoosh/contracts/check-verdicts';
 import {
   countExpectations,
   describeUntested,
   finishedChecks,
   listRows,
-  notCheckedLead,
   PLAIN,
   runReport,
   shortCommit,
@@ -19,6 +18,10 @@ import {
 } from '@whoosh/pull-request-text';
 import { planView } from '@whoosh/environment-plan';
 import { type CheckoutEvidence, type Subject } from '@whoosh/verifier';
+
+export interface Report extends CheckoutEvidence {
+  readonly nextSteps: readonly string[];
+}
 
 export const MARKS = { passed: '✓', failed: '✗', unknown: '?' } as const;
 export type Result = keyof typeof MARKS;
@@ -54,8 +57,8 @@ export function describeSubject(subject: Subject): string {
   ].join('\n');
 }
 
-/** The table is last, where a terminal shows it without scrolling. */
-export function terminalReport(evidence: CheckoutEvidence): string {
+/** The table and the next steps are last, where a terminal shows them without scrolling. */
+export function terminalReport(evidence: Report): string {
   const table = columns([
     ...listRows(evidence).map(drawRow),
     ...(evidence.untested
@@ -65,17 +68,18 @@ export function terminalReport(evidence: CheckoutEvidence): string {
   const warnings = evidence.notices.map((notice) => `Warning: ${notice}`);
   const headline = countExpectations(evidence.proof).map((count) => `${heading(evidence)} has ${count}.`);
   const outputs = finishedChecks(evidence).filter(isBlocking).map(describeCheck);
-  return [...outputs, ...warnings, ...headline, table.join('\n')].join('\n\n');
+  const steps = evidence.nextSteps.map((step) => `Next step: ${step}`);
+  return [...outputs, ...warnings, ...headline, table.join('\n'), steps.join('\n')]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
-function describeCheck({ name, output, note, cause, new_failures: added = [] }: work.CheckResult): string {
+function describeCheck({ name, output, note, new_failures: added = [] }: work.CheckResult): string {
   return [
     `── ${name}`,
     output.trimEnd().replaceAll(/^(?=.)/gm, '  '),
     note,
     added.length > 0 && `Fails only with the change: ${added.join(', ')}`,
-    // The advice for a failed step is about a base branch, and the note names that step.
-    cause && cause !== 'preparation' && `Next step: ${CHECK_CAUSES[cause].nextStep}`,
   ]
     .filter(Boolean)
     .join('\n');
@@ -90,14 +94,13 @@ function columns(rows: readonly (readonly [string, readonly string[]])[]): strin
   );
 }
 
-export function markdownReport(evidence: CheckoutEvidence): string {
-  return [evidence.base && notCheckedLead(evidence.checks), runReport(heading(evidence), evidence)]
-    .filter(Boolean)
-    .join('\n\n');
+export function markdownReport(evidence: Report): string {
+  const steps = evidence.nextSteps.map((step) => `**Next step:** ${step}`);
+  return [runReport(heading(evidence), evidence), ...steps].join('\n\n');
 }
 
 /** `checks` and `proof` have the form of the REST API. */
-export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfined: boolean): object {
+export function jsonReport(evidence: Report, result: Result, isConfined: boolean): object {
   const { head, isUncommitted, base, plan, checks, proof, notices } = evidence;
   return {
     result,
@@ -117,6 +120,7 @@ export function jsonReport(evidence: CheckoutEvidence, result: Result, isConfine
     proof,
     untested: evidence.untested ?? null,
     notices,
+    next_steps: evidence.nextSteps,
     runs: evidence.runs,
     open: evidence.open ?? [],
   };

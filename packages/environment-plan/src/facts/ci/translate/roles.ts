@@ -30,6 +30,9 @@ const CHECKOUT =
   /^git (?:clone .* \.$|init(?: -q)?(?: \.)?$|remote add origin |(?:checkout|switch|reset) .*(?:0000000|\bchange$|FETCH_HEAD|\$\{?(?:GITHUB|GITEA|CI|DRONE)_))/;
 /** The commits of a checkout are not those of the pull request. */
 const READS_HISTORY = /^commitlint/;
+/** A job can install WHOOSH and prove the change, which must not start a proof inside of a proof. */
+const OWN_PROOF =
+  /^(?:\S*\/)?whoosh(?:\.mjs)? |^(?:curl|wget|\w+ i(?:nstall)?) .*\bwhoosh[\w.-]*\.(?:tgz|git)\b/;
 /** Nobody reads what a setup prints. */
 const WITHOUT_EFFECT =
   /^(?:echo|printf|ls|pwd|printenv|cat|which|true|:)(?: |$)|^env$|^\S+ (?:--version|-[vV]|version)$/;
@@ -82,6 +85,7 @@ export function findObstacle(
   if (has(reached, BROWSER)) return 'browser';
   if (has(own, MACHINE)) return 'machine';
   if (roleOf(reached) === 'tests') return undefined;
+  if (has(own, OWN_PROOF)) return 'not_needed';
   if (has(own, CHECKOUT) && (text.includes('0000000') || own.every(({ folder }) => folder === '')))
     return 'not_needed';
   if (has(own, DOWNLOAD) || has(reached, HOOKS) || own.some(({ bare }) => auditsDependencies(bare)))

@@ -1,0 +1,114 @@
+/** Decides which commits of a checkout are compared, and under which rules. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isCiFile } from '@whoosh/environment-plan';
+import { RULES_FILE } from '@whoosh/repository-rules';
+import { decodeFile, pathList } from '@whoosh/stdx';
+import {
+  type CommitRules,
+  InvalidInput,
+  openLocalRepository,
+  readCommitRules,
+  rulesWithFile,
+  type UserCheckout,
+} from '@whoosh/workspace';
+import { type Repository } from '@whoosh/workspace/git';
+import { type VerifierOptions } from '../checks/types.ts';
+import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
+
+export interface WantedSubject extends WantedCommits, Pick<VerifierOptions, 'logins'> {
+  /** The variables of a CI job that also provides the tools and servers. With them, the rules are those of the base. */
+  readonly jobVariables?: Readonly<Record<string, string>> | undefined;
+}
+
+export type OpenOptions = WantedSubject & Parameters<typeof openLocalRepository>[1];
+
+interface Opened {
+  readonly rules: CommitRules;
+  readonly commits: ChosenCommits;
+}
+
+export async function openSubject(checkout: UserCheckout, options: OpenOptions) {
+  const local = await openLocalRepository(checkout, options);
+  const { repository } = local;
+  const chosen = await chooseCommits(checkout, repository, options);
+  const { head, base } = chosen;
+  const changed = (await repository.changes(base?.commit ?? head, head)).map(({ path }) => path);
+  const change = { repository, chosen, changed };
+  const opened = await (options.jobVariables
+    ? withRulesOfBase(change, Object.keys(options.jobVariables))
+    : withOwnRules(change, checkout, options));
+  return { local, ...opened };
+}
+
+interface Change {
+  readonly repository: Repository;
+  readonly chosen: ChosenCommits;
+  readonly changed: readonly string[];
+}
+
+/** A person can try the rules before a commit. When nothing else differs from the base, there is no change to prove. */
+async function withOwnRules(
+  { repository, chosen, changed }: Change,
+  checkout: UserCheckout,
+  { logins }: OpenOptions,
+): Promise<Opened> {
+  const text = await readUncommittedRules(checkout, repository, chosen.head);
+  const own = valid(await readCommitRules(repository, chosen.head, text));
+  const base = changed.some((path) => path !== RULES_FILE) ? chosen.base : undefined;
+  const rules = base
+    ? { ...(await rulesWithFile(repository, base.commit, own.file)), source: own.source }
+    : own;
+  const { image } = own.plan;
+  const secrets = own.plan.secrets.filter((name) => logins?.variables[name] === undefined);
+  const hasNewWorkflow = changed.some(isCiFile) && own.planWith(true).workflows !== undefined;
+  const notices = [
+    ...chosen.notices,
+    ...own.notices,
+    ...(text !== undefined || (base !== undefined && changed.includes(RULES_FILE))
+      ? [`This run uses your changed \`${RULES_FILE}\`. A pull request uses that of its base.`]
+      : []),
+    ...(secrets.length > 0 ? [`The install runs without the secrets ${pathList(secrets)}.`] : []),
+    ...(image === undefined ? [] : [`The checks run on this machine, and not in the image \`${image}\`.`]),
+    ...(hasNewWorkflow ? ['The change edits a workflow. WHOOSH reads only those of the base.'] : []),
+  ];
+  return { rules, commits: { ...chosen, base, notices } };
+}
+
+/** A change must not choose its own checks. Its file must still be valid, because all later changes depend on it. */
+async function withRulesOfBase(
+  { repository, chosen, changed }: Change,
+  jobVariables: readonly string[],
+): Promise<Opened> {
+  const base = changed.length > 0 ? chosen.base : undefined;
+  const own = valid(await readCommitRules(repository, chosen.head));
+  const used = base ? valid(await readCommitRules(repository, base.commit), ` of ${base.name}`) : own;
+  const rules = await rulesWithFile(repository, used.commit, used.file, { jobVariables });
+  const notices = [
+    ...chosen.notices,
+    ...own.notices,
+    ...(changed.includes(RULES_FILE)
+      ? [`The change edits \`${RULES_FILE}\`. This run uses that of the base.`]
+      : []),
+  ];
+  return { rules: { ...rules, source: used.source }, commits: { ...chosen, base, notices } };
+}
+
+function valid(rules: CommitRules | string, whose = ''): CommitRules {
+  if (typeof rules === 'string') throw new InvalidInput(`\`${RULES_FILE}\`${whose} is invalid: ${rules}.`);
+  return rules;
+}
+
+/** Returns the file of the working tree when it is uncommitted, or when the commit has none. */
+async function readUncommittedRules(
+  checkout: UserCheckout,
+  repository: Repository,
+  head: string,
+): Promise<string | undefined> {
+  const text = await readFile(join(checkout.folder, RULES_FILE)).then(decodeFile, () => undefined);
+  if (text === undefined) return undefined;
+  const commits = [head, (await checkout.findCommit('HEAD')) ?? head];
+  const known = await Promise.all(commits.map((commit) => repository.read(commit, RULES_FILE)));
+  const isCommitted = known.some((each) => each?.replaceAll('\r', '') === text.replaceAll('\r', ''));
+  return isCommitted && known[0] !== undefined ? undefined : text;
+}
