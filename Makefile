@@ -10,7 +10,7 @@ WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
 MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-operations test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-changed test-unit test-slow test-operations test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-compose test-bare test-page test-install test-grow bench-idle-stack test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -38,6 +38,11 @@ test: export AGENTS ?= pi
 test: export TEST_SUITE = quick
 test: ## Types, lint, format, layers; unit and tidy tests; the main tests of each service; a task, a project and one real coding agent
 	$(DEVKIT)/check.ts checks unit tidy integration agents e2e
+
+test-changed: export AGENTS ?= pi
+test-changed: export TEST_SUITE ?= quick
+test-changed: ## The part of `make test` that your change can affect (BASE=origin/main; TEST_SUITE=all adds the slow tests)
+	$(DEVKIT)/check.ts --changed="$(or $(BASE),main)" checks unit tidy integration agents e2e $(if $(filter all,$(TEST_SUITE)),verifier)
 
 test-unit: ## The unit tests alone, without any server
 	$(DEVKIT)/check.ts unit
@@ -69,7 +74,7 @@ test-servers: export TESTS = test/real-servers
 test-servers: ## Each kind of server and some system libraries from conda-forge, in the sandbox and without (VERSIONS=all for each release line)
 	$(DEVKIT)/check.ts agents
 
-test-act: ## Small workflows with a good and a broken commit: whoosh prove must agree with act (needs the sandbox and micromamba; ONLY=pipe,loop for some)
+test-act: ## Small workflows with a good and a broken commit: whoosh prove must agree with act, and the recipe of docs/CI.md must work (needs the sandbox and micromamba; ONLY=pipe,loop for some)
 	$(NODE) test/act/run.ts
 
 test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST; needs prometheus (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)

@@ -1,8 +1,10 @@
 /**
  * `make check`, `make test` and its parts: runs the steps that the arguments name, and ends with a summary. `checks` stands for
  * types, lint, format and layers. Every other argument is a project of vitest. Each step runs even when one before it has failed.
- * With a single project, `TESTS` selects files.
+ * With a single project, `TESTS` selects files. `--changed=BASE` selects those that the change since this branch can affect.
  */
+import { parseArgs } from 'node:util';
+import { findChangedTests } from './checks/changed-tests.ts';
 import { checkSteps, type StepResult } from './checks/check-steps.ts';
 import { provideGitLfs } from './checks/git-lfs.ts';
 import { runStep } from './checks/run-step.ts';
@@ -18,9 +20,16 @@ const stop = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => stop.abort());
 const { signal } = stop;
 
-const names = process.argv.slice(2);
-const files = names.length === 1 ? selectedFiles() : [];
-const projects = names.filter((name) => name !== 'checks');
+const { values, positionals: names } = parseArgs({
+  options: { changed: { type: 'string' } },
+  allowPositionals: true,
+});
+const changed = values.changed === undefined ? undefined : findChangedTests(values.changed);
+if (changed) console.log(`Tests that the change can affect: ${changed.folders.join(' ') || 'all'}`);
+const files = changed?.folders ?? (names.length === 1 ? selectedFiles() : []);
+const projects = names.filter(
+  (name) => name !== 'checks' && (changed?.needsServers !== false || WITHOUT_SERVERS.has(name)),
+);
 const results = await Promise.all([names.includes('checks') ? runChecks() : [], runProjects()]);
 process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 
@@ -28,7 +37,9 @@ process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 async function runProjects(): Promise<StepResult[]> {
   const withServers = projects.filter((name) => !WITHOUT_SERVERS.has(name));
   const plain = projects.filter((name) => WITHOUT_SERVERS.has(name));
-  const done = await Promise.all(plain.map((name) => runTests(name, { signal, files })));
+  const done = await Promise.all(
+    plain.map((name) => runTests(name, { signal, files: changed && name === 'tidy' ? [] : files })),
+  );
   if (withServers.length === 0 || signal.aborted) return done;
   process.env['NATS_SERVER_BIN'] = await natsServerBinary();
   if (withServers.some((name) => name !== 'agents')) await provideGitLfs(console.log);
