@@ -139,7 +139,7 @@ test.concurrent('with `untested_changes: fix`, the agent takes back a change tha
   const issue = await repository.order(script.join(''), 'Fix the sign');
   const readFixed = async () => {
     const pull = await repository.pullOf(issue);
-    return !pull.draft && pull.body.includes('| Tests need 1 of 1 changed place |') && pull;
+    return !pull.draft && pull.body.includes('| 1 of 1 change is tested |') && pull;
   };
   const { head } = await until(readFixed, { everyMs: 500, timeoutMs: 120_000 });
   expect(await repository.sh(`git fetch -q; git rev-list --count main..${head.sha} -- limit.mjs`)).toBe('2');

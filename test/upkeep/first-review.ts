@@ -31,7 +31,10 @@ export async function playFirstReview(whoosh: RunningWhoosh): Promise<void> {
   const table = await untilNth('/issues/1/comments', 0);
   expect(table.body).toContain('**No proof:** the tests also pass without the change');
   await scene.untilRun(({ result }) => result === 'reported');
-  await until(async () => (await untilNth('/issues/1/comments', 0)).body.includes('Tests need 0 of'), WAIT);
+  await until(
+    async () => (await untilNth('/issues/1/comments', 0)).body.includes('untested. The tests still pass'),
+    WAIT,
+  );
   expect(await scene.count('tasks where true')).toBe(0);
 
   await repository.push(rules('review'));

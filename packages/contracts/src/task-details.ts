@@ -97,7 +97,7 @@ export const TaskEvidence = z.object({
     .object({
       commit: z.string(),
       state: Search.shape.state,
-      summary: z.string().describe('Plain text, such as `Tests need 7 of 9 changed places`'),
+      summary: z.string().describe('Plain text, such as `2 of 9 changes are untested`'),
       places: z.array(Place.extend({ url: z.string().optional() })).describe('No test needs these'),
     })
     .optional()

@@ -15,7 +15,12 @@ export function describeUntested(found: untested.UntestedChanges, style: Style, 
   const unconfirmed = describeUnconfirmed(found, style, shown.length === 0 ? filesUrl : undefined);
   if (shown.length === 0) return [lead, ...unconfirmed];
   const more = notNeeded > shown.length ? [`and ${notNeeded - shown.length} more`] : [];
-  return [`${lead}. No test needs:`, ...shown, ...more, ...unconfirmed];
+  return [
+    `${lead}. The tests still pass when ${notNeeded === 1 ? 'it is' : 'one is'} reverted:`,
+    ...shown,
+    ...more,
+    ...unconfirmed,
+  ];
 }
 
 /** Whether the row has something to report: a place, or a search that could not run. */
@@ -51,8 +56,11 @@ function countPlaces(found: untested.UntestedChanges): string {
   ]
     .filter(Boolean)
     .join(', ');
-  const lead = needed + notNeeded === 0 ? 'No result for' : `Tests need ${needed} of`;
-  return `${lead} ${total} changed ${total === 1 ? 'place' : 'places'}${open && ` (${open})`}`;
+  const all = `${total} ${total === 1 ? 'change' : 'changes'}`;
+  const [count, state] = notNeeded > 0 ? [notNeeded, 'untested'] : [needed, 'tested'];
+  const lead =
+    count === 0 ? `No result for ${all}` : `${count} of ${all} ${count === 1 ? 'is' : 'are'} ${state}`;
+  return `${lead}${open && ` (${open})`}`;
 }
 
 function describeUnconfirmed(

@@ -124,7 +124,7 @@ function playedDetails(task: tasks.TaskWithBody): taskDetails.TaskDetails {
       untested: {
         commit: HEAD,
         state: 'finished',
-        summary: 'Tests need 1 of 2 changed places',
+        summary: '1 of 2 changes is untested',
         places: [
           {
             path: 'src/cart.ts',

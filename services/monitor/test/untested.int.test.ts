@@ -56,9 +56,9 @@ test('a pull request is ready before its search, whose result reaches each reade
   const before = await statuses(on, head);
   expect(await playRun(FINISHED)).toMatchObject({ commit: head, search: PENDING });
   const link = expect.stringContaining(`/${REPO}/src/commit/${head}/cart.js#L2`) as string;
-  expect(await untilRow('Tests need 1 of 2')).toMatchObject({ draft: false, body: link });
+  expect(await untilRow('1 of 2 changes is untested')).toMatchObject({ draft: false, body: link });
   expect((await on.environment.bus.call(taskDetails.getDetails, task)).evidence.untested).toMatchObject({
-    summary: 'Tests need 1 of 2 changed places',
+    summary: '1 of 2 changes is untested',
     places: [{ url: link }],
   });
   await reconcile(on);
@@ -100,11 +100,11 @@ test('with fix, the named places start one round per attempt', async () => {
   await playRun(FINISHED);
   expect((await until(async () => (await readWork()).feedback[0])).body).toContain('test each place');
   expect((await readWork()).rounds).toMatchObject([{ untested: FOUND }]);
-  expect((await untilRow('Tests need 1 of 2')).body).toContain('go back to the agent');
+  expect((await untilRow('1 of 2 changes is untested')).body).toContain('go back to the agent');
   await on.team({ round: 2, status: 'working', feedback: 1 });
   const search = { ...FINISHED, mode: 'fix', found: { ...FOUND, needed: 2 } } as const;
   await on.submit({ ...GOOD, round: 2, feedback: 1, head: await on.commit('second'), search });
-  await until(async () => !(await untilRow('Tests need 2 of 3')).draft);
+  await until(async () => !(await untilRow('1 of 3 changes is untested')).draft);
   await reconcile(on);
   expect((await readWork()).feedback).toHaveLength(1);
 });

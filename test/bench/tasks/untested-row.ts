@@ -38,7 +38,7 @@ async function fix(repository: UserRepository, count: number, isSearched: boolea
     );
   await untilReady();
   const ready = (performance.now() - startedMs) / 1_000;
-  return { ready, row: isSearched ? await secondsOf(() => untilReady('Tests need 1 of 3')) : 0 };
+  return { ready, row: isSearched ? await secondsOf(() => untilReady('2 of 3 changes are untested')) : 0 };
 }
 
 async function measure(): Promise<Measured> {

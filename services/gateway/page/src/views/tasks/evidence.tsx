@@ -72,7 +72,7 @@ function Untested({ head, found }: { head: string | null; found: NonNullable<Fou
     <Part name="Untested changes" head={head} commit={commit} verdict={state === 'finished' ? verdict : null}>
       <p>
         {summary}
-        {places.length > 0 && '. No test needs:'}
+        {places.length > 0 && '. The tests still pass without:'}
       </p>
       <ul>
         {places.map(({ path, line, kind, code, url }, index) => (
