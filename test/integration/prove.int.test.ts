@@ -103,7 +103,7 @@ test('--untested names a place within the time limit of the file, or says why it
   write({ ...FIX, 'wipe.js': 'exports.wipe = (list) => {\n  list.length = 0;\n};\n' });
   expect(await prove(['--untested'])).toMatchObject({
     code: 0,
-    output: expect.stringMatching(/Tests need 1 of 2 changed places\. No test needs:\s+wipe\.js:1/) as string,
+    output: expect.stringMatching(/1 of 2 changes is untested\. .* reverted:\s+wipe\.js:1/) as string,
   });
   write({ '.whoosh.yaml': `${readFileSync(join(cwd, '.whoosh.yaml'), 'utf8')}\nuntested_minutes: 0.0001` });
   expect((await prove(['--untested'])).output).toContain('1 not tried in the time limit');
@@ -200,6 +200,8 @@ test('in a job, the base and its rules count, and the summary has the result', a
       /fetch-depth: 0.*git fetch origin \S*main:refs\/remotes\/origin\/main/,
     ) as string,
   });
+  git('update-ref', 'refs/remotes/origin/main', 'HEAD');
+  expect((await prove(['--in-job'], job)).errors).toContain('check out its head');
   git('update-ref', 'refs/remotes/origin/main', 'HEAD~');
   const { code, output } = await prove(['--in-job'], job);
   expect(output).toMatch(
@@ -227,7 +229,7 @@ test('in a job, a test that meets its own data in a server is unknown, and the d
       plan: { services: [] },
       checks: [{ status: 'passed' }, { note: expect.stringContaining('a server of the job') as string }],
       proof: { verdict: 'unknown' },
-      next_steps: [expect.stringContaining('data of earlier runs')],
+      next_steps: [expect.stringContaining('create its data anew')],
     },
     'row',
   ]);

@@ -1,6 +1,6 @@
 import { type RulesFile } from '@whoosh/repository-rules';
 import { collectFacts, type Facts } from './facts/facts.ts';
-import { withoutEnvironment } from './merge/in-job.ts';
+import { mergeInJob } from './merge/in-job.ts';
 import { mergeFacts } from './merge/merge-facts.ts';
 import { withoutOverridden } from './merge/overridden.ts';
 import { withServersOfScripts, withStartScripts } from './merge/servers.ts';
@@ -22,14 +22,7 @@ export function planRepository(
   { today, isIsolated, repairs = [], jobVariables }: PlanOptions,
 ): EnvironmentPlan {
   const found = collectFacts(files, today, wantedVersions(repairs));
-  if (jobVariables)
-    return planUnchanged(withoutEnvironment(file, jobVariables), {
-      ...found,
-      jobs: [],
-      versions: [],
-      stacks: [],
-      leftOut: [],
-    });
+  if (jobVariables) return { ...renderPlan(...mergeInJob(file, found, jobVariables)), repairs: [] };
   if (file.checks !== undefined)
     return planUnchanged(file, { ...found, jobs: [], versions: [], leftOut: [] });
   if (repairs.includes(MANIFESTS_ONLY.id))

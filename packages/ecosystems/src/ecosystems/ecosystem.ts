@@ -146,6 +146,8 @@ export interface CommandFacts {
   readonly interpreter?: RegExp;
   /** Matches a program with an option whose value is no path, such as `pytest -k`. */
   readonly textOption?: RegExp;
+  /** Matches the part of a detected setup that empties a database. */
+  readonly emptiesServer?: RegExp;
 }
 
 /** What commands and sandboxes get from the operator's machine. */

@@ -24,6 +24,21 @@ test('a job provides tools, servers and variables, and runs the steps of its CI 
   expect(plan.env).not.toHaveProperty('URL');
 });
 
+test('a detected step neither replaces a variable of the job nor empties its database', () => {
+  const inJob = { isIsolated: false, jobVariables: ['GOFLAGS'] };
+  expect(planWith({ 'go.mod': 'module shop', 'shop_test.go': '' }, inJob).env).toEqual({});
+  const paths = [
+    'config/application.rb',
+    'bin/rails',
+    'config/database.yml',
+    'db/schema.rb',
+    'test/shop_test.rb',
+  ];
+  const rails = { Gemfile: "gem 'rails'", ...Object.fromEntries(paths.map((path) => [path, ''])) };
+  expect(planWith(rails).setup?.run).toContain('db:create db:test:prepare');
+  expect(planWith(rails, inJob).setup?.run).toMatch(/db:create(?! db)/);
+});
+
 test.each([
   ['a job of its own', workflow({ test: TESTS, prove: job([CHECKOUT, ...PROVE]) })],
   ['the job of the tests', workflow({ test: job([CHECKOUT, 'npm ci', 'npm test', ...PROVE]) })],

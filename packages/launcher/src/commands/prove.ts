@@ -11,6 +11,7 @@ import { printOnStderr, printOnStdout } from '../progress.ts';
 import { showCommands } from '../prove/command-progress.ts';
 import { describeTime } from '../prove/domain/describe-time.ts';
 import {
+  historyNextStep,
   historyResult,
   historySummary,
   jsonHistory,
@@ -39,6 +40,8 @@ const EXIT_UNKNOWN = EXIT.unavailable;
 /** A shell reports a signal as this number plus the number of the signal. */
 const EXIT_SIGNAL = 128;
 const ERROR_CHARACTERS_MAX = 2_000;
+const AFTER_ERROR =
+  'Next step: Remove the cause, and run the command again. This error says nothing about the change.';
 const STOPPED = 'This run was stopped, so the report has only what was known by then.';
 
 export async function prove(options: Options): Promise<void> {
@@ -48,12 +51,11 @@ export async function prove(options: Options): Promise<void> {
     process.on(name, () => stop.abort(new CliError(EXIT_SIGNAL + constants.signals[name], 'Stopped.')));
   const fail = async (cause: unknown): Promise<never> => {
     stop.signal.throwIfAborted();
-    await summarise(`**No result.** ${sanitizeLine(messageOf(cause), ERROR_CHARACTERS_MAX)}`);
     // An error of this machine says nothing about the change, so it must not look like a failed check.
-    throw new CliError(
-      cause instanceof InvalidInput || cause instanceof ConfigError ? EXIT.usage : EXIT_UNKNOWN,
-      messageOf(cause),
-    );
+    const isUsage = cause instanceof InvalidInput || cause instanceof ConfigError;
+    const message = isUsage ? messageOf(cause) : `${messageOf(cause)}\n${AFTER_ERROR}`;
+    await summarise(`**No result.** ${sanitizeLine(message, ERROR_CHARACTERS_MAX)}`);
+    throw new CliError(isUsage ? EXIT.usage : EXIT_UNKNOWN, message);
   };
   if (options.plan) return await printPlan(options, stop.signal).catch(fail);
   const report = options.last === undefined ? reportChange : reportHistory;
@@ -82,12 +84,7 @@ async function reportHistory(options: Options, signal: AbortSignal): Promise<Rep
   const { changes: wanted, notices } = await listChanges(checkout, args[0], Number(last));
   await using resources = new AsyncDisposableStack();
   const machine = await openMachine({ ...options, checkout: checkout.folder, say }, resources);
-  say(
-    [
-      ...notices,
-      'The oldest change comes first. `whoosh prove COMMIT --base COMMIT~` shows the details of one.\n',
-    ].join('\n'),
-  );
+  say([...notices, 'The oldest change comes first.\n'].join('\n'));
   // Only JSON has room for the result of that search.
   const all = {
     ...machine,
@@ -100,7 +97,12 @@ async function reportHistory(options: Options, signal: AbortSignal): Promise<Rep
   const changes = await judgeHistory(checkout, wanted, all, json || markdown ? printOnStderr : printOnStdout);
   const history = { changes, left: wanted.length - changes.length, notices };
   if (json) printReport(jsonHistory(history, machine.isolation.isConfined, options.inJob === true));
-  else printReport(markdown ? markdownHistory(history) : `\n${historySummary(history)}`);
+  else
+    printReport(
+      markdown
+        ? markdownHistory(history)
+        : `\n${historySummary(history)}\n${historyNextStep(history)}`.trimEnd(),
+    );
   await summarise(markdownHistory(history));
   const runs = changes.flatMap(({ found }) => (typeof found === 'string' ? [] : found.runs));
   return { result: historyResult(history), runs };

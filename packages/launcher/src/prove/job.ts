@@ -26,13 +26,23 @@ export async function chooseSubject(
 ): Promise<Pick<CheckoutOptions, 'commit' | 'base' | 'title'>> {
   const commit = named ?? (inJob ? 'HEAD' : undefined);
   const job = currentJob();
-  if (base !== undefined || job?.target === undefined) return { commit, base };
+  if (job?.target === undefined) return { commit, base };
+  const isHead = named === undefined || named === 'HEAD';
+  const title = isHead ? await readTitle(job) : undefined;
+  if (base !== undefined) return { commit, base, title };
   // Woodpecker gives the change a local branch with the name of the target, so only the remote's can be the base.
   const target = await checkout.findCommit(`refs/remotes/origin/${job.target}`);
+  const tip = await checkout.findCommit(commit ?? 'HEAD');
+  if (tip === undefined) return { commit };
   const isShallow = (await checkout.readState('shallow')).length > 0;
-  if (!target || (isShallow && !(await checkout.run(['merge-base', target, 'HEAD'], { accept: [0, 1] }))))
+  const fork = target && (await checkout.run(['merge-base', target, tip], { accept: [0, 1] }));
+  if (!target || (isShallow && !fork))
     throw new InvalidInput(describeMissingBase(job.target, job.fullClone, isShallow));
-  return { commit, base: `origin/${job.target}`, title: await readTitle(job) };
+  if (fork !== tip) return { commit, base: `origin/${job.target}`, title };
+  if (!inJob || !isHead) return { commit };
+  throw new InvalidInput(
+    `${job.target} has this commit already, so the checkout has no change to prove.\nNext step: If the pull request is still open, check out its head.`,
+  );
 }
 
 async function readTitle({ eventFile }: CiJob): Promise<string | undefined> {

@@ -36,7 +36,7 @@ export async function openSubject(checkout: UserCheckout, options: OpenOptions) 
   const changed = (await repository.changes(base?.commit ?? head, head)).map(({ path }) => path);
   const change = { repository, chosen, changed };
   const opened = await (options.jobVariables
-    ? withRulesOfBase(change, Object.keys(options.jobVariables))
+    ? withRulesOfBase(change, checkout, Object.keys(options.jobVariables))
     : withOwnRules(change, checkout, options));
   return { local, ...opened };
 }
@@ -78,12 +78,13 @@ async function withOwnRules(
 /** A change must not choose its own checks. Its file must still be valid, because all later changes depend on it. */
 async function withRulesOfBase(
   { repository, chosen, changed }: Change,
+  checkout: UserCheckout,
   jobVariables: readonly string[],
 ): Promise<Opened> {
   const base = changed.length > 0 ? chosen.base : undefined;
   const own = valid(await readCommitRules(repository, chosen.head));
-  const used = base ? valid(await readCommitRules(repository, base.commit), ` of ${base.name}`) : own;
-  const rules = await rulesWithFile(repository, used.commit, used.file, { jobVariables });
+  const used = base ? await readNewestRules(checkout, repository, base) : own;
+  const rules = await rulesWithFile(repository, base?.commit ?? chosen.head, used.file, { jobVariables });
   const notices = [
     ...chosen.notices,
     ...own.notices,
@@ -94,8 +95,24 @@ async function withRulesOfBase(
   return { rules: { ...rules, source: used.source }, commits: { ...chosen, base, notices } };
 }
 
-function valid(rules: CommitRules | string, whose = ''): CommitRules {
-  if (typeof rules === 'string') throw new InvalidInput(`\`${RULES_FILE}\`${whose} is invalid: ${rules}.`);
+/** A branch that has begun before a stricter file was merged gets that file too. */
+async function readNewestRules(
+  checkout: UserCheckout,
+  repository: Repository,
+  { name, commit }: NonNullable<ChosenCommits['base']>,
+): Promise<CommitRules> {
+  const newest = (await checkout.findCommit(name)) ?? commit;
+  await checkout.fetchFiles(newest);
+  const rules = await readCommitRules(repository, newest);
+  if (typeof rules !== 'string') return rules;
+  throw new InvalidInput(
+    `\`${RULES_FILE}\` of ${name} is invalid: ${rules}.\nNext step: Correct it there. A pull request that does so must be merged without this check.`,
+  );
+}
+
+function valid(rules: CommitRules | string): CommitRules {
+  if (typeof rules === 'string')
+    throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${rules}.\nNext step: Correct the file.`);
   return rules;
 }
 

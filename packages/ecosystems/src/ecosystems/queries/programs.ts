@@ -18,6 +18,12 @@ export const INTERPRETER = new RegExp(
   `^${anyPattern(collectFacts((it) => it.commands?.interpreter)).source}$`,
 );
 const TEXT_OPTION = new RegExp(`^${anyPattern(collectFacts((it) => it.commands?.textOption)).source}$`);
+const EMPTIES_SERVER = anyPattern(collectFacts((it) => it.commands?.emptiesServer));
+
+/** Returns a command of a detected setup for servers whose data must stay. */
+export function keepingData(command: string): string {
+  return command.replace(EMPTIES_SERVER, '');
+}
 
 export function programNamed(name: string): Program | undefined {
   return PROGRAMS.find((it) => it.name === (CONDA_NAMES.get(name) ?? name));

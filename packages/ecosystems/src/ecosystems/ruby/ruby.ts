@@ -18,7 +18,13 @@ export const ruby: Ecosystem = {
     dependencies: /Gemfile|[\w.-]*\.gemspec/,
     build: ['Rakefile', '*.rake'],
   },
-  commands: { launcher: /bundle exec/, taskRunners: ['rake'], linter: /rubocop/, interpreter: /ruby/ },
+  commands: {
+    launcher: /bundle exec/,
+    taskRunners: ['rake'],
+    linter: /rubocop/,
+    interpreter: /ruby/,
+    emptiesServer: / db:test:prepare/,
+  },
   machine: {
     variables: ['RBENV_VERSION'],
     toolchains: ['RBENV_ROOT'],

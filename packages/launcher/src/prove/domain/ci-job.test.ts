@@ -28,6 +28,7 @@ test('paths to tracked files lead into the checkout of each run, and no run writ
     PATH: '/job/.venv/bin:/job/bin:/job/bi:/usr/bin',
     GITHUB_STEP_SUMMARY: '/tmp/summary',
     HOME: '/root',
+    CARGO_TARGET_DIR: '/cache/target',
   };
   expect(variablesOfJob(env, '/job', ['src/shop.py', 'bin/test'])).toEqual({
     DATABASE_URL: 'postgres://db:5432/test',

@@ -28,6 +28,8 @@ const SYSTEMS = [
 /** These describe the process of WHOOSH. Each command gets its own. */
 const OF_PROCESS =
   /^(?:HOME|TMPDIR|TERM|PWD|OLDPWD|SHLVL|_|NODE_COMPILE_CACHE|GIT_(?:DIR|WORK_TREE|INDEX_FILE))$/;
+/** With these, the checkouts of the base and the change would share one install or build. */
+const SHARED_OUTPUT = /^(?:UV_PROJECT_ENVIRONMENT|CARGO_(?:BUILD_)?TARGET_DIR)$/;
 /** Some test runners write to these files of the job, also in the runs that must fail. */
 const JOB_FILE = /^(?:GITHUB|GITEA|FORGEJO)_(?:STEP_SUMMARY|OUTPUT|ENV|PATH|STATE)$/;
 
@@ -71,7 +73,7 @@ export function variablesOfJob(env: Env, folder: string, tracked: readonly strin
   };
   return Object.fromEntries(
     Object.entries(env).flatMap(([name, value]) =>
-      value === undefined || OF_PROCESS.test(name)
+      value === undefined || OF_PROCESS.test(name) || SHARED_OUTPUT.test(name)
         ? []
         : [[name, JOB_FILE.test(name) ? '/dev/null' : value.split(':').map(relocate).join(':')]],
     ),

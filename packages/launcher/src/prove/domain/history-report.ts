@@ -47,13 +47,24 @@ export function historySummary({ changes, left }: History): string {
   return `${total} ${total === 1 ? 'change' : 'changes'}: ${counts.join(', ')}${left > 0 ? `, ${left} not judged` : ''}`;
 }
 
+/** Returns an empty text unless a change has not passed. */
+export function historyNextStep({ changes }: History): string {
+  const first = changes.find(({ result }) => result !== 'passed');
+  const commit = first && shortCommit(first.commit);
+  return commit
+    ? `Next step: \`whoosh prove ${commit} --base ${commit}~\` shows the details of a change, and what to do about it.`
+    : '';
+}
+
 export function markdownHistory(history: History): string {
   const rows = history.changes.map(
     ({ commit, result, found, title }) =>
       `| ${shortCommit(commit)} | ${MARKS[result]} ${result} | ${findReason(found, CELL)} | ${CELL.text(title)} |`,
   );
   const table = ['| Commit | Result | Reason | Title |', '|:--|:--|:--|:--|', ...rows].join('\n');
-  return [table, historySummary(history), warningList(history.notices)].filter(Boolean).join('\n\n');
+  return [table, historySummary(history), warningList(history.notices), historyNextStep(history)]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
 export function jsonHistory(history: History, isConfined: boolean, isInJob: boolean): object {

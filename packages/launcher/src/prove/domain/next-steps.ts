@@ -10,10 +10,13 @@ import {
 import { evidenceRows, finishedChecks, type RowEvidence } from '@whoosh/pull-request-text';
 
 const NAME_CHECKS = 'Name the command of the tests under `checks` in `.whoosh.yaml`.';
+const RULES_FILE = '.whoosh.yaml';
+const MERGE_FIRST = 'Merge a change of `.whoosh.yaml` first, because this job uses that of the base.';
+const DOUBTED_IN_JOB = 'Repair the tests that fail, and let each one create its data anew or clean it up.';
 const TEST_CHANGE = 'Add a test that fails without the change and passes with it.';
 const STEADY = 'Make the tests independent of time, order and the data of earlier runs.';
 const KEEP_TESTS =
-  'Restore the weakened tests, and change the code until they pass. If the task calls for weakening them, give the reason to whoever reviews the change.';
+  'Restore the weakened tests, and change the code until they pass. If the task calls for weakening them, tell the reviewer why.';
 
 /** The usual advice for these causes is about a server of WHOOSH. */
 const ON_THIS_MACHINE: Partial<Record<CheckCause, string>> = {
@@ -43,7 +46,8 @@ export function nextSteps(evidence: RowEvidence, isInJob: boolean): string[] {
     ...(proof?.weakened.length ? [KEEP_TESTS] : []),
     ...(open.length > 0 ? ['Run the command again, and let it finish.'] : []),
   ];
-  return [...new Set(steps)];
+  const needsMerge = isInJob && steps.some((step) => step.includes(RULES_FILE));
+  return [...new Set(steps), ...(needsMerge ? [MERGE_FIRST] : [])];
 }
 
 function stepForCheck(check: work.CheckResult, isInJob: boolean): string[] {
@@ -52,7 +56,7 @@ function stepForCheck(check: work.CheckResult, isInJob: boolean): string[] {
   if (check.status === 'failed')
     return ['Change the code until the failed checks pass. Do not skip, delete or loosen a test for that.'];
   const cause = causeOf(check);
-  if (cause === undefined) return [STEADY];
+  if (cause === undefined) return [isInJob ? DOUBTED_IN_JOB : STEADY];
   return [(isInJob ? IN_JOB[cause] : undefined) ?? ON_THIS_MACHINE[cause] ?? CHECK_CAUSES[cause].nextStep];
 }
 
@@ -81,7 +85,9 @@ function stepForProof(proof: proofs.Proof, hasPassedChecks: boolean, isInJob: bo
         ? ['If the change migrates a database, let the tests create it anew: the base uses the same server.']
         : []),
     ];
-  return hasPassedChecks
-    ? [`${TEST_CHANGE} The row of the proof says why the present ones could not decide.`]
-    : [];
+  if (!hasPassedChecks) return [];
+  const repeatable = isInJob ? ' The setup must be able to run twice on the same servers.' : '';
+  return [
+    `Remove the cause that the row of the proof names, so that a test can fail on the base.${repeatable}`,
+  ];
 }
