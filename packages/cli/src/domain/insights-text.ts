@@ -101,7 +101,7 @@ function rowTable({ total, repositories, profiles, series }: insights.Insights, 
       'UNCHANGED',
       'TIME',
       'COST',
-      ...more('SPENT', 'TAKEOVERS'),
+      ...more('TOTAL COST', 'TAKEOVERS'),
     ],
     named.map((one) => [
       one.name ?? 'unknown',

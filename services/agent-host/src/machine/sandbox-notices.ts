@@ -8,10 +8,10 @@ const HIDDEN =
 
 /** What the sandbox of `whoosh up` has refused. It cannot know which hidden file a program has missed. */
 export function sandboxNotices(
-  { outcome, cause = 'work' }: ExecutorResult,
+  { outcome, cause = 'work', takeover }: ExecutorResult,
   isolation: Isolation | undefined,
 ): string[] {
   const refused = isolation?.refusalsSince(0)?.slice(0, REFUSALS_MAX);
   if (refused === undefined) return [];
-  return refused.length === 0 && outcome === 'failed' && cause === 'work' ? [HIDDEN] : refused;
+  return refused.length === 0 && outcome === 'failed' && cause === 'work' && !takeover ? [HIDDEN] : refused;
 }

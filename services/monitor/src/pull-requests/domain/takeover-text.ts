@@ -1,6 +1,6 @@
 /** What people read when a fallback takes over: who has stopped, why, and what each profile has cost. */
 import { takeovers } from '@whoosh/contracts';
-import { type NamedRow, sanitizeMarkdown, warningList } from '@whoosh/pull-request-text';
+import { foldedSection, type NamedRow, sanitizeMarkdown, warningList } from '@whoosh/pull-request-text';
 import { code } from '../../base/domain/markdown.ts';
 import { type StatusComment } from '../../tasks/domain/status-comment.ts';
 import { costText, dollars, type TaskCost } from './cost-text.ts';
@@ -24,7 +24,8 @@ export function takeoverComment(
 ): StatusComment | undefined {
   const said = sentence(result);
   if (said === undefined) return undefined;
-  const parts = [`**Takeover:** ${said}`, warningList(result.notices), sanitizeMarkdown(result.summary)];
+  const failure = result.summary && foldedSection('The failure', sanitizeMarkdown(result.summary));
+  const parts = [`**Takeover:** ${said}`, warningList(result.notices), failure];
   return { topic: `round_${result.round}`, body: parts.filter((part) => part !== '').join('\n\n') };
 }
 
