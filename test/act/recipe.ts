@@ -34,8 +34,8 @@ export async function tryRecipe(): Promise<Comparison[]> {
   const tarball = await packProduct(out);
   const [recipe] = fencedBlocks(await readFile(join(repositoryRoot, 'docs/CI.md'), 'utf8'));
   const workflow = (recipe?.content ?? '')
-    .replace(/https:\S+\.tgz/, pathToFileURL(tarball).href)
-    .replaceAll('/tmp/', `${home}/`);
+    .replaceAll('/tmp/', `${home}/`)
+    .replace(/https:\S+\.tgz/, pathToFileURL(tarball).href);
   writeFileSync(join(home, 'ci.yml'), workflow);
   const event = { pull_request: { title: 'fix: the price', base: { ref: 'main' }, head: { ref: 'change' } } };
   writeFileSync(join(home, 'event.json'), JSON.stringify(event));
