@@ -72,7 +72,7 @@ test('the proposal holds without a reply, an unanswered comment starts a revisio
     async () => (await on.comments(2)).join().includes('has revised the plan'),
     'the answers',
   );
-  expect((await on.pull(2)).body).toMatch(/^## Steps/);
+  expect((await on.pull(2)).body).toMatch(/^.+\n\n## Steps/);
   expect(await on.environment.ownForge.repository(on.environment.giteaId).pulls.listCommits(2)).toHaveLength(
     3,
   );
@@ -111,7 +111,7 @@ test('a revision that fails, is closed or is merged keeps its points, and the la
   const amendment = await on.pull(number);
   expect(amendment).toMatchObject({ title: 'Amend the plan for Links', base: { ref: 'main' } });
   expect(amendment.body).toMatch(
-    /^## Why\n\n> `dev` in #2: Count the clicks\.[^]*## What changes[^]*tests\*\* `acceptance\/count.sh`\n- \*\*New step\*\* Build count[^]*existing `.whoosh.yaml` of `main` stays/,
+    /^.+\n\n## Why\n\n> `dev` in #2: Count the clicks\.[^]*## What changes[^]*tests\*\* `acceptance\/count.sh`\n- \*\*New step\*\* Build count[^]*existing `.whoosh.yaml` of `main` stays/,
   );
 
   await dev.comment(REPO, number, '@whoosh why a step of its own?');

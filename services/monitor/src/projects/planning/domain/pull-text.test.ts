@@ -49,7 +49,7 @@ test('the text has the graph of the steps, the criteria, what is uncertain, and 
   const { title, body } = pullText(facts);
   expect(title).toBe('Plan for Übersicht');
   expect(body).toMatch(
-    /^## Steps[^]*## Assumptions\n\n- Files are UTF-8\.\n\n## Open questions\n\n- Is a dash a word\?\n\n## Dissent/,
+    /^.+\n\n## Steps[^]*## Assumptions\n\n- Files are UTF-8\.\n\n## Open questions\n\n- Is a dash a word\?\n\n## Dissent/,
   );
   for (const part of [
     '- The qa-lead voted against the scaffold plan, and was outvoted: Too few steps.\n- The sec-lead objects to the plan: No limit.\n\n## Commands',
@@ -87,7 +87,7 @@ test('a reply is no assumption, and the person reads what is out of scope', () =
     plan: { ...plan, summary: 'It counts.', outOfScope: ['PDF'] },
   });
   expect(body).toMatch(
-    /^## What will be built\n\n- It counts\.\n\n## Your decision[^#]*The reply: Yes\.\n\n## Out of scope\n\n- PDF/,
+    /^\*\*The plan for #7.* start the work.*\n\n## What will be built\n\n- It counts\.\n\n## Your decision[^#]*The reply: Yes\.\n\n## Out of scope\n\n- PDF/,
   );
 });
 
@@ -115,7 +115,9 @@ test('an amendment begins with its changes, folds the plan, and estimates only w
     '**New criterion** `C3` It is fast.',
   ];
   const [open, folded] = pullText(amended).body.split('<details>');
-  expect(open).toMatch(/^## What changes\n[^]*\$1\.50\*\* for 1 step\./);
+  expect(open).toMatch(
+    /^\*\*An amendment of the plan for #\d+.*\n\n## What changes\n[^]*\$1\.50\*\* for 1 step\./,
+  );
   expect(open).toContain(changes.join('\n- '));
   expect(open).not.toMatch(/__main__|It counts|UTF-8/);
   expect(folded).toContain('(already built)');
@@ -143,7 +145,7 @@ test('an amendment quotes its request, and shows the old text of a criterion', (
   const before = { ...plan, criteria: plan.criteria.with(0, { id: 'C1', text: 'Old.', by_person: false }) };
   const amends = { before, built: [], testFiles: [] };
   expect(pullText({ ...facts, amends, reasons: reasonQuotes([point]) }).body).toMatch(
-    /^## Why\n\n> `dev` in #9: Count words\.\n\n## What changes[^#]*`C1` It counts\. \*\*Before:\*\* Old\./,
+    /^.+\n\n## Why\n\n> `dev` in #9: Count words\.\n\n## What changes[^#]*`C1` It counts\. \*\*Before:\*\* Old\./,
   );
 });
 

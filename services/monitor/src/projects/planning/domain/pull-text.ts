@@ -81,7 +81,10 @@ export function pullText(facts: PullFacts): { readonly title: string; readonly b
   const changes = changesOf(facts)
     ?.map((line) => `- ${line}`)
     .join('\n');
+  const isWaiting = problems.length === 0 && facts.createsIssues && !facts.isWithdrawn;
   const parts = [
+    isWaiting &&
+      `**${amends === undefined ? 'The plan' : 'An amendment of the plan'} for #${facts.issue}.** Read it, and merge it to ${amends === undefined ? 'start' : 'continue'} the work, or request changes.`,
     problems.length > 0 && `**This plan is invalid, and WHOOSH cannot build it.**\n\n${bullets(problems)}`,
     ...(changes === undefined
       ? [...scope, ...whole, ...doubts, ...commands, ...cost, ...merge]
