@@ -10,4 +10,6 @@ test('an answer carries the results of the tests, which an agent cannot claim', 
   );
   expect(readTriedTests(text)).toEqual(tried);
   expect(readTriedTests(withTriedTests(text, undefined))).toBeUndefined();
+  const nested = text.replace('whoosh:tried:', 'whoosh:tried:whoosh:tried:');
+  expect(readTriedTests(withTriedTests(nested, undefined))).toBeUndefined();
 });

@@ -13,7 +13,7 @@ const MARKER = /^<!-- whoosh:tried:(\d+):(\d+):(\d+):(\d+) -->/;
 
 /** Only the host writes the marker, so one at the beginning of the agent's text is removed. */
 export function withTriedTests(text: string, tried: TriedTests | undefined): string {
-  if (tried === undefined) return text.replaceAll('<!-- whoosh:tried:', '<!-- ');
+  if (tried === undefined) return text.replaceAll('<!-- whoosh:tried:', '<!-- agent:');
   const { all, failing, passing, broken } = tried;
   return `<!-- whoosh:tried:${all}:${failing}:${passing}:${broken} -->\n${describeTriedTests(tried)}\n\n${text}`;
 }

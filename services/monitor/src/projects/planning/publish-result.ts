@@ -2,6 +2,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { councils } from '@whoosh/contracts';
 import { planFiles, readPlan } from '@whoosh/repository-rules/plans';
+import { maskSecrets } from '@whoosh/stdx';
 import { findOwnPull } from '../../pull-requests/find-own-pull.ts';
 import { readDocuments } from '../read-target-plan.ts';
 import { describeAgain, openPull } from './describe-pull.ts';
@@ -89,7 +90,11 @@ export async function publishAmendment(
     });
   }
   const points = await listOpenReviewItems(run.db, due);
-  const reasons = reasonQuotes(points.filter(({ point }) => point <= run.record.state.lastPoint));
+  const reasons = reasonQuotes(
+    points
+      .filter(({ point }) => point <= run.record.state.lastPoint)
+      .map((each) => ({ ...each, body: maskSecrets(each.body, run.tokens()) })),
+  );
   const { objections, tried } = council;
   const pull = await openPull(run, { branch, baseBranch, planPath, objections, tried, reasons }, known);
   await conclude(run, council, pull, { type: 'amended' });

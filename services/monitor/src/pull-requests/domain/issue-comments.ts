@@ -76,7 +76,8 @@ export function unchangedStepComment(
   const parts = [heading, warningList(notices), sanitizeMarkdown(summary), answerList(answers, feedback)];
   // A warning can name a change that only a person may make. A correction gets its answer on the result.
   const isProgress =
-    notices.length === 0 && (corrects !== undefined || feedback.every(({ author }) => author === null));
+    notices.length === 0 &&
+    ((corrects !== undefined && answers.length === 0) || feedback.every(({ author }) => author === null));
   return {
     topic: `round_${round}`,
     body: parts.filter((part) => part !== '').join('\n\n'),
