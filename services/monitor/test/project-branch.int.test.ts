@@ -133,7 +133,7 @@ test("a person's title and text of the result stay, and its news go into a comme
   await on.dev.editIssue(REPO, number, { title: 'Notes 1.0', body: 'As discussed.' });
   await on.dev.commit(REPO, { branch: BRANCH, files: { 'by-hand.txt': 'text' } });
 
-  await project.untilComment(number, 'It has changed, and is not verified again yet.');
+  await project.untilComment(number, 'It is not verified again yet');
   expect(await on.dev.pull(REPO, number)).toMatchObject({ title: 'WIP: Notes 1.0', body: 'As discussed.' });
   const byHand = await project.tipOf(BRANCH);
   const { table } = await project.untilBrief(

@@ -28,7 +28,7 @@ export function labelSentence(label: ProjectLabel, branch: ProjectBranch | null)
     return `${code(branch.baseBranch)} has the work of the project branch. A person merges any further step.`;
   const place = branch?.state === 'open' ? code(branch.name) : undefined;
   if (label.state === 'granted')
-    return `${code(label.by)} has set the label ${LABEL}, so WHOOSH merges the steps into ${place ?? 'a project branch'}. You merge the plan and the result.`;
+    return `${code(label.by)} has set the label ${LABEL}, so WHOOSH merges the steps into ${place ?? 'a project branch'}. You merge the plan, any amendment of it, and the result.`;
   const why = label.state === 'removed' ? 'was removed' : 'does not count';
   if (place !== undefined)
     return `The label ${LABEL} ${why}, so a person merges each step into ${place}, and then the result.`;

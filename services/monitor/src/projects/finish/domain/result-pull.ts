@@ -31,7 +31,10 @@ export function resultHead(
   );
   if (open.length > 0)
     return draft(`**Feedback is open** in ${open.map(({ issue }) => `#${issue}`).join(', ')}.`);
-  if (verdict === undefined) return draft('**It has changed, and is not verified again yet.**');
+  if (verdict === undefined)
+    return draft(
+      `**It is not verified again yet**, because its code or its plan is changing. #${brief.issue} says what it waits for.`,
+    );
   if (!verdict.isComplete)
     return draft('**The project is not done.** A merge does not make open criteria met.');
   if (hasObstacle) return draft('**It has a conflict or a failed check.**');

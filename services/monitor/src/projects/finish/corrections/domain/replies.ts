@@ -36,7 +36,7 @@ export function correctionReply(step: JudgedStep, brief: number, summary = ''): 
   if (criteria !== undefined)
     return news(
       `council_${turn}`,
-      `**Passed to the council**: ${subject} changes ${names(criteria, CELL)}, so the plan needs an amendment. The council answers on #${brief}.`,
+      `**Passed to the council**: ${subject} changes ${names(criteria, CELL)}, so the plan needs an amendment. #${brief} will link to it, for you to merge.`,
       said,
     );
   const pull = merged?.pullRequest?.number ?? marks.mergedByPerson;
