@@ -1,4 +1,5 @@
 import { briefs, work } from '@whoosh/contracts';
+import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { openIntakeEnvironment, REPO } from './running-monitor.ts';
 import { RunningProject } from './running-project.ts';
@@ -59,6 +60,8 @@ test('steps are merged into the project branch, and the project is done when a p
     result: { state: 'merged' },
     criteria: [{}, {}, {}, { status: 'passed', evidence: expect.stringContaining('dev has accepted it') }],
   });
+  const closed = "select from tasks where number = 1 and issue_state = 'closed' and status = 'completed'";
+  await until(async () => (await on.sql.query(closed)).rowCount === 1);
 });
 
 test('feedback on the result is answered there, and only a request that changes a criterion reaches the council', async () => {

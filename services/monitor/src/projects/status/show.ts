@@ -40,12 +40,13 @@ export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFa
   const isAccepted = mayBeAccepted(facts, task, due.attempt) && (await isClosedByWriter(deps, context));
   const judgement = judge(facts, { task, attempt: due.attempt, isAccepted });
   const described = storable(describeBrief({ ...due, task }, facts, judgement));
-  const brief = { ...described, ...(await findCost(deps, described, await findView(db, task.id))) };
+  const stored = await findView(db, task.id);
+  const brief = { ...described, ...(await findCost(deps, described, stored)) };
   const { finish } = facts.build ?? {};
   const isFinal = finish?.state === 'open' && judgement.stage !== 'cancelled';
   const finalKeys = isFinal ? finish.needs.map(({ key }) => key) : [];
   if (judgement.stage === 'done') await closeMilestone(db, context.remote, due);
-  return await writer.transaction(async (unit) => {
+  const isWatched = await writer.transaction(async (unit) => {
     const present = await taskType.lock(unit.trx, { id: task.id });
     // The change of the task has made the brief due, and the next reconciliation has the facts that fit.
     if (present === undefined || findEnd(present, due.attempt) !== findEnd(task, due.attempt)) return true;
@@ -56,6 +57,17 @@ export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFa
       await endBrief(unit.trx, due, clock.now(), judgement.stage === 'done');
     return judgement.attention === 'watched';
   });
+  const hasEnded = !isWatched && judgement.stage === 'done' && stored?.stage !== 'done';
+  if (hasEnded && finish?.result?.state === 'merged') await closeBrief(deps, context);
+  return isWatched;
+}
+
+/** The merge of the result ends the brief, as that of a task's pull request does. This is tried once, because a person can reopen it. */
+async function closeBrief({ log }: ShowDeps, { due, task, remote }: BriefContext): Promise<void> {
+  if (task.issueState !== 'open' || task.attempt !== due.attempt) return;
+  await remote.issues
+    .close(due.issue)
+    .catch((err: unknown) => log.warn({ err, task: task.id }, 'issue of a finished brief not closed'));
 }
 
 /** Shows a lasting failure of the reconciliation. All else stays as it was last seen. */

@@ -83,7 +83,7 @@ function doneComment(brief: Content): StatusComment {
   const isAccepted = brief.criteria.some(({ status }) => status === 'for_person');
   return {
     topic: 'brief_done',
-    body: `**The project is done.**\n\n${outcomeText(brief, isAccepted)}\n\nLater tasks get its decisions, and must pass its acceptance tests. To change them, edit its folder in \`docs/kickoff\`. To retire the tests, delete \`gate-tests.yaml\` there.\n\nIf this issue is still open, you can close it.`,
+    body: `**The project is done.**\n\n${outcomeText(brief, isAccepted)}\n\nLater tasks get the project's decisions, and must pass its acceptance tests. To change them, edit its folder in \`docs/kickoff\`. To retire the tests, delete \`gate-tests.yaml\` there.\n\nIf this issue is still open, you can close it.`,
   };
 }
 

@@ -86,7 +86,8 @@ export function changeComment(step: JudgedStep, definition: string, hasNewText: 
     in_work: running,
     in_review: running,
     failed: 'It starts again when its dependencies are merged.',
-    merged: `The merged work does not contain this change. ${reopen}`,
+    merged:
+      'The merged work does not contain this change. If no new step of the plan builds it, reopen this issue, and an agent works on it.',
     unchanged: reopen,
     skipped: `It stays skipped. ${reopen}`,
     dropped: '',
