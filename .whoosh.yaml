@@ -16,5 +16,7 @@ checks:
     run: make check
     linter: true
     paths: ['**', '!docs/**', '!**/*.md']
+# Measuring makes the simulations among the unit tests more than twice as slow.
+coverage: false
 limits:
   turn_minutes: 30
