@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { fetchThroughProxy } from './fetch-through-proxy.ts';
 
@@ -30,4 +32,23 @@ test('a request goes through the proxy of the environment, unless it is for this
     code: 'ERR_PROXY_TUNNEL',
     statusCode: 407,
   });
+});
+
+test('a request for this machine avoids the proxy also when Node uses it for all others', async () => {
+  await using server = createServer((_, response) => response.end('direct')).listen(0, '127.0.0.1');
+  await using proxy = createServer((_, response) => response.end('proxied')).listen(0, '127.0.0.1');
+  proxy.on('connect', (_, socket) => socket.resume().end('HTTP/1.1 403 Forbidden\r\n\r\n'));
+  await Promise.all([once(server, 'listening'), once(proxy, 'listening')]);
+  const [url, proxyUrl] = [server, proxy].map(
+    (each) => `http://127.0.0.1:${(each.address() as AddressInfo).port}`,
+  );
+  const program = `
+    const { fetchThroughProxy } = await import(${JSON.stringify(import.meta.resolve('./fetch-through-proxy.ts'))});
+    const response = await fetchThroughProxy('${url}', { signal: new AbortController().signal }).catch(() => undefined);
+    console.log(await response?.text());`;
+  const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: proxyUrl };
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
+    env,
+  });
+  expect(stdout).toBe('direct\n');
 });

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { connectionOptions, proxyOf } from './proxy.ts';
+import { connectionOptions, proxyOf, proxyOfEnvironment } from './proxy.ts';
 import { sendRequest } from './send-request.ts';
 
 const REDIRECTS_MAX = 10;
@@ -26,7 +26,8 @@ export type ProxiedFetch =
 /** Like `fetch`, but follows `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Node can turn that on only for all requests of a process. */
 export async function fetchThroughProxy(address: string | URL, init: ProxiedFetch): Promise<Response> {
   let url = new URL(address);
-  const { HTTP_PROXY, HTTPS_PROXY } = proxyOf(undefined, url) ?? {};
+  // With `NODE_USE_ENV_PROXY`, `fetch` would also send a request for this machine to the proxy.
+  const { HTTP_PROXY, HTTPS_PROXY } = proxyOfEnvironment();
   if (HTTP_PROXY === undefined && HTTPS_PROXY === undefined) return fetch(url, init);
   for (let redirects = 0; ; redirects++) {
     const response = await fetchOnce(url, init);

@@ -9,7 +9,10 @@ const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 /** As curl does, also without `NODE_USE_ENV_PROXY`. A proxy cannot reach this machine's own servers. */
 export function proxyOf(proxy: string | undefined, { hostname }: URL): ProxyEnv | undefined {
   if (proxy !== undefined) return { HTTP_PROXY: proxy, HTTPS_PROXY: proxy };
-  if (LOOPBACK.test(hostname)) return undefined;
+  return LOOPBACK.test(hostname) ? undefined : proxyOfEnvironment();
+}
+
+export function proxyOfEnvironment(): ProxyEnv {
   const read = (name: string) => process.env[name.toLowerCase()] || process.env[name] || undefined;
   const address = (name: string) => read(name)?.replace(/^(?!\w+:\/\/)/, 'http://');
   return {
