@@ -92,7 +92,7 @@ function judgeChecks({ checks, hasChecks, hasPassedCi }: RowEvidence, style: Sty
         hasPassedCi ? 'success' : 'pending',
         'WHOOSH knows no checks of its own for this repository',
       );
-    const advice = `Name them in a file ${style.name('.whoosh.yaml')}, for example ${style.name('checks: [npm test]')}`;
+    const advice = `Name them in ${style.name('.whoosh.yaml')}, for example ${style.name('checks: [npm test]')}`;
     return verdict('pending', `${label} WHOOSH knows no checks for this repository. ${advice}`);
   }
   const gap = checks.filter(lacksCheck).map(causeOf)[0];
