@@ -174,12 +174,12 @@ test.for(['localhost', '127.0.0.1', '2130706433', '[::1]', '[::ffff:127.0.0.1]']
   },
 );
 
-test('names a host that does not exist', async () => {
+test('names a host whose name is not resolved', async () => {
   await using proxy = await startProxy({ mode: 'open' });
   const { answer } = await proxy.connectTo('missing.invalid:443');
   expect([answer.statusCode, answer.statusMessage]).toEqual([
     502,
-    'The host of missing.invalid:443 does not exist',
+    'The host of missing.invalid:443 was not found',
   ]);
 });
 

@@ -20,6 +20,6 @@ export function refusalOf(cause: unknown, target: string): Refusal {
   if (cause instanceof ForbiddenAddressError) return new Refusal(403, 'internal', cause.message);
   if (cause instanceof LimitExceeded) return new Refusal(504, 'failed', `${target} did not answer`);
   const { code = 'unknown error' } = cause as { code?: string };
-  if (code === 'ENOTFOUND') return new Refusal(502, 'failed', `The host of ${target} does not exist`);
+  if (code === 'ENOTFOUND') return new Refusal(502, 'failed', `The host of ${target} was not found`);
   return new Refusal(502, 'failed', `The connection to ${target} failed: ${code}`);
 }

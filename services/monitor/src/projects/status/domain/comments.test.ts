@@ -82,6 +82,18 @@ test('the needs at the end share the final comment, which has evidence, what is 
   expect(show(written, { stage: 'done' })).toEqual(['brief_status', 'brief_done', 'need_plan_review_2']);
 });
 
+test('a finished brief asks to be closed, unless the merge of its result closes it', () => {
+  const doneText = (result: briefs.BriefView['result']) => {
+    const written = new Map<string, CommentText>();
+    show(written, { stage: 'done', result });
+    return written.get('brief_done')?.body;
+  };
+  expect(doneText(null)).toContain('you can close it');
+  expect(
+    doneText({ number: 9, url: 'https://git.example/o/r/pulls/9', state: 'merged', checks: 'none' }),
+  ).not.toContain('close it');
+});
+
 test('a failed reconciliation settles no need, and only a later failure gets a new comment', () => {
   const written = new Map<string, CommentText>();
   const fail = (text: string) =>

@@ -81,9 +81,12 @@ function needComments({ brief, needs, finalKeys }: Shown, written: Written): Sta
 
 function doneComment(brief: Content): StatusComment {
   const isAccepted = brief.criteria.some(({ status }) => status === 'for_person');
+  // After the merge of a result, WHOOSH closes the brief itself.
+  const closing =
+    brief.result?.state === 'merged' ? '' : '\n\nIf this issue is still open, you can close it.';
   return {
     topic: 'brief_done',
-    body: `**The project is done.**\n\n${outcomeText(brief, isAccepted)}\n\nLater tasks get the project's decisions, and must pass its acceptance tests. To change them, edit its folder in \`docs/kickoff\`. To retire the tests, delete \`gate-tests.yaml\` there.\n\nIf this issue is still open, you can close it.`,
+    body: `**The project is done.**\n\n${outcomeText(brief, isAccepted)}\n\nLater tasks get the project's decisions, and must pass its acceptance tests. To change them, edit its folder in \`docs/kickoff\`. To retire the tests, delete \`gate-tests.yaml\` there.${closing}`,
   };
 }
 

@@ -42,7 +42,8 @@ export function criteriaSections(
   isAccepted: boolean,
   bytesMax: number,
 ): { readonly open: string; readonly passed: string } {
-  const tested = commit === null ? '' : `The acceptance tests ran on commit ${shortCommit(commit)}.`;
+  const tested =
+    commit === null ? '' : `The acceptance tests ran on the files of commit ${shortCommit(commit)}.`;
   const sections = fit(bytesMax, (cut) => {
     const list = (...wanted: briefs.CriterionView['status'][]) =>
       criteria
