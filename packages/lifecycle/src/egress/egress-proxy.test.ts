@@ -179,7 +179,7 @@ test('names a host whose name is not resolved', async () => {
   const { answer } = await proxy.connectTo('missing.invalid:443');
   expect([answer.statusCode, answer.statusMessage]).toEqual([
     502,
-    'The host of missing.invalid:443 was not found',
+    'The name of missing.invalid:443 could not be resolved',
   ]);
 });
 

@@ -20,6 +20,7 @@ export function refusalOf(cause: unknown, target: string): Refusal {
   if (cause instanceof ForbiddenAddressError) return new Refusal(403, 'internal', cause.message);
   if (cause instanceof LimitExceeded) return new Refusal(504, 'failed', `${target} did not answer`);
   const { code = 'unknown error' } = cause as { code?: string };
-  if (code === 'ENOTFOUND') return new Refusal(502, 'failed', `The host of ${target} was not found`);
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
+    return new Refusal(502, 'failed', `The name of ${target} could not be resolved`);
   return new Refusal(502, 'failed', `The connection to ${target} failed: ${code}`);
 }
