@@ -52,3 +52,17 @@ test('a request for this machine avoids the proxy also when Node uses it for all
   });
   expect(stdout).toBe('direct\n');
 });
+
+test('behind a proxy, a body that is aborted fails with the reason of the signal', async () => {
+  await using proxy = createServer((_, response) => response.write('part')).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  vi.stubEnv('http_proxy', `127.0.0.1:${(proxy.address() as AddressInfo).port}`).stubEnv(
+    'no_proxy',
+    'other.invalid',
+  );
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const stop = new AbortController();
+  const body = (await fetchThroughProxy('http://files.invalid/a', { signal: stop.signal })).text();
+  stop.abort(new Error('no further data'));
+  await expect(body).rejects.toThrow('no further data');
+});

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { Readable } from 'node:stream';
 import { connectionOptions, proxyOf, proxyOfEnvironment } from './proxy.ts';
 import { sendRequest } from './send-request.ts';
@@ -55,6 +56,9 @@ async function fetchOnce(
     signal.throwIfAborted();
     throw error;
   });
+  // As with `fetch`, the body fails with the signal's reason. By itself it would fail with "aborted".
+  const listener = addAbortListener(signal, () => answer.destroy(signal.reason as Error));
+  answer.once('close', () => listener[Symbol.dispose]());
   const { statusCode: status = 0 } = answer;
   const head = { status, headers: answer.headers as Record<string, string> };
   if (!WITHOUT_BODY.has(status)) return new Response(Readable.toWeb(answer) as ReadableStream, head);
