@@ -189,16 +189,20 @@ test('people can read what the agent said, changed and checked, although the gat
   // An entry replaces the earlier one with its id, which the host can have sent already.
   const ended = gateway.transcript.filter(({ status }) => status !== 'running');
   const entries = [...new Map(ended.map((entry) => [entry.id, entry])).values()];
+  // The rows of evidence arrive in the order in which their runs end.
+  const rows = entries.splice(5).toSorted((a, b) => `${a.title}`.localeCompare(`${b.title}`));
   expect(entries).toMatchObject([
     { kind: 'message', text: expect.stringContaining('cannot make this coding agent ask') },
     { kind: 'prompt', text: expect.stringContaining('Greet the reader.') },
     { kind: 'message', text: expect.stringContaining('I wrote a greeting.') },
     { kind: 'diff', title: 'greeting +1 −0', text: expect.stringContaining('+hello') },
     { kind: 'check', title: 'test -e greeting', status: 'done' },
+  ]);
+  expect(rows).toMatchObject([
+    { title: 'Changed lines', text: expect.stringContaining('Unknown: greeting') },
     { title: 'Checks', status: 'done' },
     { title: 'Proof' },
     { title: 'Tests removed or weakened', status: 'done' },
-    { title: 'Changed lines', text: expect.stringContaining('Unknown: greeting') },
   ]);
 });
 

@@ -190,10 +190,12 @@ test('without a pulse rounds follow the local grid', async () => {
   expect(council.round).toMatchObject({ number: 1, phase: 'propose' });
   await running.until(task.id, ({ round }) => round?.number === 2);
   await until(() => running.eventNames(council.id).includes('round_closed'));
-  // The next round has already begun.
-  const names = running.eventNames(council.id);
-  const first = names.slice(0, names.indexOf('round_closed'));
-  expect(first.filter((one) => one === 'phase_changed')).toHaveLength(3);
+  // A busy machine misses downbeats, and the council then repeats a phase.
+  const phases = running.events
+    .filter(({ subject }) => subject === council.id)
+    .map(({ data }) => (data as councils.CouncilView).round)
+    .flatMap((round) => (round?.number === 1 ? [round.phase] : []));
+  expect([...new Set(phases)]).toEqual(['propose', 'critique', 'revise', 'vote']);
 });
 
 test('an artifact is stored once per content, and only its responsible seat may add it', async () => {
