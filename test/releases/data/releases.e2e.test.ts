@@ -119,7 +119,7 @@ async function expectStoredStates({ rest }: RunningWhoosh): Promise<void> {
 }
 
 test('there is an archive for each release', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining([...BEFORE_UPKEEP, '070a2473', '952a64ae']));
+  expect(RELEASES).toEqual(expect.arrayContaining([...BEFORE_UPKEEP, '070a2473', '952a64ae', '04063c26']));
 });
 
 test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', async (release) => {
