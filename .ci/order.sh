@@ -11,7 +11,7 @@ part_paths() {
     test-compose) echo "$containers|test/compose/|docs/COMPOSE\.md|packages/launcher/src/(commands/)?compose|services/(agent-host/src/supervisor|orchestrator/src/runtime/compose)/" ;;
     test-observability) echo 'test/observability/|deploy/(prometheus|grafana)/|packages/lifecycle/src/telemetry/|.*metrics\.ts' ;;
     test-k8s) echo 'test/k8s/|deploy/k8s/|services/(pulse|reverb|agent-sim)/src/(config|main)\.ts' ;;
-    test-install) echo 'test/install/|docs/tutorials/|package(-lock)?\.json|packages/devkit/(prepare|src/pack)|packages/launcher/([^/]*\.mjs|src/(compiled|home|servers|up)/)' ;;
+    test-install) echo 'test/install/|docs/tutorials/|package(-lock)?\.json|packages/devkit/(prepare|src/pack)|packages/servers/|packages/launcher/([^/]*\.mjs|src/(home|up)/)' ;;
     test-operations) echo 'test/(operations|releases/data)/|migrations/|packages/(db|launcher|setup|workspace/src/isolation/container)/|services/(pulse|orchestrator/src/runtime)/' ;;
     test-bench) echo 'test/(bench|counts)/|services/agent-sim/' ;;
     *) return 1 ;;

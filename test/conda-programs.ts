@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheDirectory, installFromCondaForge } from '@whoosh/devkit';
+import { cacheDirectory, installFromCondaForge } from '@whoosh/servers';
 
 export function packageFolder(name: string, version: string): string {
   return join(cacheDirectory, `${name}-${version}`);

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { packProduct } from '@whoosh/devkit/pack';
 import { fencedBlocks } from '@whoosh/stdx';
 import { commit, git, runAct } from './act.ts';

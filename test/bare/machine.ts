@@ -6,7 +6,7 @@ import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 
 const run = promisify(execFile);
 /** git recommends the certificates, and Node needs the last package. */

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { cacheDirectory, repositoryRoot, withFileLock } from '@whoosh/devkit';
+import { cacheDirectory, repositoryRoot, withFileLock } from '@whoosh/servers';
 import { IS_SHORT } from './row.ts';
 import { type CommandOptions, startCommand, type StartedCommand, UP } from './systems/start-command.ts';
 import { startTeamGitea } from './systems/team-gitea.ts';

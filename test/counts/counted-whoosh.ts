@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { generatedPassword, removeEmbeddedPostgresData, startEmbeddedPostgres } from '@whoosh/devkit';
+import { generatedPassword, removeEmbeddedPostgresData, startEmbeddedPostgres } from '@whoosh/servers';
 import pg from 'pg';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { processorSeconds } from './processor-time.ts';

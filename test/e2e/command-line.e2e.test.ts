@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { giteaProblems } from '@whoosh/devkit';
+import { giteaProblems } from '@whoosh/launcher';
 import { runWhoosh } from '../main-workflow/command-line.ts';
 import { Gitea } from '../main-workflow/gitea.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { expect, test } from 'vitest';
 import { createUserAccount } from './user-account.ts';
 

@@ -4,7 +4,7 @@ import { chmod, copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import { natsServerBinary, repositoryRoot, unprivilegedUser } from '@whoosh/devkit';
+import { natsServerBinary, repositoryRoot, unprivilegedUser } from '@whoosh/servers';
 import { WITHOUT_DOCKER } from '@whoosh/testkit';
 
 const execute = promisify(execFile);

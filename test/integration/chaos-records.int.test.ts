@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { STREAMS } from '@whoosh/contracts';
-import { startNatsServer } from '@whoosh/devkit';
+import { startNatsServer } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { ClaimsRecord } from '../chaos/suite/claims-record.ts';

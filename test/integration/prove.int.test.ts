@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { processesWith } from '@whoosh/lifecycle';
 import { findTestBubblewrap, until } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';

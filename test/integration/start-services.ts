@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePort } from '@whoosh/devkit';
+import { freePort } from '@whoosh/servers';
 import { type openTestEnvironment } from '@whoosh/outbox/testing';
 import { startServiceProcess } from '@whoosh/testkit';
 import pg from 'pg';

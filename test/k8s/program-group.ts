@@ -1,4 +1,4 @@
-import { OwnedProcess, type OwnedProcessOptions } from '@whoosh/devkit';
+import { OwnedProcess, type OwnedProcessOptions } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 
 const WAIT_MS = 90_000;

@@ -1,5 +1,6 @@
 /** `make test-k8s`: applies deploy/k8s to a real API server. If its programs cannot be installed, the exit code is 69. */
-import { reportResults, runTests, SourceUnavailable } from '@whoosh/devkit';
+import { reportResults, runTests } from '@whoosh/devkit/run-tests';
+import { SourceUnavailable } from '@whoosh/servers';
 import { installPrograms } from './programs.ts';
 
 /** Tells a script that nothing was tested. */

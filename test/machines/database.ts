@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { appendFile, chown, cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { generatedPassword, postgresCommand } from '@whoosh/devkit';
+import { generatedPassword, postgresCommand } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import pg from 'pg';
 import { Machine } from './machine.ts';

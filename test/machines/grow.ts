@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { type backbeat, type tasks } from '@whoosh/contracts';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { fencedBlocks } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { Gitea } from '../main-workflow/gitea.ts';

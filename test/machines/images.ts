@@ -1,7 +1,8 @@
 /** Builds the images as docs/DEPLOY.md says, and pushes them to a registry that the machines reach. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dockerCommand, IMAGES, OwnedProcess, type PrintLine } from '@whoosh/devkit';
+import { dockerCommand, IMAGES } from '@whoosh/launcher';
+import { OwnedProcess, type PrintLine } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { baseImages } from '../swarm/base-images.ts';
 import { startDockerd } from '../swarm/engine.ts';

@@ -1,4 +1,4 @@
-import { type PrintLine } from '@whoosh/devkit';
+import { type PrintLine } from '@whoosh/servers';
 import { type StackClients } from '../swarm/stack-clients.ts';
 import { underLoad } from '../swarm/under-load.ts';
 import { type DatabasePair } from './database.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type PrintLine } from '@whoosh/devkit';
+import { type PrintLine } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { type StackClients } from '../swarm/stack-clients.ts';
 import { lastReport, underLoad } from '../swarm/under-load.ts';

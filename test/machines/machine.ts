@@ -3,7 +3,7 @@
  * process, as a loss of power does. Only the files on the disk stay.
  */
 import { readFile } from 'node:fs/promises';
-import { OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { OwnedProcess, repositoryRoot } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { type Network } from './network.ts';
 

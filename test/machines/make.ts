@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { type Machine } from './machine.ts';
 
 /** Runs a target of the Makefile with these settings, on this computer or on a machine. */

@@ -7,7 +7,7 @@
 import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dockerProgram, secretsDirectory, sourceVersion } from '@whoosh/devkit';
+import { dockerProgram, secretsDirectory, sourceVersion } from '@whoosh/launcher';
 import { until } from '@whoosh/testkit';
 import { addRepository } from '../main-workflow/main-workflow.ts';
 import { engineProblems, NoEngine } from '../swarm/engine.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
-import { startGitea } from '@whoosh/devkit';
+import { startGitea } from '@whoosh/servers';
 import { prepareSample } from '@whoosh/sample-gitea';
 import { addressOf } from './network.ts';
 

@@ -1,7 +1,7 @@
 /** Machines with a Docker Engine each. */
 import { access, glob, mkdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dockerCommand } from '@whoosh/devkit';
+import { dockerCommand } from '@whoosh/launcher';
 import { untilAnswers } from '../swarm/engine.ts';
 import { Machine } from './machine.ts';
 import { addressOf, type Network, NETWORK } from './network.ts';

@@ -5,7 +5,7 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseEnv, promisify } from 'node:util';
 import { backbeat } from '@whoosh/contracts';
-import { OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { OwnedProcess, repositoryRoot } from '@whoosh/servers';
 import { INHERITED_VARIABLES } from '@whoosh/testkit';
 
 const PAGE = readFileSync(join(repositoryRoot, 'docs/BACKBEAT.md'), 'utf8');

@@ -1,5 +1,5 @@
 /** A Gitea server that WHOOSH did not start, as a user has one. */
-import { startGitea } from '@whoosh/devkit';
+import { startGitea } from '@whoosh/servers';
 import { GiteaPerson, quickToken, useQuickHooks } from '@whoosh/testkit';
 
 export interface OwnGitea extends AsyncDisposable {

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
 import { type RunningWhoosh } from './running-whoosh.ts';
 

@@ -5,15 +5,8 @@ import { delimiter, dirname, join } from 'node:path';
 import pg from 'pg';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { inboxPrefix } from '@whoosh/contracts';
-import {
-  type DevFile,
-  type DevRun,
-  findGiteaData,
-  freePort,
-  readDevSettings,
-  removeServerData,
-  startDevRun,
-} from '@whoosh/devkit';
+import { type DevFile, type DevRun, readDevSettings, removeServerData, startDevRun } from '@whoosh/launcher';
+import { findGiteaData, freePort } from '@whoosh/servers';
 import {
   cloneDatabase,
   type GiteaProxy,

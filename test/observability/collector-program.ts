@@ -2,7 +2,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cacheDirectory, withProgress } from '@whoosh/devkit';
+import { cacheDirectory, withProgress } from '@whoosh/servers';
 
 export const COLLECTOR_PROGRAM = join(cacheDirectory, 'otelcol');
 

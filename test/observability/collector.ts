@@ -1,4 +1,4 @@
-import { freePort, OwnedProcess } from '@whoosh/devkit';
+import { freePort, OwnedProcess } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { COLLECTOR_PROGRAM } from './collector-program.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 
 export const PROMETHEUS_FOLDER = join(repositoryRoot, 'deploy/prometheus');

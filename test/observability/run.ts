@@ -4,7 +4,7 @@
  * exit code is 69.
  */
 import { spawnSync } from 'node:child_process';
-import { reportResults, runTests } from '@whoosh/devkit';
+import { reportResults, runTests } from '@whoosh/devkit/run-tests';
 import { buildCollector, canBuildCollector } from './collector-program.ts';
 
 /** Tells a script that nothing was tested. */

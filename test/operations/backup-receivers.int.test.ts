@@ -21,9 +21,9 @@ import {
   localPostgresClient,
   newestMigration,
   openBackup,
-  repositoryRoot,
   restoreBackup,
-} from '@whoosh/devkit';
+} from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, startNats, startServiceProcess, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type tasks } from '@whoosh/contracts';
-import { findGiteaData, removeEmbeddedPostgresData, removeGiteaData, repositoryRoot } from '@whoosh/devkit';
+import { findGiteaData, removeEmbeddedPostgresData, removeGiteaData, repositoryRoot } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { QUIET } from '../main-workflow/brief-and-task.ts';
 import { withWarnings } from '../main-workflow/event-history.ts';

@@ -15,7 +15,7 @@ import {
   openDataDirectory,
   restoreBackup,
   type RestoreOptions,
-} from '@whoosh/devkit';
+} from '@whoosh/launcher';
 import {
   cloneDatabase,
   startNats,

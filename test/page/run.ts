@@ -4,7 +4,7 @@
  * - `CHROMIUM_BIN` names the browser.
  * - `TESTS=services/gateway` selects files.
  */
-import { reportResults, runTests, selectedFiles } from '@whoosh/devkit';
+import { reportResults, runTests, selectedFiles } from '@whoosh/devkit/run-tests';
 import { browserPath } from '@whoosh/testkit';
 
 /** Tells a script that nothing was tested. */

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/servers';
 import {
   compiledProgram,
   authorizeInGitea,

@@ -1,5 +1,5 @@
 /** What an agent can read of the services that share its network. */
-import { dockerCommand } from '@whoosh/devkit';
+import { dockerCommand } from '@whoosh/launcher';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
 import { scaleDown, scaleUp, scaledContainers } from './scale.ts';

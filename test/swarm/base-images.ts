@@ -7,7 +7,8 @@ import { copyFile, cp, mkdir, mkdtemp, readdir, readFile, rename, rm } from 'nod
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { dockerCommand, giteaBinary, natsServerBinary, type PrintLine, withProgress } from '@whoosh/devkit';
+import { dockerCommand } from '@whoosh/launcher';
+import { giteaBinary, natsServerBinary, type PrintLine, withProgress } from '@whoosh/servers';
 import { missingPrograms, PACKAGES } from './engine.ts';
 
 const run = promisify(execFile);

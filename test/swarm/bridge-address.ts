@@ -1,4 +1,4 @@
-import { dockerCommand, dockerLines } from '@whoosh/devkit';
+import { dockerCommand, dockerLines } from '@whoosh/launcher';
 
 interface InspectedNetwork {
   readonly IPAM: { readonly Config: readonly { readonly Gateway: string }[] };

@@ -1,4 +1,4 @@
-import { dockerProgram, readImageOptions, rollOut, stackOptions } from '@whoosh/devkit';
+import { dockerProgram, readImageOptions, rollOut, stackOptions } from '@whoosh/launcher';
 
 /** Deploys the stack again, as `make stack-deploy` does. */
 export async function deploy(

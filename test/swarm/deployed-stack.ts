@@ -1,5 +1,5 @@
 /** The stack that `make test-swarm` has deployed, with clients for tests. All test files share it, so a test leaves it as it found it. */
-import { dockerProgram } from '@whoosh/devkit';
+import { dockerProgram } from '@whoosh/launcher';
 import { bridgeAddress } from './bridge-address.ts';
 import { connectToStack, type StackClients } from './stack-clients.ts';
 

@@ -5,7 +5,8 @@ import { access, constants, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
-import { dockerCommand, OwnedProcess } from '@whoosh/devkit';
+import { dockerCommand } from '@whoosh/launcher';
+import { OwnedProcess } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { savedFirewall } from './firewall.ts';
 

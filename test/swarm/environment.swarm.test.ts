@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { type environments, type tasks, type transcripts } from '@whoosh/contracts';
-import { dockerCommand } from '@whoosh/devkit';
+import { dockerCommand } from '@whoosh/launcher';
 import { sha256Hex } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';

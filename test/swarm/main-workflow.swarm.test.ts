@@ -1,6 +1,6 @@
 /** The main workflow through the stack: agents are containers. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { dockerLines } from '@whoosh/devkit';
+import { dockerLines } from '@whoosh/launcher';
 import { OtlpReceiver, until } from '@whoosh/testkit';
 import {
   addRepository,

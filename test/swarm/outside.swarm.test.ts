@@ -1,6 +1,7 @@
 /** A Prometheus and a subscriber that are no part of the stack use what the commands print. */
 import { parseEnv } from 'node:util';
-import { dockerCommand, dockerProgram, repositoryRoot } from '@whoosh/devkit';
+import { dockerCommand, dockerProgram } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { expect, test } from 'vitest';
 import { runLauncher } from '../main-workflow/command-line.ts';
 import { SUBSCRIBER_PROGRAMS } from '../main-workflow/manual-subscriber.ts';

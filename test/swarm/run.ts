@@ -7,16 +7,14 @@ import {
   buildImages,
   dockerCommand,
   dockerProgram,
-  freePort,
   readImageOptions,
   removeStack,
-  reportResults,
   rollOut,
-  runTests,
-  selectedFiles,
   sourceVersion,
   stackOptions,
-} from '@whoosh/devkit';
+} from '@whoosh/launcher';
+import { freePort } from '@whoosh/servers';
+import { reportResults, runTests, selectedFiles } from '@whoosh/devkit/run-tests';
 import { registryNetworks } from '../main-workflow/registry-networks.ts';
 import { baseImages } from './base-images.ts';
 import { machineAddress } from './bridge-address.ts';

@@ -1,5 +1,5 @@
 import { type scaling } from '@whoosh/contracts';
-import { dockerLines } from '@whoosh/devkit';
+import { dockerLines } from '@whoosh/launcher';
 import { until } from '@whoosh/testkit';
 import { type DeployedStack } from './deployed-stack.ts';
 

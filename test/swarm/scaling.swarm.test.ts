@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type deployments, type scaling } from '@whoosh/contracts';
-import { dockerCommand } from '@whoosh/devkit';
+import { dockerCommand } from '@whoosh/launcher';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';

@@ -1,5 +1,5 @@
 /** Measures the memory and the images of the stack, and holds them against the table "Sizing" of docs/OPERATIONS.md. */
-import { dockerCommand, dockerLines } from '@whoosh/devkit';
+import { dockerCommand, dockerLines } from '@whoosh/launcher';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
 import { scaledContainers, scaleDown, scaleUp } from './scale.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { secretsDirectory, signJwt } from '@whoosh/devkit';
+import { secretsDirectory, signJwt } from '@whoosh/launcher';
 import pg from 'pg';
 import { Gitea } from '../main-workflow/gitea.ts';
 import { Rest } from '../main-workflow/rest.ts';

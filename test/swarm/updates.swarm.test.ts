@@ -11,7 +11,7 @@ import {
   IMAGES,
   readImageOptions,
   secretsDirectory,
-} from '@whoosh/devkit';
+} from '@whoosh/launcher';
 import { until } from '@whoosh/testkit';
 import { addRepository } from '../main-workflow/main-workflow.ts';
 import { deploy } from './deploy-again.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { IMAGES } from '@whoosh/devkit';
+import { IMAGES } from '@whoosh/launcher';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const read = (name: string) => readFileSync(join(ROOT, name), 'utf8');

@@ -4,7 +4,8 @@ import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { VARIABLE_NAMES } from '@whoosh/lifecycle/config';
-import { IMAGES, isDecidedByTheStack, SECRET_NAMES, settingsOfServices, STACK_SECRETS } from '@whoosh/devkit';
+import { IMAGES, SECRET_NAMES, STACK_SECRETS } from '@whoosh/launcher';
+import { isDecidedByTheStack, settingsOfServices } from '@whoosh/devkit';
 import { ROOT, trackedFiles } from './repository.ts';
 
 interface Service {

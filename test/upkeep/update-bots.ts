@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { installPackages } from '@whoosh/devkit';
+import { installPackages } from '@whoosh/servers';
 import { GITEA_PASSWORD, GiteaPerson } from '@whoosh/testkit';
 import { type Scene } from './scene.ts';
 

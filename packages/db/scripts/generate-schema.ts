@@ -3,7 +3,7 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Secret } from '@whoosh/lifecycle/config';
-import { generatedPassword, removeEmbeddedPostgresData, startEmbeddedPostgres } from '@whoosh/devkit';
+import { generatedPassword, removeEmbeddedPostgresData, startEmbeddedPostgres } from '@whoosh/servers';
 import { migrate } from '../src/index.ts';
 import { SCHEMA_FILE, schemaSource } from './schema-source.ts';
 

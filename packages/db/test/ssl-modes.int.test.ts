@@ -3,7 +3,7 @@ import { appendFile, chmod, chown, mkdtempDisposable, stat, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/lifecycle/config';
-import { type EmbeddedPostgres, removeEmbeddedPostgresData, startEmbeddedPostgres } from '@whoosh/devkit';
+import { type EmbeddedPostgres, removeEmbeddedPostgresData, startEmbeddedPostgres } from '@whoosh/servers';
 import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
 import { sql } from 'kysely';

@@ -2,7 +2,8 @@
 import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildPage, messageOf, repositoryRoot } from '@whoosh/launcher';
+import { buildPage, messageOf } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 
 const bin = join(repositoryRoot, 'bin');
 const services = (await readdir(join(repositoryRoot, 'services'))).filter((name) =>

@@ -9,7 +9,7 @@ import { checkSteps, type StepResult } from './checks/check-steps.ts';
 import { provideGitLfs } from './checks/git-lfs.ts';
 import { runStep } from './checks/run-step.ts';
 import { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';
-import { natsServerBinary } from '@whoosh/launcher';
+import { natsServerBinary } from '@whoosh/servers';
 
 const INTERRUPTED = 130;
 /** The type checker and the linter are Go programs. With more memory, they need less processor time. */

@@ -1,6 +1,4 @@
-/** What tests need: real servers, a whole WHOOSH, and the runner of test files. */
-export * from '@whoosh/launcher';
-export { bundleFile } from './pack/bundle-file.ts';
+/** The generators of files that the tidy tests compare with the repository. */
 export { GENERATED } from './references/markdown.ts';
 export { referencePages } from './references/pages.ts';
 export { readSections } from './references/settings.ts';
@@ -8,3 +6,5 @@ export { settingFiles, settingsOfServices } from './settings/files.ts';
 export { singleStackFile } from './settings/single-stack.ts';
 export { isDecidedByTheStack } from './settings/stack-settings.ts';
 export { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';
+/** @deprecated Import these from `@whoosh/servers` and `@whoosh/launcher`. */
+export * from '@whoosh/launcher';

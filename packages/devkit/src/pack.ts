@@ -1,7 +1,7 @@
 /** `make pack`: writes the tarballs of WHOOSH and of its libraries to `.whoosh/pack`. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { packLibraries } from './pack/pack-libraries.ts';
 import { packProduct } from './pack/pack-product.ts';
 

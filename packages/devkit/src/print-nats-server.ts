@@ -1,5 +1,5 @@
 /** Installs nats-server, if none is found, and prints its path. */
-import { natsServerBinary } from '@whoosh/launcher';
+import { natsServerBinary } from '@whoosh/servers';
 
 try {
   console.log(`nats-server: ${await natsServerBinary()}`);

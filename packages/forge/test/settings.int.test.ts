@@ -1,5 +1,5 @@
 /** Servers whose administrator has chosen other words, and a public address. */
-import { startGitea } from '@whoosh/devkit';
+import { startGitea } from '@whoosh/servers';
 import { GiteaPerson } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { commitOf, issueOf } from './conformance.ts';

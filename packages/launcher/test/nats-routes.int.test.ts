@@ -1,11 +1,11 @@
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { type NatsServer, startNatsServer } from '@whoosh/servers';
+import { freePort } from '@whoosh/servers/processes';
+import { temporaryDirectory } from '@whoosh/servers/testing';
+import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { freePort } from '../src/servers/free-port.ts';
-import { type NatsServer, startNatsServer } from '../src/servers/nats/nats-server.ts';
 import { natsClusterConfiguration } from '../src/stack/nats-configuration.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
-import { until } from './until.ts';
 
 /** The reconnection of a route takes a second. */
 const CONNECTED_MS = 5_000;

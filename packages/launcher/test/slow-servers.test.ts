@@ -4,13 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type RequestListener } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { download } from '@whoosh/servers';
+import { runProgram } from '@whoosh/servers/processes';
+import { temporaryDirectory } from '@whoosh/servers/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../src/processes/run-program.ts';
 import { Rest } from '../src/run/rest.ts';
 import { reportWithAgents } from '../src/sample/first-report.ts';
 import { addRepository } from '../src/sample/watch-main-workflow.ts';
-import { download } from '../src/servers/download.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 async function serve(answer: RequestListener): Promise<string> {
   const server = createServer(answer);

@@ -1,8 +1,8 @@
 import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { temporaryDirectory } from '@whoosh/servers/testing';
 import { expect, test } from 'vitest';
 import { stopServices } from '../src/backup/stop-services.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 const SERVICES = ['gateway', 'monitor', 'composer', 'council', 'orchestrator', 'reverb'];
 /** Takes the place of Docker: each service has a file with its size. */

@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { repositoryRoot } from '../src/paths.ts';
 
 let folder: string;
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-import { AGENT_PACKAGES, installPackages } from '@whoosh/devkit';
+import { AGENT_PACKAGES, installPackages } from '@whoosh/servers';
 
 /** The packages of real coding agents, and the official SDKs of the providers. They are large, so the repository does not depend on them. */
 const PACKAGES = {

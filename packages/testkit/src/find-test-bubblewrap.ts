@@ -1,4 +1,4 @@
-import { workingBubblewrap } from '@whoosh/devkit';
+import { workingBubblewrap } from '@whoosh/servers';
 
 /** Returns undefined on a machine without user namespaces, which skips the tests of the sandbox. In CI, that is an error. */
 export function findTestBubblewrap(): Promise<string | undefined> {

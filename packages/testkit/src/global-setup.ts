@@ -15,7 +15,7 @@ import {
   repositoryRoot,
   startEmbeddedPostgres,
   withProgress,
-} from '@whoosh/devkit';
+} from '@whoosh/servers';
 import pg from 'pg';
 import { type TestProject } from 'vitest/node';
 import { INHERITED_VARIABLES } from './inherited-variables.ts';

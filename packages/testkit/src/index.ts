@@ -1,5 +1,5 @@
 /** A real NATS server, a real database and a real Gitea for each test. */
-export { freePort } from '@whoosh/devkit';
+export { freePort } from '@whoosh/servers';
 export { browserOptions, browserPath } from './browser-path.ts';
 export { bundledProgram } from './bundled-program.ts';
 export { cloneDatabase, type TestDatabase } from './clone-database.ts';
@@ -20,7 +20,7 @@ export { quickToken } from './gitea/quick-token.ts';
 export { authorizeInGitea, GITEA_PASSWORD, type GiteaAccount, signInOnPage } from './gitea/sign-in.ts';
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaProxy, Interceptor, ProxiedRequest } from './gitea/proxy.ts';
-export { compiledProgram } from '@whoosh/devkit';
+export { compiledProgram } from '@whoosh/servers';
 export { INHERITED_VARIABLES, WITHOUT_DOCKER } from './inherited-variables.ts';
 export { OtlpReceiver, type Span } from './otlp-receiver.ts';
 export * from './provider/index.ts';

@@ -1,4 +1,4 @@
-import { compileCacheDirectory } from '@whoosh/devkit';
+import { compileCacheDirectory } from '@whoosh/servers';
 
 /** Keeps the orchestrator of a test away from the developer's Docker Engine and DNS. */
 export const WITHOUT_DOCKER = {

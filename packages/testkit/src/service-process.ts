@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compiledProgram } from '@whoosh/devkit';
+import { compiledProgram } from '@whoosh/servers';
 import { INHERITED_VARIABLES } from './inherited-variables.ts';
 import { timed } from './time-use.ts';
 import { until } from './until.ts';

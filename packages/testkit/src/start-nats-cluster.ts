@@ -1,4 +1,4 @@
-import { freePort } from '@whoosh/devkit';
+import { freePort } from '@whoosh/servers';
 import { startNats, type TestNats } from './start-nats.ts';
 import { until } from './until.ts';
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startNatsServer, type NatsServer, type NatsServerOptions } from '@whoosh/devkit';
+import { startNatsServer, type NatsServer, type NatsServerOptions } from '@whoosh/servers';
 import { timed } from './time-use.ts';
 
 export interface TestNats extends AsyncDisposable {

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { workingBubblewrap } from '@whoosh/devkit';
+import { workingBubblewrap } from '@whoosh/servers';
 import { EgressMetrics, EgressProxy, proxySettings } from '@whoosh/lifecycle/egress';
 import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { OwnedProcess } from '@whoosh/devkit';
+import { OwnedProcess } from '@whoosh/servers';
 import { Random } from '@whoosh/stdx';
 import { INHERITED_VARIABLES, startNats, until } from '@whoosh/testkit';
 import { BeatRecord } from './beat-record.ts';

@@ -1,4 +1,4 @@
-import { OwnedProcess } from '@whoosh/devkit';
+import { OwnedProcess } from '@whoosh/servers';
 
 const OUTPUT_SHOWN_CHARACTERS = 2_000;
 

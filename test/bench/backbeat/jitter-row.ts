@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OwnedProcess } from '@whoosh/devkit';
+import { OwnedProcess } from '@whoosh/servers';
 import { startNats } from '@whoosh/testkit';
 import { type Figures, IS_SHORT, type Line, percentile, type Row, scaled } from '../row.ts';
 import { compileC } from './c-program.ts';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { OwnedProcess } from '@whoosh/devkit';
+import { OwnedProcess } from '@whoosh/servers';
 import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import { MESSAGE_MS } from './claim-streamer.ts';
 import { jsonLines } from './json-lines.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compiledProgram, OwnedProcess } from '@whoosh/devkit';
+import { compiledProgram, OwnedProcess } from '@whoosh/servers';
 import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 
 const MAIN = fileURLToPath(new URL('../../../services/pulse/src/main.ts', import.meta.url));

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OwnedProcess } from '@whoosh/devkit';
+import { OwnedProcess } from '@whoosh/servers';
 import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 import { jsonLines } from './json-lines.ts';
 import { type RaftNodeLine, type RaftNodePlan } from './raft-node-plan.ts';

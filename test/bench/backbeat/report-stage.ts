@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
-import { OwnedProcess, stateDirectory } from '@whoosh/devkit';
+import { OwnedProcess, stateDirectory } from '@whoosh/servers';
 import { INHERITED_VARIABLES, startNats, type TestNats, until } from '@whoosh/testkit';
 import { ReferenceModel, type ReferenceWindow, type StoredMessage } from '@whoosh/testkit/reference-model';
 import { openBenchBus } from './bench-bus.ts';

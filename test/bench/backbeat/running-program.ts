@@ -1,4 +1,4 @@
-import { OwnedProcess } from '@whoosh/devkit';
+import { OwnedProcess } from '@whoosh/servers';
 
 const STOP_TIMEOUT_MS = 5_000;
 

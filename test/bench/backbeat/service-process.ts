@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compiledProgram, OwnedProcess } from '@whoosh/devkit';
+import { compiledProgram, OwnedProcess } from '@whoosh/servers';
 import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 
 const SERVICES = fileURLToPath(new URL('../../../services/', import.meta.url));

@@ -1,5 +1,5 @@
 /** The Go service of M19 with the installed command in Docker Compose and in a swarm of one node. */
-import { freePort } from '@whoosh/devkit';
+import { freePort } from '@whoosh/servers';
 import { FILES } from '../../compose/repository.ts';
 import { prepareSite, type Site } from '../../compose/site.ts';
 import { Gitea } from '../../main-workflow/gitea.ts';

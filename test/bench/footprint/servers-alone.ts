@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { generatedPassword, startEmbeddedPostgres, startNatsServer } from '@whoosh/devkit';
+import { generatedPassword, startEmbeddedPostgres, startNatsServer } from '@whoosh/servers';
 
 /** Starts an empty nats-server and an empty PostgreSQL. Every start of the system includes this time. */
 export async function startServersAlone(): Promise<AsyncDisposable> {

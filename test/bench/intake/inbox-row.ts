@@ -11,7 +11,7 @@ import { Secret } from '@whoosh/lifecycle/config';
 import { tasks } from '@whoosh/contracts';
 import { cloudEventOf, taskView } from '@whoosh/contracts/testing';
 import { migrate } from '@whoosh/db';
-import { generatedPassword, startEmbeddedPostgres, startNatsServer } from '@whoosh/devkit';
+import { generatedPassword, startEmbeddedPostgres, startNatsServer } from '@whoosh/servers';
 import { openLog, Registry } from '@whoosh/lifecycle/telemetry';
 import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import pg from 'pg';

@@ -2,7 +2,8 @@
 import { chmod, mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { type DevFile, freePort, natsServerBinary, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { type DevFile } from '@whoosh/launcher';
+import { freePort, natsServerBinary, OwnedProcess, repositoryRoot } from '@whoosh/servers';
 import { WITHOUT_DOCKER } from '@whoosh/testkit';
 import pg from 'pg';
 import { Gitea } from '../../main-workflow/gitea.ts';

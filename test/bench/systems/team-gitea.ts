@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { startGitea } from '@whoosh/devkit';
+import { startGitea } from '@whoosh/servers';
 import { GiteaPerson, quickToken, useQuickHooks } from '@whoosh/testkit';
 import { IS_SHORT } from '../row.ts';
 

@@ -9,7 +9,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { natsServerBinary } from '@whoosh/devkit';
+import { natsServerBinary } from '@whoosh/servers';
 
 const INSIDE = fileURLToPath(new URL('nemesis-inside.ts', import.meta.url));
 const seed = Number(process.env['SEED'] ?? 1);

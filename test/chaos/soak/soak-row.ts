@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { type Figures, IS_SHORT, type Row, withCommas } from '../../bench/row.ts';
 import { FLEET_SETTINGS, startFleet } from '../../bench/systems/start-fleet.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';

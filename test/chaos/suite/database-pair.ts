@@ -12,7 +12,7 @@ import {
   generatedPassword,
   postgresCommand,
   startEmbeddedPostgres,
-} from '@whoosh/devkit';
+} from '@whoosh/servers';
 import { startTcpProxy, type TcpProxy, until } from '@whoosh/testkit';
 import pg from 'pg';
 import { fillDisk } from './fill-disk.ts';

@@ -12,7 +12,7 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { giteaBinary, natsServerBinary } from '@whoosh/devkit';
+import { giteaBinary, natsServerBinary } from '@whoosh/servers';
 
 const INSIDE = fileURLToPath(new URL('suite-inside.ts', import.meta.url));
 const NAMESPACES = ['--mount', '--pid', '--net', '--fork', '--mount-proc', '--kill-child'];

@@ -5,7 +5,8 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { localPostgresClient, startEmbeddedPostgres } from '@whoosh/devkit';
+import { localPostgresClient } from '@whoosh/launcher';
+import { startEmbeddedPostgres } from '@whoosh/servers';
 import { FIXTURES } from './unpack-fixture.ts';
 
 /** The database is stored as a dump. The other files are logs, caches and clones, or each start writes them again. */

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type GiteaServer, repositoryRoot, startGitea } from '@whoosh/devkit';
+import { type GiteaServer, repositoryRoot, startGitea } from '@whoosh/servers';
 import { prepareSample, type SampleOptions } from '@whoosh/sample-gitea';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type tasks } from '@whoosh/contracts';
-import { startEmbeddedPostgres } from '@whoosh/devkit';
+import { startEmbeddedPostgres } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import pg from 'pg';
 import { expect, test } from 'vitest';

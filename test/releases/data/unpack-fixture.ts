@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { glob, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findGiteaData, giveToServer } from '@whoosh/devkit';
+import { findGiteaData, giveToServer } from '@whoosh/servers';
 
 export const FIXTURES = join(import.meta.dirname, 'fixtures');
 

@@ -1,7 +1,7 @@
 /** A script that reads the `whoosh prove --json` of a release keeps working. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { expect, test } from 'vitest';
 import { CHANGES, FIXTURES, type Printed, proveChange } from './changes.ts';
 

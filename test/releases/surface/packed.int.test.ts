@@ -8,7 +8,7 @@ import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { backbeat, STREAMS } from '@whoosh/contracts';
-import { repositoryRoot } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { packLibraries } from '@whoosh/devkit/pack';
 import { startNats, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import { chooseDataFolder } from '@whoosh/stdx/data-folder';
 
 /** The folder in the data folder that has the data of `whoosh up --sample`. */
 export const SAMPLE_DATA = 'sample';
@@ -9,10 +10,5 @@ export function dataFolder(
   env: Readonly<Record<string, string | undefined>>,
   platform: string = process.platform,
 ): string {
-  const { WHOOSH_HOME: own, XDG_DATA_HOME: shared = '' } = env;
-  const home = env['HOME'] || homedir();
-  if (own) return resolve(own.replace(/^~(?=\/|$)/, () => home));
-  // The XDG specification says to ignore a relative path.
-  if (isAbsolute(shared)) return join(shared, 'whoosh');
-  return join(home, platform === 'darwin' ? 'Library/Application Support' : '.local/share', 'whoosh');
+  return resolve(chooseDataFolder(env, platform, homedir));
 }

@@ -6,7 +6,7 @@ import {
   pathFolders,
   cacheDirectory,
   SourceUnavailable,
-} from '@whoosh/launcher';
+} from '@whoosh/servers';
 
 const GIT_LFS = { title: 'Git LFS', name: 'git-lfs', version: '3.7.1' };
 

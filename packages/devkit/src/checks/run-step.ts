@@ -1,6 +1,6 @@
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
-import { OwnedProcess, repositoryRoot } from '@whoosh/launcher';
+import { OwnedProcess, repositoryRoot } from '@whoosh/servers';
 import { type CheckStep, type StepResult } from './check-steps.ts';
 
 const SILENCE_MS_MAX = 10_000;

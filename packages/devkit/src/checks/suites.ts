@@ -33,7 +33,7 @@ export const MAIN_TESTS: readonly string[] = [
 
 /** The ways to deploy WHOOSH that need no Docker Engine. Add no test of what it does for a task or a project. */
 export const OPERATIONS_TESTS: readonly string[] = [
-  integration('packages/launcher', '*'),
+  integration('packages/{launcher,servers}', '*'),
   'test/{operations,releases/data}/*.int.test.ts',
   'test/{operations,releases/data}/*.e2e.test.ts',
   'test/releases/surface/packed.int.test.ts',

@@ -4,7 +4,7 @@ import { existsSync, globSync, statSync } from 'node:fs';
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cliManifest, commitOfCheckout } from '@whoosh/cli/version';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { build as viteBuild } from 'vite';
 import { bundlePrograms, dependencyFolders } from './bundle-programs.ts';
 import { licenceTexts } from './licences.ts';

@@ -2,7 +2,7 @@
 import { globSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { repositoryRoot } from '@whoosh/launcher/paths';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { type Plugin, rolldown, RolldownMagicString } from 'rolldown';
 import {
   CHECKOUT_PATH,

@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher/paths';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { bundlePrograms } from './bundle-programs.ts';
 
 const PROGRAMS = [

@@ -1,7 +1,7 @@
 /** The licences of the dependencies whose code is in the package. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 
 const LICENCE_FILE = /^(?:licen[cs]e|copying|notice)/i;
 

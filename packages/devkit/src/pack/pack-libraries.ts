@@ -4,7 +4,7 @@ import { cp, mkdir, readFile, rm, writeFile, glob } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { commitOfCheckout } from '@whoosh/cli/version';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { npmPack, writeManifest } from './npm-pack.ts';
 import {
   bundlingManifest,

@@ -2,7 +2,7 @@
 import { globSync } from 'node:fs';
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { buildProduct } from './build-product.ts';
 import { npmPack, writeManifest } from './npm-pack.ts';
 

@@ -1,7 +1,7 @@
 /** `make gen`: writes the stack of one machine, the files of the settings, and the generated pages of docs/reference. Each step reads a file of the one before. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { settingFiles } from '../settings/files.ts';
 import { singleStackFile } from '../settings/single-stack.ts';
 import { referencePages } from './pages.ts';

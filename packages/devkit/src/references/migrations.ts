@@ -1,7 +1,7 @@
 /** The reference of what each down migration deletes, from the list that the tests of the migrations enforce. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { code, page, table } from './markdown.ts';
 
 const SOURCE = 'packages/db/test/migration-losses.ts';

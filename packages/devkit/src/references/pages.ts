@@ -1,7 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createProgram, processTerminal } from '@whoosh/cli';
-import { addLauncherCommands, repositoryRoot } from '@whoosh/launcher';
+import { addLauncherCommands } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { commandsPage } from './commands.ts';
 import { messagesPage } from './messages.ts';
 import { metricsPage } from './metrics.ts';

@@ -1,7 +1,8 @@
 /** The files that `make gen` writes from the declarations of settings. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { IMAGES, readStackFile, repositoryRoot } from '@whoosh/launcher';
+import { IMAGES, readStackFile } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { readDeclarations, type Shape } from './declarations.ts';
 import { stackSettings } from './stack-settings.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { expect, test } from 'vitest';
 import { deriveSingleStack } from './single-stack.ts';
 

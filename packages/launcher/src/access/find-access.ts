@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { commandLine } from '../command-line.ts';
+import { commandLine } from '@whoosh/servers/messages';
 import { composeFolder } from '../compose/settings.ts';
 import { findHome, findRunningHome, type HomeOptions, isAtWork, loadSettings } from '../home/home.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { SUBSCRIBERS } from '@whoosh/contracts';
-import { commandLine } from '../command-line.ts';
+import { commandLine } from '@whoosh/servers/messages';
 import { type Home } from '../home/home.ts';
 import { type DevFile } from '../run/dev-file.ts';
 import { type Access } from './access.ts';

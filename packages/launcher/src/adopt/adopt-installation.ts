@@ -2,11 +2,10 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readEnvFile, readTextFile } from '@whoosh/lifecycle/config';
-import { agentPrograms } from '../agents/install-agent.ts';
-import { writePrivateFile } from '../files/private-file.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
+import { agentPrograms } from '@whoosh/servers';
+import { readIfExists, writePrivateFile } from '@whoosh/servers/files';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type Home } from '../home/home.ts';
-import { type PrintLine } from '../progress.ts';
 import { type Env } from '../run/dev-settings.ts';
 import { givenValue } from '../run/given-secrets.ts';
 import { profilesOf } from '../run/setup-problems.ts';

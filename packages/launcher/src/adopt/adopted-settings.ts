@@ -2,7 +2,7 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { KNOWN_AGENT_NAMES } from '@whoosh/agent-profiles/read';
 import { parseEnvFile } from '@whoosh/lifecycle/config';
-import { packagesOf } from '../agents/install-agent.ts';
+import { packagesOf } from '@whoosh/servers';
 import { type DevSettings, gatewayUrl } from '../run/dev-settings.ts';
 import { allowedOrigins, webhookUrl } from '../run/process-table.ts';
 import { isLoopback } from '../up/domain/addresses.ts';

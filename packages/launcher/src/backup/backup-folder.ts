@@ -5,8 +5,8 @@ import { lstat, mkdir, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { PassThrough, Transform, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
-import { flagOrVariable } from '../command-line.ts';
-import { writePrivateFile } from '../files/private-file.ts';
+import { writePrivateFile } from '@whoosh/servers/files';
+import { flagOrVariable } from '@whoosh/servers/messages';
 import { type BackupFile, type Manifest, MANIFEST_FILE } from './manifest.ts';
 
 export class NewBackupFolder implements AsyncDisposable {

@@ -1,9 +1,9 @@
 /** The WHOOSH in Docker Compose. Only its containers are asked, so this also fits a project of `deploy/compose.yml`. */
 import { dirname } from 'node:path';
+import { withProgress } from '@whoosh/servers/messages';
 import { type Container, listContainers, serviceName, untilReady } from '../compose/containers.ts';
 import { AGENT_SERVICES } from '../compose/domain/project.ts';
 import { composeName } from '../compose/settings.ts';
-import { withProgress } from '../progress.ts';
 import { dockerCommand } from '../stack/docker-command.ts';
 import { dockerProgram } from '../stack/docker-program.ts';
 import { type LocalOptions } from './local-installation.ts';

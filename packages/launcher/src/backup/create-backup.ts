@@ -1,8 +1,7 @@
 import { type Writable } from 'node:stream';
 import { STREAMS } from '@whoosh/contracts';
-import { commandLine } from '../command-line.ts';
+import { commandLine, type PrintLine, withProgress } from '@whoosh/servers/messages';
 import { readGiteaServer } from '../run/data-directory.ts';
-import { type PrintLine, withProgress } from '../progress.ts';
 import { NewBackupFolder } from './backup-folder.ts';
 import { type Installation } from './installation.ts';
 import { isPermissionViolation } from './jetstream-request.ts';

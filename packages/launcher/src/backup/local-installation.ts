@@ -1,6 +1,8 @@
 /** The WHOOSH on this machine: with its own servers or with those that the environment names. */
 import { join } from 'node:path';
 import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/lifecycle/config';
+import { commandLine, type PrintLine } from '@whoosh/servers/messages';
+import { runningSupervisor, runStateFile, superviseProcesses } from '@whoosh/servers/processes';
 import { startBacking } from '../run/backing-processes.ts';
 import { lastDataDirectory } from '../run/data-directory.ts';
 import { type DevFile, readDevFile } from '../run/dev-file.ts';
@@ -8,10 +10,6 @@ import { type DevSettings, type Env, readDevSettings } from '../run/dev-settings
 import { givenValue } from '../run/given-secrets.ts';
 import { openNatsCredentials } from '../run/nats-credentials.ts';
 import { openSecrets } from '../run/secrets.ts';
-import { commandLine } from '../command-line.ts';
-import { type PrintLine } from '../progress.ts';
-import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
-import { superviseProcesses } from '../processes/supervisor.ts';
 import { connectAsSetup, type Installation } from './installation.ts';
 import { localPostgresClient } from './local-postgres-client.ts';
 

@@ -4,13 +4,11 @@ import { glob, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getCACertificates } from 'node:tls';
 import { promisify } from 'node:util';
+import { findExecutables, INSTALLATIONS, parsePostgresVersion, pathFolders } from '@whoosh/servers';
+import { ANSWER_MS_MAX } from '@whoosh/servers/limits';
+import { cacheDirectory } from '@whoosh/servers/paths';
 import { givenValue } from '../run/given-secrets.ts';
-import { findExecutables, pathFolders } from '../servers/executables.ts';
-import { cacheDirectory } from '../paths.ts';
-import { INSTALLATIONS } from '../servers/postgres/postgres-binaries.ts';
-import { parsePostgresVersion } from '../servers/postgres/postgres-choice.ts';
 import { PostgresClient, type PostgresProgram } from './postgres-client.ts';
-import { ANSWER_MS_MAX } from '../limits.ts';
 
 const PROGRAMS: readonly PostgresProgram[] = ['psql', 'pg_dump', 'pg_restore'];
 

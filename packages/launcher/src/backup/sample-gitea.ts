@@ -10,19 +10,18 @@ import { DatabaseSync } from 'node:sqlite';
 import { type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { isSampleComplete } from '@whoosh/sample-gitea';
-import { OLD_SAMPLE_FILE, SAMPLE_FOLDER, SAMPLE_PORT_FILE } from '../run/data-directory.ts';
-import { type GiteaFiles } from '../servers/gitea/app-ini.ts';
 import {
   copyDatabase,
   findGiteaData,
   giteaFiles,
+  type GiteaFiles,
   giveToServer,
   openGiteaData,
   removeGiteaData,
-} from '../servers/gitea/gitea-data.ts';
-import { type PrintLine } from '../progress.ts';
-import { runProgram } from '../processes/run-program.ts';
-import { type UnprivilegedUser, unprivilegedUser } from '../system/unprivileged-user.ts';
+} from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { runProgram, type UnprivilegedUser, unprivilegedUser } from '@whoosh/servers/processes';
+import { OLD_SAMPLE_FILE, SAMPLE_FOLDER, SAMPLE_PORT_FILE } from '../run/data-directory.ts';
 
 const OLD_REPOSITORIES = `${OLD_SAMPLE_FILE}.repositories`;
 /** Below Gitea's folder `data`. The rest of it holds keys, sessions and caches. */

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/lifecycle/config';
+import { stateDirectory } from '@whoosh/servers/paths';
 import { decodeValue } from '@whoosh/stdx';
 import { type Env } from '../run/dev-settings.ts';
-import { stateDirectory } from '../paths.ts';
 import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
 import { dockerProgram } from '../stack/docker-program.ts';
 import { stackName } from '../stack/stack-options.ts';

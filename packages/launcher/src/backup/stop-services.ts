@@ -1,8 +1,8 @@
 /** Stops the services of a stack during a restore. */
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { writePrivateFile } from '../files/private-file.ts';
-import { type PrintLine, withProgress } from '../progress.ts';
+import { writePrivateFile } from '@whoosh/servers/files';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
 import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
 
 const SCALE_TIMEOUT_MS = 300_000;

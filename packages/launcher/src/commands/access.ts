@@ -1,9 +1,9 @@
 /** `whoosh subscribe` and `whoosh prometheus`. Other programs read their output, so hints go to stderr. */
 import { writeFile } from 'node:fs/promises';
 import { SUBSCRIBERS } from '@whoosh/contracts';
+import { printOnStdout as print } from '@whoosh/servers/messages';
 import { type AccessOptions, findAccess } from '../access/find-access.ts';
 import { prometheusJob } from '../access/prometheus-job.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { generatedSecret } from '../run/secrets.ts';
 import { KEY_BYTES } from '../stack/secrets.ts';
 

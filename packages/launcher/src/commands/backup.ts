@@ -1,13 +1,12 @@
 /** Saves the data of a running or stopped WHOOSH in a new folder. */
 import { join, resolve } from 'node:path';
+import { commandLine, printOnStdout as print } from '@whoosh/servers/messages';
+import { inCheckout } from '@whoosh/servers/paths';
 import { createBackup } from '../backup/create-backup.ts';
 import { describeData } from '../backup/describe-data.ts';
 import { openInstallation } from '../backup/open-installation.ts';
-import { commandLine } from '../command-line.ts';
 import { usesCompose } from '../compose/uses-compose.ts';
 import { findHome, type HomeOptions, loadSettings } from '../home/home.ts';
-import { inCheckout } from '../paths.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
 import { readDevSettings } from '../run/dev-settings.ts';
 import { sourceVersion } from '../stack/source-version.ts';

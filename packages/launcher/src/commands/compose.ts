@@ -2,6 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { printOnStdout as print } from '@whoosh/servers/messages';
 import { type ComposeProgram, findCompose } from '../compose/compose-program.ts';
 import { listContainers, untilReady } from '../compose/containers.ts';
 import { AGENT_SERVICES, type Project } from '../compose/domain/project.ts';
@@ -13,7 +14,6 @@ import {
 } from '../compose/settings.ts';
 import { COMPOSE_FILE, DEPLOYED_FILE, readProject, writeProject } from '../compose/write-project.ts';
 import { createHome, findHome, type HomeOptions, loadSettings } from '../home/home.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { giteaProblems } from '../run/gitea-problems.ts';
 import { signJwt } from '../run/sign-jwt.ts';
 import { buildImages } from '../stack/build-images.ts';

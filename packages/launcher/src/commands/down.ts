@@ -1,6 +1,6 @@
+import { printOnStdout as print } from '@whoosh/servers/messages';
 import { composeAdvice } from '../compose/uses-compose.ts';
 import { findHome, findRunningHome, type HomeOptions, isAtWork } from '../home/home.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { stopRun } from '../run/stop-run.ts';
 
 export async function down(options: HomeOptions): Promise<void> {

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { readSwitch } from '@whoosh/lifecycle/config';
-import { commandLine } from '../command-line.ts';
+import { commandLine } from '@whoosh/servers/messages';
 import { composeAdvice } from '../compose/uses-compose.ts';
 import { findRunningHome, type HomeOptions } from '../home/home.ts';
 

@@ -1,13 +1,13 @@
 /** Runs the migration command of the database package, with the database of the settings, of the data folder or of the containers. */
 import { join } from 'node:path';
+import { printOnStderr as print } from '@whoosh/servers/messages';
+import { repositoryRoot } from '@whoosh/servers/paths';
+import { runInherited } from '@whoosh/servers/processes';
 import { findComposeContainers } from '../backup/compose-installation.ts';
 import { startServers } from '../backup/local-installation.ts';
 import { type Containers, findStackContainers, reachDatabase } from '../backup/stack-installation.ts';
 import { usesCompose } from '../compose/uses-compose.ts';
 import { findHome, type HomeOptions, loadSettings } from '../home/home.ts';
-import { repositoryRoot } from '../paths.ts';
-import { runInherited } from '../processes/run-program.ts';
-import { printOnStderr as print } from '../progress.ts';
 import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';
 import { readDevSettings } from '../run/dev-settings.ts';

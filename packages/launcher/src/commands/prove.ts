@@ -4,10 +4,10 @@ import { CliError, EXIT } from '@whoosh/cli/error';
 import { plainText } from '@whoosh/cli/plain-text';
 import { ConfigError } from '@whoosh/lifecycle/config';
 import { sanitizeLine } from '@whoosh/pull-request-text';
+import { printOnStderr, printOnStdout } from '@whoosh/servers/messages';
 import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutEvidence, listChanges, proposeForCheckout, verifyCheckout } from '@whoosh/verifier';
 import { InvalidInput, UserCheckout } from '@whoosh/workspace';
-import { printOnStderr, printOnStdout } from '../progress.ts';
 import { showCommands } from '../prove/command-progress.ts';
 import { describeTime } from '../prove/domain/describe-time.ts';
 import {

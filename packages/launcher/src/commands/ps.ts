@@ -1,11 +1,9 @@
 /** `whoosh ps` and `whoosh link`: what runs on this machine, and how to open it. */
 import { diskProblem } from '@whoosh/lifecycle';
-import { commandLine } from '../command-line.ts';
+import { commandLine, printOnStdout as print } from '@whoosh/servers/messages';
+import { isRunning, readRunState, runStateFile } from '@whoosh/servers/processes';
 import { composeAdvice } from '../compose/uses-compose.ts';
 import { findRunningHome, type Home, type HomeOptions, isAtWork } from '../home/home.ts';
-import { isRunning } from '../system/process-identity.ts';
-import { readRunState, runStateFile } from '../processes/run-state.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { adminLink, type DevFile, giteaSignIn, readRunningDevFile } from '../run/dev-file.ts';
 import { failOnStdout } from '../run/print-error.ts';
 

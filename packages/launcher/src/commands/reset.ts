@@ -3,14 +3,12 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { dataFolder } from '@whoosh/cli/data-folder';
-import { commandLine } from '../command-line.ts';
+import { stopOrphanedPostgres } from '@whoosh/servers';
+import { commandLine, printOnStdout as print } from '@whoosh/servers/messages';
+import { runStateFile, stopOrphanedAgents, stopOrphanedProcesses } from '@whoosh/servers/processes';
 import { findHome, type HomeOptions, isAtWork, loadSettings } from '../home/home.ts';
-import { stopOrphanedAgents } from '../processes/orphaned-agents.ts';
-import { runStateFile, stopOrphanedProcesses } from '../processes/run-state.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { dataDirectories, removeServerData } from '../run/data-directory.ts';
 import { workDirectory } from '../run/work-directory.ts';
-import { stopOrphanedPostgres } from '../servers/postgres/orphaned-postgres.ts';
 import { openDialog } from '../up/dialog.ts';
 
 /** The user chooses the data folder, so it can have other files. */

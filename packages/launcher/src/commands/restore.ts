@@ -2,16 +2,15 @@
 import { resolve } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { readSwitch } from '@whoosh/lifecycle/config';
+import { flagOrVariable, printOnStdout as print } from '@whoosh/servers/messages';
+import { stopSignals } from '@whoosh/servers/processes';
 import { describeData } from '../backup/describe-data.ts';
 import { newestMigration } from '../backup/newest-migration.ts';
 import { openInstallation } from '../backup/open-installation.ts';
 import { openBackup, restoreBackup } from '../backup/restore-backup.ts';
 import { startTrial } from '../backup/trial.ts';
-import { flagOrVariable } from '../command-line.ts';
 import { usesCompose } from '../compose/uses-compose.ts';
 import { createHome, findHome, type HomeOptions, loadSettings } from '../home/home.ts';
-import { stopSignals } from '../processes/stop-signals.ts';
-import { printOnStdout as print } from '../progress.ts';
 
 interface Options extends HomeOptions {
   readonly args: readonly string[];

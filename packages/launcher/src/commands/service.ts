@@ -3,10 +3,9 @@ import { existsSync } from 'node:fs';
 import { mkdir, realpath, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { writePrivateFile } from '../files/private-file.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
+import { readIfExists, writePrivateFile } from '@whoosh/servers/files';
+import { printOnStdout as print } from '@whoosh/servers/messages';
 import { findHome, isAtWork } from '../home/home.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { shellSettings, systemdUnit, UNIT_MARK, unitVariables } from '../up/domain/systemd-unit.ts';
 import { answersFile } from '../up/draft.ts';
 

@@ -2,12 +2,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readPathOrContent, readSwitch, readTextFile } from '@whoosh/lifecycle/config';
+import { flagOrVariable, printOnStdout as print } from '@whoosh/servers/messages';
+import { repositoryRoot } from '@whoosh/servers/paths';
+import { runInherited } from '@whoosh/servers/processes';
 import { adoptInstallation } from '../adopt/adopt-installation.ts';
-import { flagOrVariable } from '../command-line.ts';
 import { createHome, findHome, loadSettings } from '../home/home.ts';
-import { repositoryRoot } from '../paths.ts';
-import { runInherited } from '../processes/run-program.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { type Env } from '../run/dev-settings.ts';
 import { runToEnd } from '../run/run-to-end.ts';
 import { buildImages } from '../stack/build-images.ts';

@@ -1,9 +1,8 @@
 /** `whoosh up`: completes the settings, and starts WHOOSH or applies the changes to the running one. */
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { diskProblem } from '@whoosh/lifecycle';
-import { commandLine } from '../command-line.ts';
+import { commandLine, printOnStdout as print } from '@whoosh/servers/messages';
 import { createHome, findHome, type Home, type HomeOptions, loadSettings } from '../home/home.ts';
-import { printOnStdout as print } from '../progress.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';
 import { failOnStdout } from '../run/print-error.ts';
 import { ownAgents, setupProblems } from '../run/setup-problems.ts';

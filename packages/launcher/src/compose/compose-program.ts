@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { runToEnd } from '../run/run-to-end.ts';
 import { dockerCommand } from '../stack/docker-command.ts';
 import { COMPOSE_FILE } from './write-project.ts';

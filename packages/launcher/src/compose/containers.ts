@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { type PrintLine, withProgress } from '../progress.ts';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
 import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
 
 const HEALTHY = '/app/deploy/healthy.sh';

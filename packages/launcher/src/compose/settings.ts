@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { envSchema, integer, number, readEnv } from '@whoosh/lifecycle/config';
 import { HOST_CAPABILITIES, NODE_CACHE } from '@whoosh/lifecycle/container-host';
-import { packagesOf } from '../agents/install-agent.ts';
+import { packagesOf } from '@whoosh/servers';
 import { type Home } from '../home/home.ts';
 import { type Env } from '../run/dev-settings.ts';
 import { AGENT_IMAGE, type ImageOptions, imageReference, readImageOptions } from '../stack/images.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { commandLine } from '../command-line.ts';
+import { commandLine } from '@whoosh/servers/messages';
 import { type Home } from '../home/home.ts';
 import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
 import { type Env } from '../run/dev-settings.ts';

@@ -1,9 +1,8 @@
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSwitch } from '@whoosh/lifecycle/config';
+import { readIfExists, writePrivateFile } from '@whoosh/servers/files';
 import { parse } from 'yaml';
-import { writePrivateFile } from '../files/private-file.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
 import { type Env } from '../run/dev-settings.ts';
 import { OLD_SECRETS_REMINDER, OVERLAP_MS, readDeployed } from '../stack/roll-out.ts';
 import { rotationFile } from '../stack/rotation-file.ts';

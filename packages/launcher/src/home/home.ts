@@ -5,11 +5,11 @@ import { dirname, join, resolve } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { dataFolder, SAMPLE_DATA } from '@whoosh/cli/data-folder';
 import { readTextFile } from '@whoosh/lifecycle/config';
-import { loadEnvironment } from '../files/load-environment.ts';
-import { inCheckout, repositoryRoot, stateDirectory } from '../paths.ts';
-import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
+import { loadEnvironment } from '@whoosh/servers/files';
+import { useSpelling } from '@whoosh/servers/messages';
+import { inCheckout, repositoryRoot, stateDirectory } from '@whoosh/servers/paths';
+import { runningSupervisor, runStateFile } from '@whoosh/servers/processes';
 import { hasSampleData } from '../run/data-directory.ts';
-import { useSpelling } from '../command-line.ts';
 import { absolutePaths, NAMES_REAL_SERVERS } from './variables.ts';
 
 export interface HomeOptions {

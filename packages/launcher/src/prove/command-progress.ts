@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { maskSecrets } from '@whoosh/stdx';
 import { type CheckoutOptions } from '@whoosh/verifier';
-import { type PrintLine } from '../progress.ts';
 
 const FIRST_LINE_AFTER_MS = 2_000;
 const NEXT_LINE_EVERY_MS = 15_000;

@@ -1,10 +1,10 @@
 /** `whoosh prove` as a step of CI: the base, the variables and the summary of its job. */
 import { existsSync, realpathSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { beginningOf } from '@whoosh/stdx';
 import { type CheckoutOptions } from '@whoosh/verifier';
 import { InvalidInput, type UserCheckout } from '@whoosh/workspace';
-import { type PrintLine } from '../progress.ts';
 import { messageOf } from '../run/print-error.ts';
 import { type CiJob, describeMissingBase, findJob, variablesOfJob } from './domain/ci-job.ts';
 import { type Options } from './options.ts';

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { plainText } from '@whoosh/cli/plain-text';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type CheckoutOptions, type PastChange, verifyCheckout } from '@whoosh/verifier';
 import { type UserCheckout } from '@whoosh/workspace';
-import { type PrintLine } from '../progress.ts';
 import { messageOf } from '../run/print-error.ts';
 import { changeLine, type JudgedChange } from './domain/history-report.ts';
 import { overallResult } from './domain/report.ts';

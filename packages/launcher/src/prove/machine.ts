@@ -6,12 +6,12 @@ import { TURN_MINUTES_DEFAULT } from '@whoosh/agent-profiles';
 import { deleteFolder, killProcessesWith } from '@whoosh/lifecycle';
 import { integer, readEnv } from '@whoosh/lifecycle/config';
 import { openLog } from '@whoosh/lifecycle/telemetry';
+import { NoSandbox, workingBubblewrap } from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { findRegistryNetworks } from '@whoosh/servers/processes';
 import { type CheckoutOptions, RunSlots } from '@whoosh/verifier';
 import { Cache, machineSandbox, SandboxSettings } from '@whoosh/workspace';
 import { noSandbox, sandboxIsolation, SYSTEM_FOLDERS, TemporaryFolders } from '@whoosh/workspace/isolation';
-import { type PrintLine } from '../progress.ts';
-import { NoSandbox, workingBubblewrap } from '../servers/bubblewrap.ts';
-import { findRegistryNetworks } from '../system/registry-networks.ts';
 
 const Settings = SandboxSettings.extend({
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(5_120, { min: 1 }),

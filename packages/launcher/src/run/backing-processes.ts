@@ -1,12 +1,9 @@
 /** Starts the programs that the services need: nats-server, PostgreSQL and Gitea. */
 import { join } from 'node:path';
+import { acceptsSessions, natsServerCommand, type NatsServerOptions, postgresCommand } from '@whoosh/servers';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
+import { freePort, type ProcessSpec, type Supervisor } from '@whoosh/servers/processes';
 import pg from 'pg';
-import { freePort } from '../servers/free-port.ts';
-import { natsServerCommand, type NatsServerOptions } from '../servers/nats/nats-server.ts';
-import { acceptsSessions, postgresCommand } from '../servers/postgres/embedded-postgres.ts';
-import { type PrintLine, withProgress } from '../progress.ts';
-import { type ProcessSpec } from '../processes/supervised-process.ts';
-import { type Supervisor } from '../processes/supervisor.ts';
 import { type DevSettings } from './dev-settings.ts';
 import { moveGlobalStreams } from './move-global-streams.ts';
 import { type ListenAddress, natsAddress } from './nats-address.ts';

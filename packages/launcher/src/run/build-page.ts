@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { digestSources } from '../compiled/build-cache.ts';
-import { withFileLock } from '../files/file-lock.ts';
-import { cacheDirectory, inCheckout, isSourceCheckout, repositoryRoot } from '../paths.ts';
-import { type PrintLine } from '../progress.ts';
+import { digestSources } from '@whoosh/servers';
+import { withFileLock } from '@whoosh/servers/files';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { cacheDirectory, inCheckout, isSourceCheckout, repositoryRoot } from '@whoosh/servers/paths';
 import { runToEnd } from './run-to-end.ts';
 
 /** The gateway serves the page from a folder that is not in git. The installed package has it already. */

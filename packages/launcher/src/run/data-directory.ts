@@ -5,11 +5,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { commandLine, flagOrVariable } from '../command-line.ts';
-import { removeGiteaData } from '../servers/gitea/gitea-data.ts';
-import { removeEmbeddedPostgresData } from '../servers/postgres/postgres-data.ts';
-import { type PrintLine } from '../progress.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
+import { removeEmbeddedPostgresData, removeGiteaData } from '@whoosh/servers';
+import { readIfExists } from '@whoosh/servers/files';
+import { commandLine, flagOrVariable, type PrintLine } from '@whoosh/servers/messages';
 import { type DevSettings } from './dev-settings.ts';
 
 const SAMPLE = 'the sample Gitea server';

@@ -1,8 +1,7 @@
 /** `.whoosh/dev.json`: the addresses and tokens of the current run, for scripts. */
 import { join } from 'node:path';
-import { writePrivateFile } from '../files/private-file.ts';
-import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
-import { tryReadJson } from '../files/read-if-exists.ts';
+import { tryReadJson, writePrivateFile } from '@whoosh/servers/files';
+import { runningSupervisor, runStateFile } from '@whoosh/servers/processes';
 
 export interface DevFile {
   readonly gateway: string;

@@ -3,8 +3,8 @@
  * the others.
  */
 import { PORT_MAX } from '@whoosh/lifecycle/config';
+import { stateDirectory } from '@whoosh/servers/paths';
 import { parseSwitch } from '@whoosh/stdx';
-import { stateDirectory } from '../paths.ts';
 
 export type Env = Readonly<Record<string, string | undefined>>;
 

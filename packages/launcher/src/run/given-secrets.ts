@@ -1,9 +1,9 @@
 /** Reads the secrets in the user's environment. The services use them, so the dev run must use the same ones. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writePrivateFile } from '@whoosh/servers/files';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { decodeValue } from '@whoosh/stdx';
-import { writePrivateFile } from '../files/private-file.ts';
-import { type PrintLine } from '../progress.ts';
 import { type DevSettings, type Env } from './dev-settings.ts';
 import { type DevSecrets } from './secrets.ts';
 

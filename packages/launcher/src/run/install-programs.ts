@@ -1,9 +1,6 @@
-import { compileCacheDirectory } from '../compiled/compiled-program.ts';
-import { type PrintLine } from '../progress.ts';
-import { giteaBinary } from '../servers/gitea/gitea-binary.ts';
-import { natsServerBinary } from '../servers/nats/nats-server-binary.ts';
-import { findPostgres } from '../servers/postgres/postgres-binaries.ts';
-import { unprivilegedUser } from '../system/unprivileged-user.ts';
+import { compileCacheDirectory, findPostgres, giteaBinary, natsServerBinary } from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { unprivilegedUser } from '@whoosh/servers/processes';
 import { buildPage } from './build-page.ts';
 import { type DevSettings } from './dev-settings.ts';
 import { sandboxEnvironment } from './sandbox-environment.ts';

@@ -1,8 +1,7 @@
 import { join } from 'node:path';
-import { writePrivateFile } from '../files/private-file.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
-import { type PrintLine } from '../progress.ts';
-import { freePort, freePortNear } from '../servers/free-port.ts';
+import { readIfExists, writePrivateFile } from '@whoosh/servers/files';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { freePort, freePortNear } from '@whoosh/servers/processes';
 import { type DevSettings } from './dev-settings.ts';
 
 export interface ListenAddress {

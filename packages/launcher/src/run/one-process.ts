@@ -1,7 +1,7 @@
 /** Combines the services of a run into one process, which needs much less memory than a process for each. */
 import { join } from 'node:path';
-import { repositoryRoot } from '../paths.ts';
-import { type ProcessSpec } from '../processes/supervised-process.ts';
+import { repositoryRoot } from '@whoosh/servers/paths';
+import { type ProcessSpec } from '@whoosh/servers/processes';
 
 /** Each stage may take 10 s to stop, and the agents too. */
 const STOP_MS_MAX = 60_000;

@@ -1,4 +1,4 @@
-import { type PrintLine, printOnStdout } from '../progress.ts';
+import { type PrintLine, printOnStdout } from '@whoosh/servers/messages';
 
 /** Prints the error and the folder of the log files. */
 export function printError(cause: unknown, logDirectory: string, print: PrintLine): void {

@@ -4,8 +4,8 @@
  */
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repositoryRoot } from '../paths.ts';
-import { type ProcessSpec } from '../processes/supervised-process.ts';
+import { repositoryRoot } from '@whoosh/servers/paths';
+import { type ProcessSpec } from '@whoosh/servers/processes';
 import { gatewayUrl, given, type DevSettings } from './dev-settings.ts';
 import { type NatsCredentials, natsVariables } from './nats-credentials.ts';
 import { type DevSecrets } from './secrets.ts';

@@ -1,9 +1,9 @@
 /** `.whoosh/prometheus.yml`: with it, a Prometheus of the user reads the dev run and has the alerts of the stack. */
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { writePrivateFile } from '@whoosh/servers/files';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { parse, stringify } from 'yaml';
-import { repositoryRoot } from '../paths.ts';
-import { writePrivateFile } from '../files/private-file.ts';
 
 const stackFolder = join(repositoryRoot, 'deploy', 'prometheus');
 

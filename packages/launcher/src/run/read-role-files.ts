@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { type Role, readRoleFile } from '@whoosh/agent-profiles/read';
 import { ConfigError, readTextFile } from '@whoosh/lifecycle/config';
-import { repositoryRoot } from '../paths.ts';
+import { repositoryRoot } from '@whoosh/servers/paths';
 
 const SHIPPED_ROLES = join(repositoryRoot, 'deploy', 'roles', 'human-roles.yaml');
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { STEP_MS_MAX } from '../limits.ts';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
 import { RestFailure } from './rest.ts';
 
 const PAUSE_MS = 1_000;

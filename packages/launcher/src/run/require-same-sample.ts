@@ -1,7 +1,7 @@
+import { ANSWER_MS_MAX } from '@whoosh/servers/limits';
+import { commandLine } from '@whoosh/servers/messages';
 import pg from 'pg';
-import { commandLine } from '../command-line.ts';
 import { type Backing } from './backing-processes.ts';
-import { ANSWER_MS_MAX } from '../limits.ts';
 
 /**
  * Throws when the newest issue in the database is missing in the sample Gitea server: then this is another server. Its new issues would get

@@ -1,5 +1,5 @@
-import { OwnedProcess } from '../processes/owned-process.ts';
-import { withProgress, type PrintLine } from '../progress.ts';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
+import { OwnedProcess } from '@whoosh/servers/processes';
 
 const outputKeptBytes = 8_000;
 

@@ -2,10 +2,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { prepareSample } from '@whoosh/sample-gitea';
-import { freePort, freePortNear } from '../servers/free-port.ts';
-import { giteaCommand } from '../servers/gitea/gitea-server.ts';
-import { type PrintLine } from '../progress.ts';
-import { type ProcessSpec } from '../processes/supervised-process.ts';
+import { giteaCommand } from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { freePort, freePortNear, type ProcessSpec } from '@whoosh/servers/processes';
 import { OLD_SAMPLE_FILE, SAMPLE_FOLDER, SAMPLE_PORT_FILE } from './data-directory.ts';
 import { type DevSecrets } from './secrets.ts';
 

@@ -1,5 +1,5 @@
-import { type PrintLine } from '../progress.ts';
-import { NoSandbox, workingBubblewrap } from '../servers/bubblewrap.ts';
+import { NoSandbox, workingBubblewrap } from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type Env } from './dev-settings.ts';
 
 /** What the services need for `WHOOSH_SANDBOX=on`. Throws when the machine cannot start a sandbox, because no task could run. */

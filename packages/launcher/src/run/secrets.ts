@@ -6,8 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readValueFile } from '@whoosh/lifecycle/config';
-import { writePrivateFile } from '../files/private-file.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
+import { readIfExists, writePrivateFile } from '@whoosh/servers/files';
 
 const secretBytes = 32;
 /** Gitea's tokens are forty hexadecimal digits. */

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { runServices } from '@whoosh/lifecycle';
-import { BoundedLog } from '../processes/bounded-log.ts';
-import { stopOrphanedAgents } from '../processes/orphaned-agents.ts';
+import { BoundedLog, stopOrphanedAgents } from '@whoosh/servers/processes';
 import { END_OF_RUN, type ServicesPlan } from './one-process.ts';
 
 const plan = (await json(process.stdin)) as ServicesPlan;

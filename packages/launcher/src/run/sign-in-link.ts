@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
-import { commandLine } from '../command-line.ts';
+import { commandLine } from '@whoosh/servers/messages';
 
 /** The path is a secret. */
 const PATH_BYTES = 12;

@@ -1,14 +1,17 @@
 /** Starts all of WHOOSH on one machine, restarts processes that crash, and stops them in reverse order. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { compileCacheDirectory, compiledProgram } from '../compiled/compiled-program.ts';
-import { freePort, freePortNear } from '../servers/free-port.ts';
-import { natsServerBinary } from '../servers/nats/nats-server-binary.ts';
-import { repositoryRoot } from '../paths.ts';
-import { withProgress, type PrintLine } from '../progress.ts';
-import { runStateFile } from '../processes/run-state.ts';
-import { type ProcessSpec } from '../processes/supervised-process.ts';
-import { superviseProcesses, type Supervisor } from '../processes/supervisor.ts';
+import { compileCacheDirectory, compiledProgram, natsServerBinary } from '@whoosh/servers';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
+import { repositoryRoot } from '@whoosh/servers/paths';
+import {
+  freePort,
+  freePortNear,
+  type ProcessSpec,
+  runStateFile,
+  superviseProcesses,
+  type Supervisor,
+} from '@whoosh/servers/processes';
 import { startBacking, type Backing } from './backing-processes.ts';
 import { buildPage } from './build-page.ts';
 import { openDataDirectory } from './data-directory.ts';

@@ -1,16 +1,16 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { withFileLock } from '../files/file-lock.ts';
-import { stopOrphanedAgents } from '../processes/orphaned-agents.ts';
-import { isRunning } from '../system/process-identity.ts';
+import { withFileLock } from '@whoosh/servers/files';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
 import {
+  isRunning,
   readRunState,
   runningSupervisor,
   runStateFile,
+  stopOrphanedAgents,
   stopOrphanedProcesses,
-} from '../processes/run-state.ts';
-import { type PrintLine, withProgress } from '../progress.ts';
+} from '@whoosh/servers/processes';
 import { devFilePath } from './dev-file.ts';
 
 /** Each of the stages may take 10 s. */

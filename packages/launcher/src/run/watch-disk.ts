@@ -1,7 +1,7 @@
 /** A NATS server stops storing for good when its disk is full. So it is restarted when there is room again. */
 import { diskProblem } from '@whoosh/lifecycle';
-import { type Supervisor } from '../processes/supervisor.ts';
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { type Supervisor } from '@whoosh/servers/processes';
 
 const INTERVAL_MS = 5_000;
 

@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
+import { repositoryRoot, stateDirectory } from '@whoosh/servers/paths';
 import { expect, test } from 'vitest';
-import { repositoryRoot, stateDirectory } from '../paths.ts';
 import { workDirectory } from './work-directory.ts';
 
 test('each run has its own folder for checkouts, outside of the repository', () => {

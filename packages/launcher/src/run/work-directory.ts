@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, relative } from 'node:path';
-import { repositoryRoot } from '../paths.ts';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { type DevSettings } from './dev-settings.ts';
 
 /**

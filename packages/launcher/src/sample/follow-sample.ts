@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type PrintLine } from '../progress.ts';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type DevSettings } from '../run/dev-settings.ts';
 import { printError } from '../run/print-error.ts';
 import { Rest } from '../run/rest.ts';
@@ -11,7 +12,6 @@ import { sampleRepository } from './sample-issues.ts';
 import { waitForPlan } from './sample-plan.ts';
 import { runSampleTask } from './sample-task.ts';
 import { addRepository, runMainWorkflow } from './watch-main-workflow.ts';
-import { STEP_MS_MAX } from '../limits.ts';
 
 /** Opens a brief and a task in the sample, and prints their progress. With upkeep, it breaks a default branch instead. */
 export async function followSample(

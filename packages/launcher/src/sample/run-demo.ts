@@ -5,11 +5,12 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
+import { commandLine, printOnStdout as print } from '@whoosh/servers/messages';
+import { stopSignals } from '@whoosh/servers/processes';
 import { giteaSignIn } from '../run/dev-file.ts';
 import { type DevSettings } from '../run/dev-settings.ts';
 import { messageOf } from '../run/print-error.ts';
-import { commandLine } from '../command-line.ts';
-import { STEP_MS_MAX } from '../limits.ts';
 import { DemoLimit } from './demo-limit.ts';
 import { startDevRun, type DevRun } from '../run/start-dev-run.ts';
 import { deployedCouncilAgents, type BriefProgress } from './brief-progress.ts';
@@ -19,8 +20,6 @@ import { runSampleTask, type FinishedTask } from './sample-task.ts';
 import { ownAgents } from '../run/setup-problems.ts';
 import { runMainWorkflow, type Finished } from './watch-main-workflow.ts';
 import { installPrograms } from '../run/install-programs.ts';
-import { printOnStdout as print } from '../progress.ts';
-import { stopSignals } from '../processes/stop-signals.ts';
 
 /** A real coding agent works for a long time between two steps that the demo sees. */
 const OWN_AGENT_STEP_MS_MAX = 60 * 60_000;

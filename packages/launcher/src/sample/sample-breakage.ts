@@ -1,9 +1,9 @@
 /** The sample of upkeep: a developer breaks the default branch, and WHOOSH finds the commit and repairs it. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type upkeep } from '@whoosh/contracts';
-import { type PrintLine } from '../progress.ts';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type DevFile } from '../run/dev-file.ts';
-import { STEP_MS_MAX } from '../limits.ts';
 import { isAway, repeatWhile } from '../run/repeat-request.ts';
 import { Rest } from '../run/rest.ts';
 import { createEmptyRepository, createNamedRepository, request } from './sample-issues.ts';

@@ -1,5 +1,5 @@
-import { giteaBinary, GiteaMissing } from '../servers/gitea/gitea-binary.ts';
-import { type PrintLine } from '../progress.ts';
+import { giteaBinary, GiteaMissing } from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type DevSettings, readDevSettings } from '../run/dev-settings.ts';
 
 /** Returns the settings of `DEV_SAMPLE=false` when this machine gets no Gitea. Such a run has its own data folder. */

@@ -2,8 +2,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { sampleBrief } from '@whoosh/sample-gitea/brief';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
 import { RestFailure } from '../run/rest.ts';
-import { STEP_MS_MAX } from '../limits.ts';
 
 const mergeRetryMs = 250;
 const briefLabel = 'chorus-entrypoint';

@@ -1,11 +1,11 @@
 /** The last part of the demo: the developer merges the plan and each step, until the brief is done. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type briefs } from '@whoosh/contracts';
-import { type PrintLine } from '../progress.ts';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type DevFile } from '../run/dev-file.ts';
 import { Rest } from '../run/rest.ts';
 import { addComment, mergePullRequest } from './sample-issues.ts';
-import { STEP_MS_MAX } from '../limits.ts';
 
 /** Stays below the gateway's rate limit. */
 const POLL_MS = 1_000;

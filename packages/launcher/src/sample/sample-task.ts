@@ -3,7 +3,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type tasks, type teams } from '@whoosh/contracts';
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type DevFile } from '../run/dev-file.ts';
 import {
   mergePullRequest,

@@ -4,7 +4,8 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { workRules } from '@whoosh/contracts/work-kinds';
-import { type PrintLine } from '../progress.ts';
+import { STEP_MS_MAX } from '@whoosh/servers/limits';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type DevFile } from '../run/dev-file.ts';
 import { openSampleBrief, type Issue } from './sample-issues.ts';
 import { reportWithAgents, type BarReport, type FoundReport } from './first-report.ts';
@@ -19,7 +20,6 @@ import {
 import { isAway, repeatWhile } from '../run/repeat-request.ts';
 import { Rest, RestFailure } from '../run/rest.ts';
 import { serverSentEvents } from '../run/server-sent-events.ts';
-import { STEP_MS_MAX } from '../limits.ts';
 
 const reportPollMs = 500;
 /** The last window of a council is reported some beats after its end. */

@@ -1,5 +1,5 @@
-import { repositoryRoot } from '../paths.ts';
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { runToEnd } from '../run/run-to-end.ts';
 import { buildArguments, type Image, type ImageOptions, imageReference, IMAGES } from './images.ts';
 

@@ -1,8 +1,8 @@
 /** Finds the Docker client. Some machines have several, and not every one can build with BuildKit. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { ANSWER_MS_MAX } from '../limits.ts';
-import { findExecutables, pathFolders } from '../servers/executables.ts';
+import { findExecutables, pathFolders } from '@whoosh/servers';
+import { ANSWER_MS_MAX } from '@whoosh/servers/limits';
 
 const run = promisify(execFile);
 /** Since this version, BuildKit needs the plugin buildx. */

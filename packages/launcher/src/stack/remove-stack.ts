@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { nodeCacheVolume } from '@whoosh/lifecycle/container-host';
-import { type PrintLine, withProgress } from '../progress.ts';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
 import { dockerCommand, dockerLines } from './docker-command.ts';
 import { forgetDeployedSecrets } from './roll-out.ts';
 

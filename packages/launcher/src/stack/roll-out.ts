@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { envSchema, flag, readEnv } from '@whoosh/lifecycle/config';
-import { writePrivateFile } from '../files/private-file.ts';
+import { writePrivateFile } from '@whoosh/servers/files';
 import { type DeployOptions, deployStack } from './deploy-stack.ts';
 import { natsConfigurations } from './nats-configuration.ts';
 import { rotationFile } from './rotation-file.ts';

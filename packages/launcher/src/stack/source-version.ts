@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { isSourceCheckout, repositoryRoot } from '../paths.ts';
+import { isSourceCheckout, repositoryRoot } from '@whoosh/servers/paths';
 
 const run = promisify(execFile);
 const DIFFERENCE_BYTES_MAX = 256 * 1024 * 1024;

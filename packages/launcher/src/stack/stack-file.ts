@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { repositoryRoot } from '@whoosh/servers/paths';
 import { parse } from 'yaml';
-import { repositoryRoot } from '../paths.ts';
 import { secretsDirectory } from './write-secrets.ts';
 
 /** The parts of a stack file that this package reads. */

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nkeys } from '@nats-io/nats-core';
+import { writePrivateFile } from '@whoosh/servers/files';
+import { inCheckout, isSourceCheckout, stateDirectory } from '@whoosh/servers/paths';
 import { decodeValue } from '@whoosh/stdx';
 import { generatedSecret, openSecret } from '../run/secrets.ts';
-import { inCheckout, isSourceCheckout, stateDirectory } from '../paths.ts';
-import { writePrivateFile } from '../files/private-file.ts';
 import { natsConfigurations } from './nats-configuration.ts';
 import {
   AGENT_SEED,

@@ -1,8 +1,8 @@
 /** The process of `whoosh up --detach`. It reports its start to the command, and afterwards only to its log. */
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { useSpelling } from '../command-line.ts';
-import { BoundedLog } from '../processes/bounded-log.ts';
+import { useSpelling } from '@whoosh/servers/messages';
+import { BoundedLog } from '@whoosh/servers/processes';
 import { messageOf } from '../run/print-error.ts';
 import { type BackgroundStart, type Report } from './detach.ts';
 import { serve, settingsOf } from './serve.ts';

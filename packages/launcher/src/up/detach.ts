@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { flushCompileCache } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { type PrintLine } from '@whoosh/servers/messages';
 import { type Home } from '../home/home.ts';
-import { type PrintLine } from '../progress.ts';
 import { type Started } from './domain/decisions.ts';
 
 export interface BackgroundStart {

@@ -2,8 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writePrivateFile } from '../files/private-file.ts';
-import { readIfExists } from '../files/read-if-exists.ts';
+import { readIfExists, writePrivateFile } from '@whoosh/servers/files';
 import { type Home } from '../home/home.ts';
 import { overlay, overridden, type Variables, without, withValues } from './domain/layers.ts';
 

@@ -2,11 +2,10 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { releaseMemory } from '@whoosh/lifecycle';
-import { writePrivateFile } from '../files/private-file.ts';
+import { writePrivateFile } from '@whoosh/servers/files';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { AlreadyRunning, stopSignals } from '@whoosh/servers/processes';
 import { type Home } from '../home/home.ts';
-import { AlreadyRunning } from '../processes/supervisor.ts';
-import { stopSignals } from '../processes/stop-signals.ts';
-import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
 import { DEFAULTS, type DevSettings, readDevSettings } from '../run/dev-settings.ts';
 import { messageOf } from '../run/print-error.ts';

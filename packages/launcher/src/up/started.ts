@@ -4,15 +4,15 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { readEnvFile } from '@whoosh/lifecycle/config';
-import { readIfExists } from '../files/read-if-exists.ts';
+import { readIfExists } from '@whoosh/servers/files';
+import { INSTALL_MS_MAX } from '@whoosh/servers/limits';
+import { type PrintLine, withProgress } from '@whoosh/servers/messages';
+import { isSourceCheckout } from '@whoosh/servers/paths';
 import { type Home, isAtWork } from '../home/home.ts';
-import { isSourceCheckout } from '../paths.ts';
 import { sourceVersion } from '../stack/source-version.ts';
-import { type PrintLine, withProgress } from '../progress.ts';
 import { type DevFile, readRunningDevFile } from '../run/dev-file.ts';
 import { type Started } from './domain/decisions.ts';
 import { type Variables } from './domain/layers.ts';
-import { INSTALL_MS_MAX } from '../limits.ts';
 
 const SETTING =
   /^(?:WHOOSH_(?!URL$|TOKEN(?:_FILE)?$|HOME$|START_WARNINGS$|CHANGEABLE$)|BACKBEAT_|NATS_(?!SERVER_)|DEV_(?!DIRECTORY)|LOG_LEVEL$)/;

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type GiteaServer } from '@whoosh/devkit';
+import { type GiteaServer } from '@whoosh/servers';
 
 const TIMEOUT_MS = 10_000;
 const NS_PER_MS = 1_000_000;

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type GiteaSettings } from '@whoosh/devkit';
+import { type GiteaSettings } from '@whoosh/servers';
 import { timed } from '../time-use.ts';
 import { GiteaPerson, GiteaRefusal } from './person.ts';
 import { quickToken } from './quick-token.ts';

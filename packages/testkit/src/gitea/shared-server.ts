@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { chown, mkdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { type GiteaServer, type GiteaSettings, startGitea } from '@whoosh/devkit';
+import { type GiteaServer, type GiteaSettings, startGitea } from '@whoosh/servers';
 import { inject } from 'vitest';
 import { flushQueues } from './flush-queues.ts';
 import { GiteaPerson } from './person.ts';
@@ -25,7 +25,7 @@ export interface SharedServer {
 
 let idle: { readonly kept: SharedServer; readonly isFlushed: Promise<boolean> } | undefined;
 
-/** Returns a server that has only its administrator. The orphan reaper of the launcher stops it when the worker ends. */
+/** Returns a server that has only its administrator. The orphan reaper stops it when the worker ends. */
 export async function takeServer(): Promise<SharedServer> {
   const { kept, isFlushed } = idle ?? {};
   idle = undefined;

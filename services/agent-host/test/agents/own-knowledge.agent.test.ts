@@ -16,7 +16,7 @@ import { assert, expect, test } from 'vitest';
 import { startHost } from '../start-host.ts';
 import { TestGateway } from '../test-gateway.ts';
 import { AGENTS, DONE, FINAL, hostOptions, PATIENT, TASK, writesHello } from './real-agents.ts';
-import { workingBubblewrap } from '@whoosh/devkit';
+import { workingBubblewrap } from '@whoosh/servers';
 
 /** A red square of 32 pixels. */
 const PICTURE = Buffer.from(

@@ -2,7 +2,7 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { workingBubblewrap } from '@whoosh/devkit';
+import { workingBubblewrap } from '@whoosh/servers';
 import { startTestProvider, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startHost } from '../start-host.ts';

@@ -1,8 +1,8 @@
 /** Decides whether agents run in a sandbox, and what they reach from there. An existing installation keeps what it has. */
-import { findRegistryNetworks } from '../../system/registry-networks.ts';
-import { NoSandbox, workingBubblewrap } from '../../servers/bubblewrap.ts';
+import { NoSandbox, workingBubblewrap } from '@whoosh/servers';
+import { type PrintLine } from '@whoosh/servers/messages';
+import { findRegistryNetworks } from '@whoosh/servers/processes';
 import { type Guide } from './guide.ts';
-import { type PrintLine } from '../../progress.ts';
 import { type Env } from '../../run/dev-settings.ts';
 
 const SANDBOX = 'WHOOSH_SANDBOX';
