@@ -22,7 +22,7 @@ const pureFiles = files.filter(
 
 function findPackages(tag: string): string[] {
   return files
-    .filter((file) => file.endsWith('/turbo.json') && read(file).includes(`"${tag}"`))
+    .filter((file) => file.endsWith('/turbo.json') && read(file).includes(`"tags": ["${tag}"]`))
     .map((file) => dirname(file));
 }
 
