@@ -29,6 +29,14 @@ function offences(names: readonly string[], pattern: RegExp): string[] {
 /** This file turns type checks off in the temporary copy of a user's code. */
 const OWN_CODE = CODE.filter((name) => name !== 'packages/ecosystems/src/languages/javascript/code.ts');
 
+/** The sources that can import `@whoosh/stdx`. */
+const ABOVE_STDX = CODE.filter(
+  (name) =>
+    /^(packages|services)\/(?!stdx|hlc-ts|raft-ts)[^/]+\/src\//.test(name) &&
+    !/\.test\.ts$|\/sample\.ts$/.test(name) &&
+    !isFixture(name),
+);
+
 describe('banned', () => {
   test.each([
     {
@@ -57,6 +65,17 @@ describe('banned', () => {
       name: 'latest as a version',
       files: FILES.filter((name) => /Dockerfile|stack.*\.yml|compose.*\.yml/.test(name)),
       pattern: /:latest\b/,
+    },
+    {
+      name: 'a second definition of a function of @whoosh/stdx: import it, or name the difference',
+      files: ABOVE_STDX,
+      pattern:
+        /\b(function |const (?=\w+ = \(.*=>))(shorten|truncate|oneLine|paragraphs|plural|shellWord|baseName|isRecord)\b/,
+    },
+    {
+      name: 'a map or set with its own eviction: use BoundedMap or BoundedSet',
+      files: ABOVE_STDX,
+      pattern: /\.size >.*\.(clear\(\)|delete\(oldest\))/,
     },
   ])('$name', ({ files, pattern }) => expect(offences(files, pattern)).toEqual([]));
 });

@@ -14,7 +14,7 @@ import { callSpan, TIMEOUT_HEADER } from './caller.ts';
 import { type BusOptions } from './connect.ts';
 import { decodeRequest, encodeReply, toWireError } from './envelope.ts';
 import { type BusMetrics } from './metrics.ts';
-import { headersOf, oneLine, recordOf } from './nats-headers.ts';
+import { headersOf, recordOf, withoutLineBreaks } from './nats-headers.ts';
 
 export interface CallContext {
   /** The identity of the caller, as the gateway verified it. */
@@ -136,7 +136,7 @@ export class CallServer {
       // NATS tools read the error from the headers (NATS ADR-32).
       const headers = headersOf({
         [HEADERS.errorCode]: String(ERRORS[error.code].nats),
-        [HEADERS.error]: oneLine(error.message).slice(0, ERROR_HEADER_MAX),
+        [HEADERS.error]: withoutLineBreaks(error.message).slice(0, ERROR_HEADER_MAX),
       });
       message.respond(JSON.stringify({ error }), { headers });
     } finally {

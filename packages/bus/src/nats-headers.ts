@@ -12,12 +12,12 @@ export function recordOf(from: MsgHdrs | undefined): Record<string, string> {
 export function headersOf(record: Readonly<Record<string, string | undefined>>): MsgHdrs {
   const built = headers();
   for (const [name, value] of Object.entries({ ...traceHeaders(), ...record })) {
-    if (value !== undefined) built.set(name, oneLine(value));
+    if (value !== undefined) built.set(name, withoutLineBreaks(value));
   }
   return built;
 }
 
 /** Removes line ends from a header value. They would start the next header. */
-export function oneLine(text: string): string {
+export function withoutLineBreaks(text: string): string {
   return text.replaceAll(/[\r\n]+/g, ' ');
 }

@@ -1,8 +1,9 @@
+import { BoundedSet } from '@whoosh/stdx';
+
 /** PostgreSQL keeps some tens of KiB for each prepared statement of a connection. */
 const PREPARED_MAX = 200;
 /** A longer text has many rows of values, and rarely comes again. */
 const TEXT_CHARACTERS_MAX = 8_000;
-/** The pool forgets all texts at this number. */
 const TEXTS_MAX = 2_000;
 /**
  * A stored plan fits the size that its tables had then, and PostgreSQL replaces it only after the next analysis. A scan of a whole table
@@ -13,13 +14,12 @@ const PREPARABLE = /^\s*(select|insert|update|delete|with)\b/i;
 
 /** The statements that a pool has sent before. Only those are worth preparing. */
 export class SeenStatements {
-  readonly #texts = new Set<string>();
+  readonly #texts = new BoundedSet<string>(TEXTS_MAX);
 
   /** Returns whether the text was seen before. */
   add(text: string): boolean {
     if (this.#texts.has(text)) return true;
     if (text.length > TEXT_CHARACTERS_MAX || !PREPARABLE.test(text)) return false;
-    if (this.#texts.size >= TEXTS_MAX) this.#texts.clear();
     this.#texts.add(text);
     return false;
   }

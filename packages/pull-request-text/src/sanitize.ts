@@ -5,9 +5,11 @@
 import MarkdownIt from 'markdown-it';
 import {
   type MarkdownPart,
+  oneLine,
   spaceClosingPhrases,
   splitCode,
   splitCodeSpans,
+  truncateCodePoints,
   withoutControls,
 } from '@whoosh/stdx';
 import { findCode } from './find-code.ts';
@@ -46,7 +48,7 @@ export function sanitizeMarkdown(text: string): string {
 
 /** One line, such as a title. A backtick without a partner becomes an apostrophe, because it could begin code in the next text. */
 export function sanitizeLine(text: string, charactersMax: number): string {
-  const parts = splitCodeSpans(oneLine(text, charactersMax)).map((part) =>
+  const parts = splitCodeSpans(truncatedLine(text, charactersMax)).map((part) =>
     part.kind === 'prose' ? { ...part, text: part.text.replaceAll('`', "'") } : part,
   );
   // The word before it keeps the line from being read as a block.
@@ -55,7 +57,7 @@ export function sanitizeLine(text: string, charactersMax: number): string {
 
 /** A name or a command as code within a line. */
 export function codeSpan(text: string, charactersMax: number): string {
-  const line = spaceClosingPhrases(keepCode(oneLine(text, charactersMax)));
+  const line = spaceClosingPhrases(keepCode(truncatedLine(text, charactersMax)));
   const marks = '`'.repeat(longestRun(line) + 1);
   const padding = marks.length > 1 || line === '' ? ' ' : '';
   return `${marks}${padding}${line}${padding}${marks}`;
@@ -68,10 +70,8 @@ export function codeBlock(text: string, language = 'text'): string {
   return `${fence}${language}\n${content}\n${fence}`;
 }
 
-function oneLine(text: string, charactersMax: number): string {
-  const line = withoutControls(text).replaceAll(/\s+/g, ' ').trim();
-  const characters = Array.from(line);
-  return characters.length <= charactersMax ? line : `${characters.slice(0, charactersMax - 1).join('')}…`;
+function truncatedLine(text: string, charactersMax: number): string {
+  return truncateCodePoints(oneLine(withoutControls(text)), charactersMax);
 }
 
 function longestRun(text: string): number {

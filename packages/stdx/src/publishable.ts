@@ -1,4 +1,5 @@
 import { maskSecrets } from './secrets-in.ts';
+import { truncateCodePoints } from './truncate.ts';
 import { withoutControls } from './without-controls.ts';
 
 export function publishable(text: string): string {
@@ -11,6 +12,11 @@ export function beginningOf(text: string, max: number): string {
   return Array.from(publishable(text).slice(0, 2 * max))
     .slice(0, max)
     .join('');
+}
+
+/** A secret that is cut could no longer be recognised, so it is masked first. */
+export function truncatePublishable(text: string, max: number): string {
+  return truncateCodePoints(publishable(text), max);
 }
 
 export function endOf(text: string, max: number): string {

@@ -10,7 +10,7 @@ export { buildInstall } from './environment/install/build-install.ts';
 export { readLoginFiles } from './environment/install/logins.ts';
 export { machineProxy, machineSandbox, SandboxSettings } from './environment/machine-sandbox.ts';
 export { describeMachine, toolEnvironment } from './environment/machine.ts';
-export { findProgram, runProgram, shellWord } from './environment/programs.ts';
+export { findProgram, runProgram } from './environment/programs.ts';
 export {
   bareRules,
   type CommitRules,

@@ -3,10 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HOME_LAYERS } from '@whoosh/ecosystems';
+import { shellWord } from '@whoosh/stdx';
 import { quietLog } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cache } from '../src/cache/cache.ts';
-import { findProgram, shellWord } from '../src/environment/programs.ts';
+import { findProgram } from '../src/environment/programs.ts';
 import { createHomeLayer } from '../src/environment/home-layer.ts';
 import { noSandbox } from '../src/isolation/isolation.ts';
 

@@ -1,3 +1,4 @@
+import { truncateAfter } from '@whoosh/stdx';
 import { type Document, isAlias, isMap, isNode, isSeq, type Node } from 'yaml';
 
 export type Path = readonly PropertyKey[];
@@ -19,7 +20,7 @@ const CODE_CHARACTERS_MAX = 120;
 /** A text of the file in a message. It cannot end the code span, so it stays text in a comment. */
 export function code(text: string): string {
   const line = text.replaceAll(/[`\s]/g, ' ');
-  return `\`${line.slice(0, CODE_CHARACTERS_MAX)}${line.length > CODE_CHARACTERS_MAX ? '…' : ''}\``;
+  return `\`${truncateAfter(line, CODE_CHARACTERS_MAX)}\``;
 }
 
 /** For example: agents.yaml, `agents.0.modle` in line 3: unknown key (did you mean `model`?) */

@@ -1,5 +1,5 @@
 import { backbeat } from '@whoosh/contracts';
-import { parseJson } from '@whoosh/stdx';
+import { parseJson, truncateAfter } from '@whoosh/stdx';
 import type * as z from 'zod';
 import { CONTROL_BYTES_MAX } from './control-decoder.ts';
 
@@ -49,5 +49,5 @@ function nameOf(path: readonly PropertyKey[]): string {
   if (path.length === 0) return 'the whole message';
   const parts = path.map((part) => String(part) || '""');
   const name = parts.join('.').replaceAll(/[^!-~]/g, '?');
-  return name.length > NAME_CHARACTERS_MAX ? `${name.slice(0, NAME_CHARACTERS_MAX)}...` : name;
+  return truncateAfter(name, NAME_CHARACTERS_MAX, '...');
 }

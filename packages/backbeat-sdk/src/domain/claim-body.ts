@@ -1,4 +1,5 @@
 import { backbeat } from '@whoosh/contracts';
+import { isRecord } from '@whoosh/stdx';
 
 /** The fields of a StatusClaim that the agent sets. The SDK adds the others. */
 export type ClaimInput = Omit<backbeat.StatusClaim, 'type' | 'agent_id' | 'beat_index' | 'hlc'>;
@@ -113,8 +114,4 @@ function jsonOf(claim: backbeat.StatusClaim): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,6 @@
 import { createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { voucherText } from '@whoosh/contracts';
+import { BoundedMap } from '@whoosh/stdx';
 import { SPKI_PREFIX } from '../key-file.ts';
 import { readVouchedKeyName } from '../voucher.ts';
 
@@ -24,13 +25,12 @@ interface Remembered {
 export class VouchedKeys {
   readonly #clusterId: string;
   readonly #listed: readonly KeyObject[];
-  readonly #rememberedMax: number;
-  readonly #remembered = new Map<string, Remembered>();
+  readonly #remembered: BoundedMap<string, Remembered>;
 
   constructor(clusterId: string, listed: readonly KeyObject[], rememberedMax = REMEMBERED_MAX) {
     this.#clusterId = clusterId;
     this.#listed = listed;
-    this.#rememberedMax = rememberedMax;
+    this.#remembered = new BoundedMap(rememberedMax);
   }
 
   get remembered(): number {
@@ -45,8 +45,6 @@ export class VouchedKeys {
     if (known !== undefined && vouched.vouchers.includes(known.voucher)) return known.key;
     const verified = this.#verified(vouched);
     if (verified === undefined) return undefined;
-    const [oldest] = this.#remembered.keys();
-    if (this.#remembered.size >= this.#rememberedMax && oldest !== undefined) this.#remembered.delete(oldest);
     this.#remembered.set(name, verified);
     return verified.key;
   }

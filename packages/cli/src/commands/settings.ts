@@ -1,12 +1,12 @@
 /** `whoosh settings` and `whoosh receivers`: what an administrator changes and tests while WHOOSH runs. */
 import type { needs, settings } from '@whoosh/contracts';
 import { authorName } from '@whoosh/contracts/words';
-import { nearestName } from '@whoosh/stdx';
+import { nearestName, plural } from '@whoosh/stdx';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { table } from '../domain/table.ts';
-import { clock, count, day } from '../domain/words.ts';
+import { clock, day } from '../domain/words.ts';
 import { type Run } from './command.ts';
 import { readToken } from './read-token.ts';
 
@@ -141,7 +141,7 @@ function show({ print }: Context, changed: settings.Changed): void {
       ? ' The monitor does not answer, so stopped tasks need a retry.'
       : resumed === 0
         ? ''
-        : ` The work on ${count(resumed, 'task')} goes on.`;
+        : ` The work on ${plural(resumed, 'task')} goes on.`;
   print(
     changed,
     `${name} is ${changed.source === 'none' ? 'not set' : changed.is_secret ? 'set' : changed.value} now.${work}`,

@@ -1,6 +1,7 @@
 /** `whoosh status` and `whoosh doctor`. */
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
+import { plural } from '@whoosh/stdx';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
@@ -8,7 +9,7 @@ import { diagnose, diagnoseLimited, type Readiness } from '../domain/diagnose.ts
 import { diagnosisText } from '../domain/diagnosis-text.ts';
 import { fields } from '../domain/table.ts';
 import { attentionOf, countTasks, isInReview, stagesOf } from '../domain/task-state.ts';
-import { count, limitText } from '../domain/words.ts';
+import { limitText } from '../domain/words.ts';
 import { findSession, isLimited, type LimitedSession } from '../rest/find-entity.ts';
 import { unfinishedTasks } from './unfinished-tasks.ts';
 import { type Run } from './command.ts';
@@ -41,7 +42,7 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
   const simulated = running.length - online.length;
   const working = online.filter(({ activity }) => activity === 'working');
   const counts = countTasks(allTasks);
-  const notStarted = counts.not_started === 0 ? '' : `; ${count(counts.not_started, 'issue')} not started`;
+  const notStarted = counts.not_started === 0 ? '' : `; ${plural(counts.not_started, 'issue')} not started`;
   const plans = allTasks.filter(
     (task) => workRules(task).leadsProject && task.pull_request?.state === 'open',
   );
@@ -91,7 +92,7 @@ async function examine({ rest, terminal, print }: Context): Promise<void> {
     : diagnose(await observe({ rest, terminal }));
   print(findings, diagnosisText(findings));
   const problems = findings.filter(({ state }) => state === 'problem').length;
-  if (problems > 0) throw new CliError(EXIT.failed, `${count(problems, 'problem')} found.`);
+  if (problems > 0) throw new CliError(EXIT.failed, `${plural(problems, 'problem')} found.`);
 }
 
 async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {

@@ -1,6 +1,7 @@
 /** A brief for the terminal, and when there is nothing more to follow. */
 import type { briefs, project, tasks } from '@whoosh/contracts';
 import { CRITERION_WORDS, stepWord } from '@whoosh/contracts/words';
+import { paragraphs } from '@whoosh/stdx';
 import { type End } from './end.ts';
 import { withoutMarkup } from './plain-text.ts';
 import { drawGraph } from './step-graph.ts';
@@ -34,7 +35,7 @@ export function briefText(brief: Brief, options: TableOptions): string {
     ['milestone', brief.milestone_url],
     ['cost', costText(brief)],
   ]);
-  return paragraphs([
+  return paragraphs(
     `${brief.repository}#${brief.number}  ${brief.title}`,
     head,
     list('For you', brief.needs),
@@ -42,7 +43,7 @@ export function briefText(brief: Brief, options: TableOptions): string {
     stepTable(brief.steps, options),
     brief.criteria.map(withEvidence).join('\n'),
     list('Open', brief.open),
-  ]);
+  );
 }
 
 /** @param brief undefined when the gateway is older than the monitor */
@@ -54,12 +55,11 @@ export function endOfBrief(
 ): End | undefined {
   const { stage, text, needs } = brief ?? summary;
   const result = brief === undefined ? '' : resultText(brief);
-  if (stage === 'done')
-    return { isSuccess: true, text: paragraphs([`The project is done: ${text}.`, result]) };
+  if (stage === 'done') return { isSuccess: true, text: paragraphs(`The project is done: ${text}.`, result) };
   if (stage === 'cancelled')
     return {
       isSuccess: false,
-      text: paragraphs([`The brief is cancelled: ${text}.`, list('For you', needs), result]),
+      text: paragraphs(`The brief is cancelled: ${text}.`, list('For you', needs), result),
     };
   // Without a reply, the council goes on with its proposal. The merge of a verified result is as usual as that of the plan.
   const isUsual = brief?.question?.state === 'open' || brief?.result?.state === 'open';
@@ -67,7 +67,7 @@ export function endOfBrief(
   const plan = until === 'plan' && !task.stuck ? endOfPlan(task, summary, isHeld) : undefined;
   if (plan !== undefined || !isHeld) return plan;
   const head = `The brief needs you: ${text}. ${task.url ?? ''}`.trimEnd();
-  return { isSuccess: false, text: paragraphs([head, list('For you', needs), result]) };
+  return { isSuccess: false, text: paragraphs(head, list('For you', needs), result) };
 }
 
 function endOfPlan(
@@ -87,7 +87,7 @@ function endOfPlan(
   // Without a coding agent, a finished plan gets no pull request.
   if (!isHeld || status !== 'completed' || pull) return undefined;
   const read = `The council's plan is ready. Read it with \`whoosh councils read ${issue}\`.`;
-  return { isSuccess: true, text: paragraphs([read, list('For you', summary.needs)]) };
+  return { isSuccess: true, text: paragraphs(read, list('For you', summary.needs)) };
 }
 
 /** An amendment has only its changes, because the steps of the project follow. */
@@ -115,15 +115,15 @@ function proposedText(plan: briefs.ProposedPlan): string {
       [commands, rules && `# .whoosh.yaml\n${rules.trim()}`].flatMap((text) => text || []),
     ),
   ];
-  return paragraphs([
+  return paragraphs(
     ...(changes === undefined ? whole : [list(`#${number} changes`, changes)]),
     withoutMarkup(plan.on_merge),
-  ]);
+  );
 }
 
 function resultText(brief: Brief): string {
   const cost = (brief.cost_usd ?? 0) > 0 ? `Cost: ${costText(brief)}` : '';
-  return paragraphs([brief.criteria.map(criterionLine).join('\n'), list('Open', brief.open), cost]);
+  return paragraphs(brief.criteria.map(criterionLine).join('\n'), list('Open', brief.open), cost);
 }
 
 function stepTable(steps: Brief['steps'], { width }: TableOptions): string {
@@ -168,8 +168,4 @@ function costText({ cost_usd: cost, estimated_usd: estimated = 0, budget_usd: bu
 function list(title: string, markdown: readonly string[]): string {
   const items = markdown.map((item) => `- ${withoutMarkup(item).replaceAll(/\n(?=.)/g, '\n  ')}`);
   return items.length === 0 ? '' : `${title}:\n${items.join('\n')}`;
-}
-
-function paragraphs(parts: readonly string[]): string {
-  return parts.filter((part) => part !== '').join('\n\n');
 }

@@ -1,5 +1,6 @@
 import type { teams } from '@whoosh/contracts';
-import { agentName, count, words } from './words.ts';
+import { plural } from '@whoosh/stdx';
+import { agentName, words } from './words.ts';
 
 type Decision = teams.CompositionDecision;
 
@@ -18,7 +19,7 @@ export function decisionText(decision: Decision): string {
     ...(task.complexity === null ? [] : [`Its complexity is ${percent(task.complexity)}.`]),
     ...(task.risk_level === null ? [] : [`Its risk is ${task.risk_level}${because(task.risk_reasons)}.`]),
     needed.length === 0 ? 'It needs no special skill.' : `It needs ${needed.join(', ')}.`,
-    `So the team has the strategy ${words(team.strategy)}: ${count(team.members.length, 'member')}.`,
+    `So the team has the strategy ${words(team.strategy)}: ${plural(team.members.length, 'member')}.`,
     ...(isFallback ? ['The language model gave no valid answer, so rules decided.'] : []),
     '',
     ...team.members.map(({ role, agent_id: agent, score, reasons }) =>

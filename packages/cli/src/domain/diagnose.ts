@@ -1,12 +1,13 @@
 /** Turns the state of WHOOSH into findings: what works, what does not, and what to do. */
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
+import { plural } from '@whoosh/stdx';
 import { browserFinding } from './browser-finding.ts';
 import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
 import { operatingAdvice } from './operating-advice.ts';
 import { innerSandboxFinding, sandboxFinding } from './sandbox-finding.ts';
 import { setupProblemText } from './setup-problem.ts';
-import { agentName, count, limitText } from './words.ts';
+import { agentName, limitText } from './words.ts';
 
 type Beat = Pick<gateway.BackbeatStatus, 'enabled' | 'connected' | 'beat_index' | 'target_bpm' | 'pulse'>;
 
@@ -191,7 +192,7 @@ function databaseFinding(health: gateway.HealthDetails): Finding {
   // A hosted server can allow thousands of connections, and this role only a few of them.
   const low = Math.min((allowed ?? 0) * FREE_CONNECTIONS_LOW, wanted);
   if (database.status === 'healthy' && free !== undefined && free <= low) {
-    const text = `the server has ${count(free, 'free connection')} left`;
+    const text = `the server has ${plural(free, 'free connection')} left`;
     return { check: 'database', state: 'warning', text, advice: makeRoom };
   }
   if (database.status === 'healthy' && allowed !== null && wanted > allowed) {
@@ -364,7 +365,7 @@ function otherProblems({ problems }: gateway.HealthDetails): Finding[] {
 
 function deadLetterFinding(amount: number): Finding[] {
   if (amount === 0) return [];
-  const text = `${count(amount, 'message')} could not be handled`;
+  const text = `${plural(amount, 'message')} could not be handled`;
   const advice = '`whoosh dead-letters` shows them with the reason, and repeats them.';
   return [{ check: 'dead letters', state: 'warning', text, advice }];
 }

@@ -1,6 +1,7 @@
 import type { insights } from '@whoosh/contracts';
+import { plural } from '@whoosh/stdx';
 import { fields, table } from './table.ts';
-import { count, duration } from './words.ts';
+import { duration } from './words.ts';
 
 type Figures = insights.Figures;
 
@@ -33,13 +34,13 @@ export function insightsText(data: insights.Insights, rows: string, hasDefinitio
   const notes = [
     leftOut > 0 && `${leftOut} more with fewer pull requests count only in the totals.`,
     total.takeovers !== undefined &&
-      `${count(total.takeovers, 'takeover')} by a fallback. Each counts for the profile that has stopped.`,
+      `${plural(total.takeovers, 'takeover')} by a fallback. Each counts for the profile that has stopped.`,
     total.unfinished_usd > 0 &&
       `Not in the figures: ${dollars(total.unfinished_usd)} for work that has not ended.`,
     total.other_usd > 0 &&
       `Not in the figures: ${dollars(total.other_usd)} for planning, answers and the pull requests of people.`,
     data.undated > 0 &&
-      `An earlier release has not stored the end of ${count(data.undated, 'pull request')}. No period counts them.`,
+      `An earlier release has not stored the end of ${plural(data.undated, 'pull request')}. No period counts them.`,
     !data.is_current && 'The newest merges or costs may be missing: WHOOSH could not read them yet.',
   ];
   const defined = [

@@ -1,7 +1,7 @@
 /** What `whoosh repos add` says before and after it adds repositories. */
 import type { organisations, planChoices } from '@whoosh/contracts';
 import { firstChecksText, planText } from '@whoosh/contracts/plan-words';
-import { count } from './words.ts';
+import { plural } from '@whoosh/stdx';
 
 export function previewText(items: readonly organisations.Match[]): string {
   const wanted = items.filter(({ is_added: isAdded, obstacle }) => !isAdded && obstacle === null);
@@ -20,7 +20,7 @@ export function previewText(items: readonly organisations.Match[]): string {
   const work =
     issues === 0
       ? 'No issue would start work.'
-      : `${count(issues, 'labelled issue')} would start paid work at once.`;
+      : `${plural(issues, 'labelled issue')} would start paid work at once.`;
   return [...lines, '', `${wanted.length} of ${items.length} can be added. ${work}`]
     .join('\n')
     .replace(/^\n/, '');

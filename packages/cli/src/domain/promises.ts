@@ -1,8 +1,9 @@
 /** Describes the work of agents, and finds the promises that they have not kept. */
 import type { agents, deployments } from '@whoosh/contracts';
 import { activityOf } from '@whoosh/contracts/words';
+import { plural } from '@whoosh/stdx';
 import { unixMs } from '../unix-ms.ts';
-import { count, duration } from './words.ts';
+import { duration } from './words.ts';
 
 type Agent = Pick<agents.AgentView, 'agent_id' | 'status' | 'last_seen' | 'last_claim'>;
 type Deployment = Pick<deployments.DeploymentView, 'agent_id' | 'status' | 'desired' | 'healthy_deadline_at'>;
@@ -20,7 +21,7 @@ export function brokenPromise(
     return `promised a StatusClaim per beat, and has sent none for ${duration(nowMs - unixMs(seen ?? ''))}`;
   const due = claim?.due_beat ?? null;
   if (claim === null || due === null || claim.beat_index <= due) return undefined;
-  return `promised a result by beat ${due}, ${count(claim.beat_index - due, 'beat')} ago`;
+  return `promised a result by beat ${due}, ${plural(claim.beat_index - due, 'beat')} ago`;
 }
 
 const IDLE_STATES: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
@@ -33,7 +34,7 @@ export function workText({ status, last_claim: claim }: Agent): string {
   return [
     activityOf(claim),
     ...(progress === null ? [] : [`${Math.floor(progress * 100 + 1e-6)} % done`]),
-    ...(files === 0 ? [] : [`${count(files, 'file')} changed`]),
+    ...(files === 0 ? [] : [`${plural(files, 'file')} changed`]),
     ...(claim.is_quiet === true ? [`quiet for ${duration(quietSeconds * 1_000)}`] : []),
   ].join(', ');
 }
@@ -42,7 +43,7 @@ export function workText({ status, last_claim: claim }: Agent): string {
 export function openPromise({ status, last_claim: claim }: Agent): string {
   if (status !== 'online' || claim === null || IDLE_STATES.has(claim.state)) return '–';
   if (claim.due_beat === null) return 'no estimate';
-  return `on time, ${count(claim.due_beat - claim.beat_index, 'beat')} left`;
+  return `on time, ${plural(claim.due_beat - claim.beat_index, 'beat')} left`;
 }
 
 /** Agents that were started and have not reported in time. They are not in the list of agents yet. */

@@ -1,3 +1,5 @@
+import { oneLine, truncate } from '@whoosh/stdx';
+
 export interface TableOptions {
   /** Columns of the terminal. Undefined: nothing is shortened. */
   readonly width?: number | undefined;
@@ -12,7 +14,7 @@ export function table(
   rows: readonly (readonly string[])[],
   { width }: TableOptions = {},
 ): string {
-  const lines = [titles, ...rows].map((cells) => cells.map((cell) => cell.replaceAll(/\s+/g, ' ').trim()));
+  const lines = [titles, ...rows].map((cells) => cells.map((cell) => oneLine(cell)));
   const widths = titles.map((_, column) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0)));
   const before = widths.slice(0, -1).reduce((sum, column) => sum + column + GAP.length, 0);
   const lastMax = width === undefined ? Infinity : Math.max(LAST_COLUMN_MIN, width - before);
@@ -20,17 +22,12 @@ export function table(
     .map((cells) =>
       cells
         .map((cell, column) =>
-          column === titles.length - 1 ? shorten(cell, lastMax) : cell.padEnd(widths[column] ?? 0),
+          column === titles.length - 1 ? truncate(cell, lastMax) : cell.padEnd(widths[column] ?? 0),
         )
         .join(GAP)
         .trimEnd(),
     )
     .join('\n');
-}
-
-/** Shortens a text to this many characters, with an ellipsis. */
-function shorten(text: string, max: number): string {
-  return text.length <= max ? text : `${text.slice(0, max - 1)}…`;
 }
 
 /** Lines with a name and a value, aligned. */

@@ -77,15 +77,15 @@ function workText(task: Task): string | undefined {
   const state = stateOfTask(task);
   if (state === 'failed') return failureText(task) ?? 'The work failed. `whoosh task show` has the reason.';
   if (state !== 'needs_you') return undefined;
-  if (result?.outcome === 'question') return `The agent asks: ${oneLine(result.reason ?? '')}`;
+  if (result?.outcome === 'question') return `The agent asks: ${markdownAsLine(result.reason ?? '')}`;
   if (result?.has_plan === true || result?.reproduction !== undefined)
     return `${deliveredText(task)}. \`whoosh task show\` prints more.`;
   return pull?.draft_reason === undefined
     ? 'The agent has changed nothing. Close the issue if you agree.'
-    : `Pull request #${pull.number} stays a draft, because ${oneLine(pull.draft_reason)}.`;
+    : `Pull request #${pull.number} stays a draft, because ${markdownAsLine(pull.draft_reason)}.`;
 }
 
-function oneLine(markdown: string): string {
+function markdownAsLine(markdown: string): string {
   return withoutMarkup(markdown).replaceAll(/\s+/g, ' ');
 }
 
@@ -93,7 +93,7 @@ function oneLine(markdown: string): string {
 function needsText({ brief }: Task): string | undefined {
   if (brief === undefined || isOver(brief) || brief.stage === 'plan_in_review') return undefined;
   if (brief.needs.length === 0) return brief.stage === 'needs_you' ? `Needs you: ${brief.text}` : undefined;
-  return oneLine(brief.needs.join(' '));
+  return markdownAsLine(brief.needs.join(' '));
 }
 
 /** The briefs that are on their way, with their stages. */

@@ -2,11 +2,12 @@
 import type { taskDetails, tasks } from '@whoosh/contracts';
 import { taskWord, timeParts } from '@whoosh/contracts/words';
 import { STATES, taskRows } from '@whoosh/pull-request-text/rows';
+import { plural } from '@whoosh/stdx';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
 import { fields } from './table.ts';
 import { holdOf, nameOf, queuedText } from './task-state.ts';
-import { clock, count, day, duration, indent, words } from './words.ts';
+import { clock, day, duration, indent, words } from './words.ts';
 
 type Task = tasks.TaskView;
 
@@ -26,7 +27,7 @@ export function timelineText({ at, text, body, url, kind }: taskDetails.Timeline
   const hidden = lines.length - BODY_LINES_MAX;
   const quote = [
     ...lines.slice(0, BODY_LINES_MAX),
-    ...(hidden > 0 ? [`(${count(hidden, 'more line')})`] : []),
+    ...(hidden > 0 ? [`(${plural(hidden, 'more line')})`] : []),
   ];
   const link = url !== undefined && kind === 'pull_request' ? ` ${url}` : '';
   return [`${clock(at)}  ${text}${link}`, ...quote.map((line) => indent(`│ ${line}`))].join('\n');

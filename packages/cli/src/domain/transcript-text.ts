@@ -1,7 +1,8 @@
 /** A transcript for a terminal, which cannot replace what it has printed. */
 import type { taskDetails, transcripts } from '@whoosh/contracts';
+import { plural } from '@whoosh/stdx';
 import { unixMs } from '../unix-ms.ts';
-import { clock, count, indent, words } from './words.ts';
+import { clock, indent, words } from './words.ts';
 
 type Entry = transcripts.TranscriptEntry;
 
@@ -98,7 +99,7 @@ export class TranscriptText {
     if (kind === 'error') return [stamped(entry, `Error: ${text}`)];
     if (kind === 'plan') return [stamped(entry, 'Plan:', text)];
     if (kind === 'prompt')
-      return [stamped(entry, `Got a prompt of ${count(text.split('\n').length, 'line')}.`, full)];
+      return [stamped(entry, `Got a prompt of ${plural(text.split('\n').length, 'line')}.`, full)];
     if (kind === 'diff') return [stamped(entry, `± ${title}`, full)];
     const head = `${MARKS[status ?? 'none']} ${kind === 'check' ? 'Check: ' : ''}${title}`;
     return [stamped(entry, head, status === 'failed' && !this.#isFull ? lastLines(text) : full)];
@@ -127,5 +128,5 @@ function lastLines(text: string): string {
   const hidden = lines.length - OUTPUT_LINES_MAX;
   return hidden <= 0
     ? text
-    : [`(${count(hidden, 'line')} before; see --full)`, ...lines.slice(hidden)].join('\n');
+    : [`(${plural(hidden, 'line')} before; see --full)`, ...lines.slice(hidden)].join('\n');
 }

@@ -10,10 +10,6 @@ export function agentName(id: string): string {
   return id.replace(/^profile:/, '');
 }
 
-export function count(amount: number, word: string): string {
-  return `${amount} ${word}${amount === 1 ? '' : 's'}`;
-}
-
 /** A duration with one unit, such as `12 s` or `4 min`. */
 export function duration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1_000));

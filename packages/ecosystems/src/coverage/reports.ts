@@ -1,6 +1,6 @@
 /** Reads the coverage reports that a check writes itself: LCOV, Cobertura and JaCoCo. */
 import { parseXml, XmlElement } from '@rgrove/parse-xml';
-import { resolvePath } from '@whoosh/stdx';
+import { baseName, resolvePath } from '@whoosh/stdx';
 import { findSyntax } from '../languages/index.ts';
 import { type Lines, type Measurement, toLines } from './collector.ts';
 
@@ -24,11 +24,11 @@ export function readCoverageReports(
   { checkout, sources, tracked }: Pick<Measurement, 'checkout' | 'sources' | 'tracked'>,
 ): Map<string, Lines> {
   const files = texts.flatMap((text) => (XML_REPORT.test(text) ? readXml(text) : readLcov(text)));
-  const byName = Map.groupBy(tracked, fileName);
+  const byName = Map.groupBy(tracked, baseName);
   const byPath = Map.groupBy(files, ({ names }) =>
     names
       .map((name) => name.replaceAll('\\', '/'))
-      .map((name) => findPath(name, checkout, byName.get(fileName(name)) ?? []))
+      .map((name) => findPath(name, checkout, byName.get(baseName(name)) ?? []))
       .find(Boolean),
   );
   const found = new Map<string, Lines>();
@@ -58,10 +58,6 @@ function findPath(name: string, checkout: string, paths: readonly string[]): str
   if (exact !== undefined || name.startsWith(`${checkout}/`)) return exact;
   const similar = paths.filter((path) => `/${path}`.endsWith(tail) || tail.endsWith(`/${path}`));
   return similar.length === 1 ? similar[0] : undefined;
-}
-
-function fileName(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 function readLcov(text: string): ReportedFile[] {

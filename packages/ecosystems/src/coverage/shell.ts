@@ -1,11 +1,9 @@
-export function quote(word: string): string {
-  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
-}
+import { shellWord } from '@whoosh/stdx';
 
 /** A script in `bin` that stands for a program. It leaves the PATH first, so that it finds the real one, and the tests never see it. */
 export function wrapperScript(bin: string, body: string): string {
   return `#!/bin/sh
-own=${quote(bin)}
+own=${shellWord(bin)}
 while case $PATH in *"$own":*) true ;; *) false ;; esac; do PATH=\${PATH%%"$own":*}\${PATH#*"$own":}; done
 ${body}
 `;

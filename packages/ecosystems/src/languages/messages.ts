@@ -1,4 +1,5 @@
 /** Queries about commands and their output. One check can run several languages, so each query asks all of them. */
+import { baseName } from '@whoosh/stdx';
 import { type Messages } from './language.ts';
 import { LANGUAGES } from './list.ts';
 import { anyOf } from './patterns.ts';
@@ -39,7 +40,7 @@ export function namesStaticTool(text: string): boolean {
 /** The indexes of the lines of a file that the compiler has rejected, according to the output. */
 export function findRejectedLines(path: string, output: string): number[] {
   const endsWithError = new RegExp(`(?:${findSyntax(path).tests.compileErrors.source}).*(?![^])`, 'm');
-  const name = path.slice(path.lastIndexOf('/') + 1);
+  const name = baseName(path);
   return output.split(/\r?\n/).flatMap((line, index, lines) => {
     if (!line.includes(name) || !endsWithError.test(`${lines[index - 1] ?? ''}\n${line}`)) return [];
     const [, printed = '', number] = POSITION.exec(line) ?? [];

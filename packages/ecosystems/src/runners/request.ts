@@ -1,4 +1,5 @@
 /** Asks the runners of a check to name every test, and to run only chosen ones. */
+import { shellWord } from '@whoosh/stdx';
 import { type Command, parse, type SyntaxNode } from 'unbash';
 import { RUNNERS } from './list.ts';
 import { ownName } from './names.ts';
@@ -67,16 +68,10 @@ function inInnerShell(
   request: RunnerRequest,
 ): string | undefined {
   const isShell = /^(?:ba)?sh -e?c$/.test(`${name?.text} ${flags?.text}`);
-  if (!isShell || script?.type !== 'Word' || script.text !== singleQuoted(script.value)) return undefined;
+  if (!isShell || script?.type !== 'Word' || script.text !== shellWord(script.value)) return undefined;
   return (
-    line.slice(0, script.pos) +
-    singleQuoted(withRunnerOptions(script.value, request)) +
-    line.slice(script.end)
+    line.slice(0, script.pos) + shellWord(withRunnerOptions(script.value, request)) + line.slice(script.end)
   );
-}
-
-function singleQuoted(text: string): string {
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 function simpleCommands(node: SyntaxNode | undefined): Command[] {

@@ -1,5 +1,6 @@
 import { LINT_RULES, type Linter, type ProjectCheck } from '@whoosh/ecosystems';
 import { type RulesFile } from '@whoosh/repository-rules';
+import { truncate } from '@whoosh/stdx';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 
 const LINTERS_MAX = 8;
@@ -82,7 +83,7 @@ function plain(command: string): string {
 function describe(linters: readonly Linter[], hasOwnChecks: boolean): string {
   const code = (text: string): string => {
     const line = text.replaceAll(/[^ -~]|`/g, '?');
-    return `\`${line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line}\``;
+    return `\`${truncate(line, NAME_CHARACTERS_MAX)}\``;
   };
   const named = linters.slice(0, NAMED_MAX).map(({ command, file }) => `${code(command)} (${code(file)})`);
   const more = linters.length > NAMED_MAX ? ` and ${linters.length - NAMED_MAX} more` : '';

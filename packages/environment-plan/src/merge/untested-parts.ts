@@ -1,9 +1,10 @@
 /** A test command can name a part of its project, as `go test ./api/...` does. This finds the rest. */
 import { runnerCommand, SOURCE_KINDS } from '@whoosh/ecosystems';
 import { isTestName } from '@whoosh/ecosystems/languages';
+import { baseName } from '@whoosh/stdx';
 import { pathFilter } from '../repository/path-filter.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
-import { fileName, foldersAbove, parentFolder } from '../repository/repository-folder.ts';
+import { foldersAbove, parentFolder } from '../repository/repository-folder.ts';
 import { pathInRepository } from '../repository/paths.ts';
 import { type ReachedCommand } from '../shell/reach.ts';
 
@@ -38,7 +39,7 @@ export function findUntestedParts(
   const kind = SOURCE_KINDS.find(({ ending }) => ending.test(extension));
   const sources = folder.paths.filter((path) => kind?.ending.test(path)).map((path) => folder.pathOf(path));
   // No runner collects a helper such as `tests_setup.py`.
-  const tests = sources.filter((path) => isTestName(fileName(path)) && !fileName(path).startsWith('tests_'));
+  const tests = sources.filter((path) => isTestName(baseName(path)) && !baseName(path).startsWith('tests_'));
   // A compiler also judges the sources that have no tests.
   const chosenBy = (checks: readonly Reached[]): Set<string> =>
     new Set(checks.flatMap((reached) => chosenFiles(reached, tests, kind?.isCompiled ? sources : tests)));

@@ -1,5 +1,5 @@
 import { Document, isMap, isScalar, isSeq, parseDocument } from 'yaml';
-import { cleanFile } from '@whoosh/stdx';
+import { cleanFile, truncateAfter } from '@whoosh/stdx';
 import { type Check, type EnvironmentPlan, type LeftOut, type Tool } from '../plan/plan.ts';
 import { serviceEntries } from './service-entries.ts';
 import { LEFT_OUT_REASONS } from '../plan/left-out.ts';
@@ -137,10 +137,6 @@ function describeSources(
 function comment(lines: readonly string[]): string | null {
   const short = lines
     .map((line) => line.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim())
-    .map((line) =>
-      line.length > COMMENT_CHARACTERS_MAX
-        ? ` ${line.slice(0, COMMENT_CHARACTERS_MAX).toWellFormed()}…`
-        : ` ${line}`,
-    );
+    .map((line) => ` ${truncateAfter(line, COMMENT_CHARACTERS_MAX)}`);
   return short.join('\n') || null;
 }

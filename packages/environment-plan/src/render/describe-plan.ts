@@ -1,7 +1,7 @@
 /** Tells people where the steps of a plan come from, and what is repaired and left out. */
 import { planChoices } from '@whoosh/contracts';
 import { groupLeftOut } from '@whoosh/contracts/plan-words';
-import { beginningOf, pathList } from '@whoosh/stdx';
+import { oneLine, pathList, truncatePublishable } from '@whoosh/stdx';
 import { LEFT_OUT_REASONS } from '../plan/left-out.ts';
 import { type EnvironmentPlan, type LeftOut } from '../plan/plan.ts';
 
@@ -26,7 +26,7 @@ export function planView(plan: EnvironmentPlan): planChoices.PlanView {
     .toSorted((one, other) => order.indexOf(one.reason) - order.indexOf(other.reason));
   return {
     ...planOrigin(plan),
-    summary: shorten(summarise(plan), planChoices.PLAN_SUMMARY_CHARACTERS_MAX),
+    summary: truncatePublishable(summarise(plan), planChoices.PLAN_SUMMARY_CHARACTERS_MAX),
     sources: fitItems(
       (plan.sources ?? []).toSorted((one, other) => STAGES.indexOf(one.stage) - STAGES.indexOf(other.stage)),
       (text) => ({ stage: 'checks' as const, text, file: '' }),
@@ -91,17 +91,13 @@ function fitItems<Item extends { readonly text: string; readonly file: string }>
     items.length > max ? [...items.slice(0, max - 1), rest(`… and ${items.length - max + 1} more`)] : items;
   return kept.map((item) => ({
     ...item,
-    text: shorten(item.text, length),
-    file: shorten(item.file, length),
+    text: truncatePublishable(item.text, length),
+    file: truncatePublishable(item.file, length),
   }));
 }
 
 export function shortLine(text: string): string {
-  return shorten(text.trim().replaceAll(/\s+/g, ' '), LEFT_OUT_CHARACTERS_MAX);
-}
-
-function shorten(text: string, max: number): string {
-  return text.length > max ? `${beginningOf(text, max - 1)}…` : beginningOf(text, max);
+  return truncatePublishable(oneLine(text), LEFT_OUT_CHARACTERS_MAX);
 }
 
 function codeList(texts: readonly string[]): string {

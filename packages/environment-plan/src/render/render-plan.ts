@@ -1,6 +1,6 @@
 /** Joins the derived steps with those of `.whoosh.yaml`, and gives each step its shell line. */
 import { type RulesFile } from '@whoosh/repository-rules';
-import { pathList } from '@whoosh/stdx';
+import { pathList, truncate } from '@whoosh/stdx';
 import { withoutMarks } from '../facts/ci/read/expressions.ts';
 import { describeLine } from '../shell/lines.ts';
 import { type Facts } from '../facts/facts.ts';
@@ -110,6 +110,6 @@ function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
     };
   }
   const line = check.trim().split('\n')[0] ?? '';
-  const name = line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line;
+  const name = truncate(line, NAME_CHARACTERS_MAX);
   return { name, run: check, reports: [], isGuessed: false };
 }

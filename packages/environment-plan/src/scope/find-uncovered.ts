@@ -3,9 +3,10 @@
  * covered when it has a check, when it is a member of a project with a check, or when the output of the checks shows that they have entered it.
  */
 import { isListedFolder, SOURCE_KINDS, type SourceKind } from '@whoosh/ecosystems';
+import { baseName } from '@whoosh/stdx';
 import { type CheckedProject } from '../plan/plan.ts';
 import { mayHoldProduct } from '../facts/manifests/project-folders.ts';
-import { fileName, foldersAbove, isWithin, parentFolder } from '../repository/repository-folder.ts';
+import { foldersAbove, isWithin, parentFolder } from '../repository/repository-folder.ts';
 
 /** Matches `README.md`, `.editorconfig` and `testdata/a.json`. */
 const NO_SOURCE =
@@ -28,7 +29,7 @@ export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
   const manifests = new Map(
     SOURCE_KINDS.map((language) => [
       language,
-      new Set(facts.paths.filter((path) => language.manifest.test(fileName(path))).map(parentFolder)),
+      new Set(facts.paths.filter((path) => language.manifest.test(baseName(path))).map(parentFolder)),
     ]),
   );
   const testFiles = facts.paths.filter((path) => TEST_FILE.test(path));
@@ -41,7 +42,7 @@ export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
   for (const path of facts.changed.filter((each) => !NO_SOURCE.test(each))) {
     const [top = path] = path.split('/');
     const own = SOURCE_KINDS.find(
-      ({ ending, manifest }) => ending.test(path) || manifest.test(fileName(path)),
+      ({ ending, manifest }) => ending.test(path) || manifest.test(baseName(path)),
     );
     const languagesIn = (folder: string): SourceKind[] =>
       (own ? [own] : SOURCE_KINDS).filter((language) => manifests.get(language)?.has(folder));

@@ -1,5 +1,6 @@
 /** Writes the statements of workflows as lines for `sh -c` in the root of the checkout. */
 import { quote } from '@whoosh/ecosystems';
+import { firstUnits, oneLine, truncate } from '@whoosh/stdx';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -63,8 +64,8 @@ export function exportLine([name, value]: readonly [string, string]): string {
 
 /** The line as people read it, such as `npm test (web)`. */
 export function describeLine({ text, folder }: Pick<Line, 'text' | 'folder'>, max: number): string {
-  const line = asWritten(text).replaceAll(/\s+/g, ' ').trim();
-  return `${line.length > max ? `${line.slice(0, max - 1).toWellFormed()}…` : line}${folder ? ` (${folder.slice(0, max)})` : ''}`;
+  const line = truncate(oneLine(asWritten(text)), max);
+  return `${line}${folder ? ` (${firstUnits(folder, max)})` : ''}`;
 }
 
 /** Returns `./mvnw test` for the line that falls back from the wrapper to the installed tool. */

@@ -3,6 +3,8 @@
  * count over the whole server, and Gitea answers only for those of this repository, so the search tries likely ones.
  */
 
+import { BoundedSet } from '@whoosh/stdx';
+
 export interface Run {
   readonly id: number;
   /** Counts within the repository. It grows with the id. */
@@ -40,7 +42,7 @@ const UNFOUND_KEPT = 1_000;
 export class RunSearch {
   /** The run that was found last, by repository. */
   readonly #known = new Map<number, Run>();
-  readonly #unfound = new Set<string>();
+  readonly #unfound = new BoundedSet<string>(UNFOUND_KEPT);
 
   async find(
     probes: Probes,
@@ -51,7 +53,6 @@ export class RunSearch {
     const key = `${repository} ${number}`;
     if (this.#unfound.has(key)) return undefined;
     const run = await searchRun(probes, number, { known: this.#known.get(repository), nearJob });
-    if (this.#unfound.size >= UNFOUND_KEPT) this.#unfound.clear();
     if (run === undefined) this.#unfound.add(key);
     else this.#known.set(repository, run);
     return run;

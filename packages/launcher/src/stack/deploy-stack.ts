@@ -95,13 +95,13 @@ async function untilReady(
   };
   await withProgress(`waiting for ${services?.join(', ') ?? `the services of ${name}`}`, ready, {
     print,
-    detail: () => shortened(waiting),
+    detail: () => firstNames(waiting),
   });
 }
 
 const SHOWN_MAX = 3;
 
-function shortened(names: readonly string[]): string {
+function firstNames(names: readonly string[]): string {
   const more = names.length - SHOWN_MAX;
   return names.slice(0, SHOWN_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }

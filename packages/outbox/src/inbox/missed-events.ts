@@ -10,7 +10,7 @@ import {
   tasks,
 } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
-import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
+import { BoundedSet, sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { inboxTable, type OutboxService } from '../tables.ts';
 import { type ReceivedMessage } from './inbox-store.ts';
@@ -61,7 +61,7 @@ export class MissedEvents {
   /** The inbox has seen all events that a service has published before this time, by the clock of that service's database. */
   readonly #checkedUntil = new Map<OutboxService, number>();
   /** Only the ids of recent events matter, because no search goes back beyond `#checkedUntil`. */
-  readonly #ignored = new Set<string>();
+  readonly #ignored = new BoundedSet<string>(IGNORED_KEPT);
   /** The cursors as the database has them. Undefined until they were read. */
   #saved: string | undefined;
   /** In monotonic milliseconds. */
@@ -77,7 +77,6 @@ export class MissedEvents {
   }
 
   noteIgnored(id: string): void {
-    if (this.#ignored.size >= IGNORED_KEPT) this.#ignored.clear();
     this.#ignored.add(id);
   }
 

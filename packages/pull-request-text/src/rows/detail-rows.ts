@@ -1,5 +1,6 @@
 /** The rows that show people where to look. None of them decides a status. */
 import type { coverage, proof } from '@whoosh/contracts';
+import { plural } from '@whoosh/stdx/words';
 import { type Place, placeUrl } from './place.ts';
 import { countOf, names, NAMES_MAX, type Style } from './style.ts';
 
@@ -47,7 +48,7 @@ export function detailRows(
 /** Returns "2 changed expectations" for a headline, or nothing. */
 export function countExpectations(found: ProofDetails | null | undefined): string[] {
   const { count } = selectExpectations(found, false);
-  return count > 0 ? [counted(count, 'changed expectation')] : [];
+  return count > 0 ? [plural(count, 'changed expectation')] : [];
 }
 
 /** An edit that needs consent is shown with its weakened test, and nowhere else. */
@@ -103,10 +104,10 @@ function describeLines(
 ): Detail {
   const items = blocks.map((block) => {
     const { text: place, url } = linkTo(block, style, filesUrl);
-    const size = counted(block.lines, block.is_moved ? 'moved line' : 'line');
+    const size = plural(block.lines, block.is_moved ? 'moved line' : 'line');
     return { text: `No test runs ${size} at ${place}: ${style.name(block.code)}`, url };
   });
-  const measured = `The tests run ${run} of ${counted(lines, 'changed line')}`;
+  const measured = `The tests run ${run} of ${plural(lines, 'changed line')}`;
   return {
     items,
     lines: [
@@ -126,8 +127,4 @@ function linkTo(place: Place, style: Style, filesUrl: string | undefined): RowIt
   const name = style.name(`${place.path}:${place.line}`);
   const url = filesUrl && placeUrl(place, filesUrl);
   return { text: url ? style.link(name, url) : name, url };
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -15,21 +15,21 @@ const PROBLEMS_SHOWN_MAX = 5;
 export function readRulesFile(source: string | undefined = ''): RulesFile | string {
   const { value, problems, locate } = read(source);
   const all = value === undefined ? problems : findProblems(value).map(locate);
-  return value !== undefined && all.length === 0 ? value : shorten(all).join('; ');
+  return value !== undefined && all.length === 0 ? value : firstProblems(all).join('; ');
 }
 
 /** One sentence for each part of a valid file that probably does not do what its author expects. */
 export function rulesFileNotices(source: string | undefined = ''): string[] {
   const { value, written, locate } = read(source);
   const doubts = value === undefined ? [] : findDoubts(value, written).map(locate);
-  return shorten(doubts).map((doubt) => `\`.whoosh.yaml\`, ${doubt}.`);
+  return firstProblems(doubts).map((doubt) => `\`.whoosh.yaml\`, ${doubt}.`);
 }
 
 function read(source: string): YamlReading<RulesFile> {
   return readYaml(source, RulesFile, { prepare, allowsEmptyScalars: true });
 }
 
-function shorten(problems: readonly YamlProblem[]): string[] {
+function firstProblems(problems: readonly YamlProblem[]): string[] {
   const shown = problems.slice(0, PROBLEMS_SHOWN_MAX).map((problem) => problemText(problem));
   const hidden = problems.length - shown.length;
   return [...shown, ...(hidden > 0 ? [`and ${hidden} more`] : [])];

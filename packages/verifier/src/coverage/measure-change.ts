@@ -1,12 +1,13 @@
 /** Applies the coverage of a run to the changed code. Code that has not run is only missed when its tests had their chance. */
 import { findLanguage, modulePath } from '@whoosh/ecosystems/languages';
+import { baseName } from '@whoosh/stdx';
 import { type Repository } from '@whoosh/workspace/git';
 import { isCutShort } from '../checks/domain/judge-run.ts';
 import { countTests, mentionsSkips, runOf } from '../checks/domain/outcome.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { findTestChecks } from '../proof/domain/cause.ts';
 import { type Change } from '../proof/domain/change/change.ts';
-import { baseName, stemOf } from '../proof/domain/change/changed-file.ts';
+import { stemOf } from '../proof/domain/change/changed-file.ts';
 import { roleOf } from '../proof/domain/change/file-roles.ts';
 import { type FileTests, readTests } from '../proof/domain/change/test-cases.ts';
 import { type ChangedCode } from './domain/changed-code.ts';

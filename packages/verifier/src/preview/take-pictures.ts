@@ -4,6 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { previews, proof } from '@whoosh/contracts';
 import { findBrowser } from '@whoosh/lifecycle';
+import { shellWord } from '@whoosh/stdx';
 import {
   BROWSER_FLAGS,
   browserProgram,
@@ -15,7 +16,6 @@ import {
   reservePort,
   runCommand,
   type RunningCommand,
-  shellWord,
   type Workspace,
 } from '@whoosh/workspace';
 import { UNCONFINED } from '@whoosh/workspace/isolation';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { type EnvironmentPlan } from '@whoosh/environment-plan';
-import { canonicalJson } from '@whoosh/stdx';
+import { baseName, canonicalJson } from '@whoosh/stdx';
 import {
   Cache,
   type CommitRules,
@@ -20,7 +20,6 @@ import { readTests } from '../proof/domain/change/test-cases.ts';
 import { installsAlike, runsAlike } from './domain/compare-plans.ts';
 import { excuseForPreview, judgeSetup, type SetupVerdict } from './domain/judge-setup.ts';
 import { type TestFile } from './domain/reach.ts';
-import { baseName } from '../proof/domain/change/changed-file.ts';
 
 type Installs = Pick<EnvironmentOptions, 'cache' | 'defaultBranch' | 'installs' | 'logins'>;
 

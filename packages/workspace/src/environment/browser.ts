@@ -3,9 +3,9 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BROWSER_LISTS, BROWSER_VARIABLES, expectedBrowsers } from '@whoosh/ecosystems';
 import { findBrowser } from '@whoosh/lifecycle';
+import { shellWord } from '@whoosh/stdx';
 import { type Files, staysInside } from '../isolation/files.ts';
 import { type Variables } from './domain/variables.ts';
-import { shellWord } from './programs.ts';
 
 /** Chromium's own sandbox starts neither in ours nor in a container, whose `/dev/shm` is also too small. */
 export const BROWSER_FLAGS = ['--no-sandbox', '--disable-dev-shm-usage'] as const;

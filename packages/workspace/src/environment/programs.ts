@@ -49,8 +49,3 @@ export async function runProgram(
   if (child.exitCode !== 0) throw new Error(`${program} ${args.join(' ')} failed: ${texts.stderr.trim()}`);
   return texts.stdout;
 }
-
-/** One word for `sh`. */
-export function shellWord(text: string): string {
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}

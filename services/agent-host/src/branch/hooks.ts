@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { type work } from '@whoosh/contracts';
-import { shellWord, type Workspace } from '@whoosh/workspace';
+import { shellWord } from '@whoosh/stdx';
+import { type Workspace } from '@whoosh/workspace';
 import { type Checkout } from '../git/checkout.ts';
 
 const COMMIT_HOOKS = ['pre-commit', 'prepare-commit-msg', 'commit-msg'];

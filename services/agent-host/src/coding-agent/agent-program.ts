@@ -1,7 +1,8 @@
 /** A coding agent has the PATH of the repository, which may have an old Node or a program with the agent's name. */
 import { constants, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { findProgram, shellWord } from '@whoosh/workspace';
+import { shellWord } from '@whoosh/stdx';
+import { findProgram } from '@whoosh/workspace';
 import { type Files } from '@whoosh/workspace/isolation';
 import { AGENT_PROGRAMS } from './domain/adapters/adapters.ts';
 

@@ -1,12 +1,11 @@
 import { join } from 'node:path';
 import { councils } from '@whoosh/contracts';
 import { killProcessesWith } from '@whoosh/lifecycle';
-import { assert, publishable } from '@whoosh/stdx';
+import { assert, excerpt, publishable } from '@whoosh/stdx';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { type HostWork } from '../host-work.ts';
 import { FolderLimit } from '../machine/folder-limit.ts';
 import { openIsolation } from '../machine/open-isolation.ts';
-import { limited } from '../prompts/marked.ts';
 import { RoundFolder } from '../round/round-folder.ts';
 import { workingTimeOf } from '../round/working-time-of.ts';
 import { Transcript } from '../transcript/transcript.ts';
@@ -61,7 +60,7 @@ export async function runCouncil(options: HostWork): Promise<void> {
         log.warn({ err: cause, start }, 'coding agent failed');
         transcript.add({ kind: 'error', text: cause.message });
         if (start === STARTS_MAX) {
-          const reason = publishable(limited(cause.message, REASON_CHARACTERS_MAX));
+          const reason = publishable(excerpt(cause.message, REASON_CHARACTERS_MAX));
           await withRetry(() => rest.reportFailure(councilId, reason), signal, log);
           return;
         }

@@ -2,8 +2,8 @@
 import { type acceptance, type project, type work } from '@whoosh/contracts';
 import { isUndecided } from '@whoosh/contracts/check-verdicts';
 import { PLANS_FOLDER } from '@whoosh/repository-rules/plans';
-import { pathList } from '@whoosh/stdx';
-import { limited, marked } from './marked.ts';
+import { excerpt, pathList } from '@whoosh/stdx';
+import { marked } from './marked.ts';
 
 const COMMANDS_CHARACTERS_MAX = 20_000;
 const OUTPUTS_MAX = 10;
@@ -21,7 +21,7 @@ export function testsPrompt({ own_criteria: own, acceptance: order }: Step): str
       isMember(criterion) ? `# ${criterion}\n${run}` : [],
     );
     if (commands.length === 0) return [];
-    return [`${heading}\n\n\`\`\`sh\n${limited(commands.join('\n'), COMMANDS_CHARACTERS_MAX)}\n\`\`\``];
+    return [`${heading}\n\n\`\`\`sh\n${excerpt(commands.join('\n'), COMMANDS_CHARACTERS_MAX)}\n\`\`\``];
   };
   return [
     `The acceptance tests of the project also run after your turn, in the root of a fresh checkout. A test passes with exit code 0. Read those ${own.length > 0 ? 'of your criteria' : 'that will use your work'} before you begin. Tests of later steps may fail.`,

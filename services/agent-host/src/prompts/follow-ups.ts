@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
-import { limited, marked } from './marked.ts';
+import { excerpt } from '@whoosh/stdx';
+import { marked } from './marked.ts';
 import { quoteOf } from './review-items.ts';
 import { answersRule, feedbackPrompt, reviewItemOf } from './task.ts';
 
@@ -97,5 +98,5 @@ export function unansweredNotice(point: work.Feedback): string {
 
 /** Repeats the first prompt for an agent that keeps no session between two turns. */
 export function withHistory(first: string, prompt: string): string {
-  return `${first}\n\n# What happened since\n\nYou have worked on this before. Your changes are in the current folder. Continue with what follows.\n\n${limited(prompt, 100_000)}`;
+  return `${first}\n\n# What happened since\n\nYou have worked on this before. Your changes are in the current folder. Continue with what follows.\n\n${excerpt(prompt, 100_000)}`;
 }

@@ -1,6 +1,7 @@
 /** The written rules of a repository. They are part of the prompt, because each coding agent loads other files by itself, and some none. */
 import { REMEMBERED_HEADING } from '@whoosh/agent-profiles';
-import { limited, marked } from './marked.ts';
+import { excerpt } from '@whoosh/stdx';
+import { marked } from './marked.ts';
 
 /** The limit for all files together. The remembered rules have the same limit again, so that a long file never displaces them. */
 const CHARACTERS_MAX = 16_000;
@@ -15,7 +16,7 @@ export function guidesPrompt(guides: readonly Guide[]): string[] {
   const max = Math.floor(CHARACTERS_MAX / guides.length);
   const sections = guides.map(({ path, text }) => {
     const at = text.includes(REMEMBERED_HEADING) ? text.indexOf(REMEMBERED_HEADING) : text.length;
-    const parts = [text.slice(0, at), text.slice(at)].map((part) => limited(part.trim(), max).toWellFormed());
+    const parts = [text.slice(0, at), text.slice(at)].map((part) => excerpt(part.trim(), max).toWellFormed());
     return `\`${path}\`:\n${marked('rules', parts.join('\n\n').trim())}`;
   });
   return [

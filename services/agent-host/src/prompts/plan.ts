@@ -1,7 +1,8 @@
 /** The prompts for a task plan and for a reproduction, and what a later agent reads about them. */
 import { type reproduction, type taskPlans, type work } from '@whoosh/contracts';
+import { excerpt } from '@whoosh/stdx';
 import { type IssueFile } from './issue-files.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 import { orderOf, reviewItemsOf, RULES } from './task.ts';
 import { QUESTION, resultPrompt } from './request.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
@@ -43,7 +44,7 @@ export interface Material {
 }
 
 export function checksOf({ checks }: EnvironmentPlan): string[] {
-  const lines = limited(checks.map(({ run }) => run).join('\n'), DIFF_CHARACTERS_MAX);
+  const lines = excerpt(checks.map(({ run }) => run).join('\n'), DIFF_CHARACTERS_MAX);
   return checks.length === 0 ? [] : [`These are the checks of the repository:\n\n\`\`\`sh\n${lines}\n\`\`\``];
 }
 
@@ -138,5 +139,5 @@ function planOf(plan: taskPlans.TaskPlan): string {
 }
 
 function diffOf({ diff = '' }: reproduction.Reproduction): string {
-  return marked('diff', limited(diff, DIFF_CHARACTERS_MAX));
+  return marked('diff', excerpt(diff, DIFF_CHARACTERS_MAX));
 }

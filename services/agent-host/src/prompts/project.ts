@@ -1,7 +1,8 @@
 /** What the executor and the reviewer of a step read about its project. */
 import { type project, type work } from '@whoosh/contracts';
+import { excerpt, oneLine } from '@whoosh/stdx';
 import { correctionSections } from './correction.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 import { preferencesSection } from './preferences.ts';
 
 const BRIEF_CHARACTERS_MAX = 50_000;
@@ -48,7 +49,7 @@ export function projectPrompt(
     ...(decisions.trim() === ''
       ? []
       : [
-          `# The decisions of the plan\n\nAll steps follow them.\n\n${marked('decisions', limited(decisions, DECISIONS_CHARACTERS_MAX))}`,
+          `# The decisions of the plan\n\nAll steps follow them.\n\n${marked('decisions', excerpt(decisions, DECISIONS_CHARACTERS_MAX))}`,
         ]),
     ...scopeSection(known),
     ...criteriaSection(known, body, namesTests),
@@ -60,7 +61,7 @@ export function projectPrompt(
 }
 
 function briefSection({ brief: { title, body } }: Pick<project.ProjectWork, 'brief'>): string {
-  return `# The brief\n\n${marked('brief', limited(`# ${title}\n\n${body}`, BRIEF_CHARACTERS_MAX))}`;
+  return `# The brief\n\n${marked('brief', excerpt(`# ${title}\n\n${body}`, BRIEF_CHARACTERS_MAX))}`;
 }
 
 export function scopeSection({
@@ -79,7 +80,7 @@ function otherCriteriaSection({ criteria, own_criteria: own }: project.ProjectWo
   const others = criteria.filter(({ id }) => !own.includes(id));
   if (others.length === 0) return [];
   const charactersMax = Math.floor(CRITERIA_CHARACTERS_MAX / others.length);
-  const rows = others.map(({ id, text }) => limited(`- ${id}: ${oneLine(text)}`, charactersMax));
+  const rows = others.map(({ id, text }) => excerpt(`- ${id}: ${oneLine(text)}`, charactersMax));
   return [
     `# The criteria of other steps\n\nThis step need not complete them, but what it builds must agree with them.\n\n${marked('criteria', rows.join('\n'))}`,
   ];
@@ -114,7 +115,7 @@ function criteriaSection(
     });
   if (rows.length === 0) return [];
   return [
-    `# The criteria of this step\n\n${namesTests ? 'A test runs in the root of the checkout, and passes with exit code 0.\n\n' : ''}${marked('criteria', limited(rows.join('\n'), CRITERIA_CHARACTERS_MAX))}`,
+    `# The criteria of this step\n\n${namesTests ? 'A test runs in the root of the checkout, and passes with exit code 0.\n\n' : ''}${marked('criteria', excerpt(rows.join('\n'), CRITERIA_CHARACTERS_MAX))}`,
   ];
 }
 
@@ -125,13 +126,9 @@ function stepsSection({ steps }: project.ProjectWork): string[] {
     const charactersMax = Math.floor(STEPS_CHARACTERS_MAX / members.length);
     const rows = members.map(({ step, title, status, description, summary = description }) => {
       const told = summary === undefined ? '' : `\n  ${oneLine(summary)}`;
-      return limited(`- Step ${step} (${status.replace('_', ' ')}): ${oneLine(title)}${told}`, charactersMax);
+      return excerpt(`- Step ${step} (${status.replace('_', ' ')}): ${oneLine(title)}${told}`, charactersMax);
     });
     return rows.length === 0 ? [] : [`${text}\n\n${marked('steps', rows.join('\n'))}`];
   });
   return groups.length === 0 ? [] : [['# The other steps', ...groups].join('\n\n')];
-}
-
-function oneLine(text: string): string {
-  return text.replaceAll(/\s+/g, ' ').trim();
 }

@@ -1,4 +1,5 @@
-import { limited, marked } from './marked.ts';
+import { excerpt } from '@whoosh/stdx';
+import { marked } from './marked.ts';
 
 const TEMPLATE_CHARACTERS_MAX = 10_000;
 
@@ -13,5 +14,5 @@ export const TEMPLATE_PATHS: readonly string[] = ['', '.gitea/', '.github/'].fla
 export function templatePrompt(template: string): string {
   return `This repository has a template for pull requests. When the outcome is "done", write "summary" in its form instead, or "description" if you are asked for one: keep its headings, fill in each part, and leave out its hints. Tick only what you have checked. If the template is YAML, each of its fields is a heading.
 
-${marked('template', limited(template, TEMPLATE_CHARACTERS_MAX))}`;
+${marked('template', excerpt(template, TEMPLATE_CHARACTERS_MAX))}`;
 }

@@ -1,8 +1,8 @@
 /** How feedback is presented to the agent, and how its references to feedback are presented to people. */
 import { work } from '@whoosh/contracts';
-import { splitCode } from '@whoosh/stdx';
+import { excerpt, oneLine, splitCode, truncate } from '@whoosh/stdx';
 import { fileLine, type IssueFile } from './issue-files.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 
 const BATCH_CHARACTERS_MAX = 80_000;
 /** A prompt has this much from the beginning and from the end of a text that is in a file. */
@@ -58,7 +58,7 @@ export function earlierReviewItemsPrompt(
     .slice(-EARLIER_REVIEW_ITEMS_MAX)
     .map(
       ({ author, path, body }) =>
-        `${author}${path === null ? '' : `, on ${path}`}:\n${marked('comment', limited(body, EARLIER_CHARACTERS_MAX))}`,
+        `${author}${path === null ? '' : `, on ${path}`}:\n${marked('comment', excerpt(body, EARLIER_CHARACTERS_MAX))}`,
     );
   const heading = `# Later comments\n\nPeople with write access wrote them after the work began, and an agent has worked on them already. They still belong to the task.`;
   return [[heading, ...texts].join('\n\n')];
@@ -66,13 +66,8 @@ export function earlierReviewItemsPrompt(
 
 /** The beginning of what the author has written, without what the author or WHOOSH quotes. */
 export function quoteOf({ body }: Pick<work.Feedback, 'body'>): string {
-  const own = body
-    .replaceAll(/^(?:>.*|\[.*\])$/gm, '')
-    .replaceAll('`', '')
-    .replaceAll(/\s+/g, ' ')
-    .trim();
-  const text = own.length <= QUOTE_CHARACTERS_MAX ? own : `${own.slice(0, QUOTE_CHARACTERS_MAX - 1)}…`;
-  return `“${text.toWellFormed()}”`;
+  const own = oneLine(body.replaceAll(/^(?:>.*|\[.*\])$/gm, '').replaceAll('`', ''));
+  return `“${truncate(own, QUOTE_CHARACTERS_MAX).toWellFormed()}”`;
 }
 
 /** People do not see the numbers of the points, so the first "point 2" of a text gets a quote of this point. */

@@ -2,11 +2,12 @@ import { type proof, work } from '@whoosh/contracts';
 import { NOT_NEEDED } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Check } from '@whoosh/environment-plan';
+import { excerpt } from '@whoosh/stdx';
 import { outcomesPrompt } from './acceptance.ts';
 import { diffPrompt } from './diff.ts';
 import { reviewOrderPrompt } from './earlier-findings.ts';
 import { type IssueFile } from './issue-files.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
 import { detailsPrompt } from './proof-details.ts';
 import { projectPrompt } from './project.ts';
@@ -124,7 +125,7 @@ export function reviewPrompt({
       : [`# What the checkout lacks\n\n${marked('notices', notices.join('\n'))}`]),
     ...(result === undefined
       ? []
-      : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
+      : [`# What the author says\n\n${marked('summary', excerpt(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(task.candidate ? [] : descriptionPrompt(done)),
     ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
     ...(done?.head === to ? untestedPrompt(task, 'reviewer') : []),
@@ -139,7 +140,7 @@ export function reviewPrompt({
 /** In a later round, the summary tells only what this round has changed. */
 function descriptionPrompt(done: work.RoundRecord | undefined): string[] {
   if (done?.description === undefined) return [];
-  const text = marked('description', limited(done.description, SUMMARY_CHARACTERS_MAX));
+  const text = marked('description', excerpt(done.description, SUMMARY_CHARACTERS_MAX));
   return [`# The description of the pull request\n\nIt is about the whole branch.\n\n${text}`];
 }
 
@@ -161,7 +162,7 @@ function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.
   });
   if (rows.length === 0) return [];
   return [
-    `# Comments that led to no change\n\nJudge the reasons of the author.\n\n${marked('answers', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+    `# Comments that led to no change\n\nJudge the reasons of the author.\n\n${marked('answers', excerpt(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
   ];
 }
 
@@ -179,7 +180,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
     rows.length === 0
       ? []
       : [
-          `# The checks\n\nWHOOSH has run them.${about}\n\n${marked('checks', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+          `# The checks\n\nWHOOSH has run them.${about}\n\n${marked('checks', excerpt(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
         ];
   parts.push(...outcomesPrompt(acceptance, about));
   if (found === undefined) return parts;

@@ -1,9 +1,10 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type project, proof, type work } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/environment-plan';
+import { excerpt } from '@whoosh/stdx';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
 import { guardRules } from './finished-projects.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 import { type ConsentTask, needsConsentForExpectations } from '../results/consent.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 
@@ -86,7 +87,7 @@ function preparationOf({ install, setup, services, env }: EnvironmentPlan): stri
     ...(commands.length === 0
       ? []
       : [
-          `WHOOSH prepares each checkout with these commands, also this one:\n\n\`\`\`sh\n${limited(commands.join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``,
+          `WHOOSH prepares each checkout with these commands, also this one:\n\n\`\`\`sh\n${excerpt(commands.join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``,
         ]),
     ...(services.length === 0
       ? []
@@ -98,7 +99,7 @@ function preparationOf({ install, setup, services, env }: EnvironmentPlan): stri
 }
 
 export function checksBlock(checks: readonly Check[]): string {
-  return `\`\`\`sh\n${limited(checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``;
+  return `\`\`\`sh\n${excerpt(checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``;
 }
 
 function commandOf({ name, run, paths, prepare, nestedIn }: Check): string {

@@ -2,12 +2,13 @@
 import { previews, type work } from '@whoosh/contracts';
 import { describeTests } from '@whoosh/contracts/check-verdicts';
 import { LEFT_OUT_REASONS, type LeftOut } from '@whoosh/environment-plan';
+import { excerpt } from '@whoosh/stdx';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { fitList } from '../results/fit-submission.ts';
 import { listPreviewProblems, type SetupGoal } from '../results/setup-goal.ts';
 import { followUp } from './follow-ups.ts';
 import { type IssueFile } from './issue-files.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
 import {
   answersRule,
@@ -165,7 +166,7 @@ function describeStart({ verdict, proposed, leftOut, isTested }: SetupStart, goa
     ...(proposed === undefined
       ? []
       : [
-          `WHOOSH derives this file from the repository. ${isTested ? 'These steps stay in force without it' : 'It is not in the checkout yet'}:\n${marked('file', limited(proposed, FILE_CHARACTERS_MAX))}`,
+          `WHOOSH derives this file from the repository. ${isTested ? 'These steps stay in force without it' : 'It is not in the checkout yet'}:\n${marked('file', excerpt(proposed, FILE_CHARACTERS_MAX))}`,
         ]),
     ...list(
       'These parts of the workflows are left out:',

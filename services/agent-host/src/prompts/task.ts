@@ -1,7 +1,8 @@
 import { type work } from '@whoosh/contracts';
+import { excerpt } from '@whoosh/stdx';
 import { decisionsPrompt } from './finished-projects.ts';
 import { filesPrompt, type IssueFile } from './issue-files.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 import { describeTask } from './task-description.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
 import { projectPrompt } from './project.ts';
@@ -127,7 +128,7 @@ function orderPrompt(
 export function earlierResult(last: work.RoundRecord | undefined): string[] {
   if (last === undefined) return [];
   return [
-    `# What happened before\n\nAn agent has worked on this before and ended with "${last.outcome}":\n\n${marked('result', limited(last.summary, SUMMARY_CHARACTERS_MAX))}`,
+    `# What happened before\n\nAn agent has worked on this before and ended with "${last.outcome}":\n\n${marked('result', excerpt(last.summary, SUMMARY_CHARACTERS_MAX))}`,
   ];
 }
 
@@ -190,7 +191,7 @@ function correctionPrompt(
     orderOf(task, files),
     ...projectPrompt(task),
     ...earlierReviewItemsPrompt(task.feedback, feedback),
-    `# Your last result\n\n${marked('result', limited(last.summary, SUMMARY_CHARACTERS_MAX))}`,
+    `# Your last result\n\n${marked('result', excerpt(last.summary, SUMMARY_CHARACTERS_MAX))}`,
     'A "title" in your result replaces that of the pull request. Leave it out unless the title has to change.',
     ...(findings.length === 0
       ? []

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { fill } from '@whoosh/stdx';
 import { sanitizeCommitText } from '../branch/domain/sanitize-commit-text.ts';
 import { agentNotice } from '../results/agent-notice.ts';
-import { limited, marked } from './marked.ts';
+import { marked } from './marked.ts';
 
 test.each([
   ['This fixes #3 and closes dev/shop#4.', 'This fixes issue #3 and closes issue dev/shop#4.'],
@@ -22,11 +22,6 @@ test('a text cannot leave its marks', () => {
   const [first = '', ...rest] = marked('order', text).split('\n');
   expect(rest.at(-1)).toBe(first.replace('<', '</'));
   expect(text).not.toContain(first.slice(1, -1));
-});
-
-test('a long text says how much is missing', () => {
-  expect(limited('abcdef', 2)).toBe('ab\n[4 more characters are not shown]');
-  expect(limited('ab', 2)).toBe('ab');
 });
 
 test('only known names in braces are replaced', () => {

@@ -1,6 +1,7 @@
 /** The prompts of a trial. They leave out what the agents of the steps have said, so that it cannot mislead the agent. */
 import { acceptance, type project, type work } from '@whoosh/contracts';
 import { type RulesFile } from '@whoosh/repository-rules';
+import { oneLine } from '@whoosh/stdx';
 import { startPrompt } from './browser.ts';
 import { remarkList } from './correction.ts';
 import { marked } from './marked.ts';
@@ -143,5 +144,5 @@ function remarksSection({ remarks = [] }: project.ProjectWork): string[] {
 }
 
 function criterionLine({ id, text, by_person: byPerson }: project.Criterion): string {
-  return `- ${id}: ${text.replaceAll(/\s+/g, ' ').trim()}${byPerson ? ' (only a person can judge this)' : ''}`;
+  return `- ${id}: ${oneLine(text)}${byPerson ? ' (only a person can judge this)' : ''}`;
 }

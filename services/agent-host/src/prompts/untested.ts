@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
-import { limited, marked } from './marked.ts';
+import { excerpt } from '@whoosh/stdx';
+import { marked } from './marked.ts';
 
 const PLACES_CHARACTERS_MAX = 8_000;
 const ADVICE = {
@@ -17,6 +18,6 @@ export function untestedPrompt(
   if (places.length === 0) return [];
   const rows = places.map(({ path, line, kind, code }) => `- ${path}:${line} (${kind}): ${code}`);
   return [
-    `# Changes that no test needs\n\nWHOOSH has taken back each of these parts of commit ${head}, and no test has noticed. ${ADVICE[reader]}\n\n${marked('places', limited(rows.join('\n'), PLACES_CHARACTERS_MAX))}`,
+    `# Changes that no test needs\n\nWHOOSH has taken back each of these parts of commit ${head}, and no test has noticed. ${ADVICE[reader]}\n\n${marked('places', excerpt(rows.join('\n'), PLACES_CHARACTERS_MAX))}`,
   ];
 }

@@ -1,5 +1,5 @@
 import { proof as proofs, type RequestOf, reproduction, taskPlans, work } from '@whoosh/contracts';
-import { beginningOf, endOf, publishable } from '@whoosh/stdx';
+import { beginningOf, endOf, publishable, truncatePublishable } from '@whoosh/stdx';
 
 export type ExecutorResult = Omit<RequestOf<typeof work.submitResult>, 'id' | 'attempt' | 'round' | 'agent'>;
 export type ReviewResult = Omit<RequestOf<typeof work.submitReview>, 'id' | 'attempt' | 'round' | 'agent'>;
@@ -18,7 +18,7 @@ export function fitResult({
   ...result
 }: ExecutorResult): ExecutorResult {
   const fittingDescription = truncateText(description ?? '', work.SUMMARY_CHARACTERS_MAX);
-  const fittingTitle = truncateLine(title ?? '', work.TITLE_CHARACTERS_MAX);
+  const fittingTitle = truncatePublishable(title ?? '', work.TITLE_CHARACTERS_MAX);
   const checks = result.checks ?? [];
   const leftOut = checks.length - work.WORK_ITEMS_MAX;
   const unshown = (result.answers?.length ?? 0) - work.WORK_ITEMS_MAX;
@@ -114,7 +114,7 @@ export function fitProof({
     ...(reason !== undefined && { weakened_reason: truncateText(reason, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
   };
-  return proofs.cleanQuotations(fitted, truncateLine);
+  return proofs.cleanQuotations(fitted, truncatePublishable);
 }
 
 function fitPlan({ approach, files, test, questions, ...plan }: taskPlans.TaskPlan): taskPlans.TaskPlan {
@@ -123,7 +123,7 @@ function fitPlan({ approach, files, test, questions, ...plan }: taskPlans.TaskPl
     ...plan,
     approach: truncateText(approach, taskPlans.APPROACH_CHARACTERS_MAX) || NO_SUMMARY,
     files: fitList(files, taskPlans.PLAN_FILES_MAX, characters),
-    test: truncateLine(test, characters),
+    test: truncatePublishable(test, characters),
     questions: fitList(questions, taskPlans.PLAN_QUESTIONS_MAX, characters),
   };
 }
@@ -137,12 +137,14 @@ function fitReproduction({
 }: reproduction.Reproduction): reproduction.Reproduction {
   const bad = bisection?.first_bad;
   const firstBad = bad && {
-    first_bad: { ...bad, subject: truncateLine(bad.subject, proofs.PROOF_ITEM_CHARACTERS_MAX) },
+    first_bad: { ...bad, subject: truncatePublishable(bad.subject, proofs.PROOF_ITEM_CHARACTERS_MAX) },
   };
   return {
     ...found,
     tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
-    ...(failure !== undefined && { failure: truncateLine(failure, reproduction.FAILURE_CHARACTERS_MAX) }),
+    ...(failure !== undefined && {
+      failure: truncatePublishable(failure, reproduction.FAILURE_CHARACTERS_MAX),
+    }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(bisection && { bisection: { ...bisection, ...firstBad } }),
   };
@@ -177,7 +179,7 @@ function fitCheck(check: work.CheckResult, share: number): work.CheckResult {
     }),
     ...(added !== undefined && { new_failures: tests(added) }),
     ...(known !== undefined && { known_failures: tests(known) }),
-    ...(note !== undefined && { note: truncateLine(note, work.NOTICE_CHARACTERS_MAX) }),
+    ...(note !== undefined && { note: truncatePublishable(note, work.NOTICE_CHARACTERS_MAX) }),
   };
 }
 
@@ -187,7 +189,7 @@ export function fitList(items: readonly string[], itemsMax: number, charactersMa
     items.length <= itemsMax
       ? items
       : [...items.slice(0, itemsMax - 1), `… and ${items.length - itemsMax + 1} more`];
-  return kept.map((item) => truncateLine(item, charactersMax));
+  return kept.map((item) => truncatePublishable(item, charactersMax));
 }
 
 /** Shortens a review, as {@link fitResult} shortens a result. */
@@ -218,9 +220,4 @@ export function truncateText(text: string, max: number): string {
   if (beginningOf(whole, max).length >= whole.length) return whole;
   const notice = `…\n\n[Truncated: the text has ${whole.length.toLocaleString('en')} characters, and WHOOSH shows ${max.toLocaleString('en')}.]`;
   return beginningOf(whole, max - notice.length) + notice;
-}
-
-function truncateLine(text: string, max: number): string {
-  const line = beginningOf(text, max);
-  return line === publishable(text) ? line : `${beginningOf(line, max - 1)}…`;
 }

@@ -2,7 +2,7 @@
  * Reads goals, requirements and exclusions from the text of a Design Brief. The text comes from an issue, so it is cut to limits and
  * control characters are removed.
  */
-import { headingsByLine, withoutFencedBlocks } from '@whoosh/stdx';
+import { headingsByLine, oneLine, truncate, withoutFencedBlocks } from '@whoosh/stdx';
 
 export interface Brief {
   readonly title: string;
@@ -44,7 +44,7 @@ export function readBrief(title: string, body: string): Brief {
   const sections = sectionsOf(text);
   const heading = titleOf(title);
   const prose = sections.flatMap((section) => section.prose);
-  const summary = clip((prose[0] ?? heading).trim(), SUMMARY_CHARACTERS_MAX);
+  const summary = truncate((prose[0] ?? heading).trim(), SUMMARY_CHARACTERS_MAX);
   const of = (topic: Topic) => itemsOf(sections.filter((section) => section.topic === topic));
   const loose = sections.filter(({ topic }) => topic === undefined).flatMap(({ items }) => items);
   const goals = firstOf(of('goals'), of('scope'), unique(loose), sentencesOf(summary), [heading]);
@@ -73,7 +73,7 @@ function titleOf(title: string): string {
     .replaceAll('\n', ' ')
     .replace(/^\s*\[?\s*design brief\s*\]?\s*[:–—-]?\s*/i, '')
     .trim();
-  return clip(bare === '' ? 'Untitled project' : bare, TITLE_CHARACTERS_MAX);
+  return truncate(bare === '' ? 'Untitled project' : bare, TITLE_CHARACTERS_MAX);
 }
 
 const BOLD_LINE = /^\s*\*\*([^*]{2,80})\*\*:?\s*$/;
@@ -120,14 +120,10 @@ function sentencesOf(text: string): string[] {
 }
 
 function unique(items: readonly string[]): string[] {
-  const tidy = items.map((item) => clip(item.replaceAll(/\s+/g, ' ').trim(), ITEM_CHARACTERS_MAX));
+  const tidy = items.map((item) => truncate(oneLine(item), ITEM_CHARACTERS_MAX));
   return [...new Set(tidy)].filter((item) => item !== '').slice(0, ITEMS_MAX);
 }
 
 function firstOf(...lists: readonly (readonly string[])[]): readonly string[] {
   return lists.find((list) => list.length > 0) ?? [];
-}
-
-function clip(text: string, charactersMax: number): string {
-  return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1).toWellFormed()}…`;
 }

@@ -1,6 +1,6 @@
 /** Describes each problem of a workload with its key and a valid value. */
 import type * as z from 'zod';
-import { editDistance } from '@whoosh/stdx';
+import { editDistance, truncateAfter } from '@whoosh/stdx';
 import { workloadKeys, expectedValueAt } from './workload.ts';
 
 export interface WorkloadProblem {
@@ -78,6 +78,5 @@ function valueAt(value: unknown, path: readonly string[]): unknown {
 }
 
 function shown(value: unknown): string {
-  const text = JSON.stringify(value);
-  return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}…`;
+  return truncateAfter(JSON.stringify(value), SHOWN_CHARACTERS_MAX);
 }

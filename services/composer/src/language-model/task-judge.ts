@@ -1,5 +1,5 @@
 import { Semaphore } from '@whoosh/lifecycle';
-import { type Clock, type Instant, sha256Hex } from '@whoosh/stdx';
+import { BoundedMap, type Clock, type Instant, sha256Hex } from '@whoosh/stdx';
 import { inSpan, type Log } from '@whoosh/lifecycle/telemetry';
 import { type TaskAnalysis } from '../domain/analysis.ts';
 import { type Judgement, judgementError, type ModelStep, type StepReport } from '../domain/judgement.ts';
@@ -58,7 +58,7 @@ const BYTES_PER_TOKEN = 4;
 export class TaskJudge implements Disposable {
   readonly #deps: JudgeDependencies;
   readonly #slots: Semaphore;
-  readonly #answers = new Map<string, CachedAnswer>();
+  readonly #answers = new BoundedMap<string, CachedAnswer>(ANSWERS_MAX);
   readonly #stop = new AbortController();
   #open = 0;
   #pausedUntil: Instant = 0;
@@ -147,12 +147,7 @@ export class TaskJudge implements Disposable {
     if (known !== undefined && known.expiresAt > now) return known.answer as Promise<Answer>;
     const answer = this.#ask(model, question);
     const entry = { answer, expiresAt: now + KEEP_ANSWER_MS };
-    this.#answers.delete(key);
-    this.#answers.set(key, entry);
-    for (const oldest of this.#answers.keys()) {
-      if (this.#answers.size <= ANSWERS_MAX) break;
-      this.#answers.delete(oldest);
-    }
+    this.#answers.renew(key, entry);
     answer.catch((cause: unknown) => {
       entry.expiresAt = cause instanceof InvalidAnswer ? this.#deps.clock.now() + KEEP_INVALID_MS : 0;
     });

@@ -1,5 +1,6 @@
 /** What stands against an artifact, and so makes its author revise. */
 import { councils } from '@whoosh/contracts';
+import { truncate } from '@whoosh/stdx';
 import {
   type Answer,
   type ArtifactKind,
@@ -57,10 +58,6 @@ export function openObjections(council: Council): councils.OpenObjection[] {
     const artifacts = objectedKinds(answer).filter((kind) => !isRevised(kind) && !repeated.includes(kind));
     return artifacts.length === 0
       ? []
-      : [{ role, artifacts, text: shortened(text, OBJECTION_CHARACTERS_MAX) }];
+      : [{ role, artifacts, text: truncate(text, OBJECTION_CHARACTERS_MAX) }];
   });
-}
-
-export function shortened(text: string, max: number): string {
-  return text.length <= max ? text : `${text.slice(0, max - 1).toWellFormed()}…`;
 }

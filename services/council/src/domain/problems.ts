@@ -1,8 +1,7 @@
 import { councils } from '@whoosh/contracts';
 import { type Documents, readPlan } from '@whoosh/repository-rules/plans';
-import { cleanText } from '@whoosh/stdx';
+import { cleanText, truncate } from '@whoosh/stdx';
 import { type ArtifactKind } from './council.ts';
-import { shortened } from './objections.ts';
 
 // Each event of a council has the problems of its artifacts.
 export const PROBLEMS_MAX = 20;
@@ -15,7 +14,7 @@ export function problemsOf(documents: Documents): Partial<Record<ArtifactKind, s
     const texts = problems.filter((problem) => problem.kind === kind).map(({ text }) => text);
     const shown = texts
       .slice(0, PROBLEMS_MAX)
-      .map((text) => shortened(cleanText(text), PROBLEM_CHARACTERS_MAX));
+      .map((text) => truncate(cleanText(text), PROBLEM_CHARACTERS_MAX));
     const further = texts.length - shown.length;
     return further === 0 ? shown : [...shown, `Further problems: ${further}.`];
   };

@@ -1,3 +1,4 @@
+import { BoundedMap } from '@whoosh/stdx';
 import { errors, type JWTPayload, jwtVerify } from 'jose';
 import { type Request, type RequestHandler } from 'express';
 import { signIn } from '@whoosh/contracts';
@@ -33,7 +34,6 @@ interface People {
 
 /** The allowed difference between the clocks of two machines. */
 const CLOCK_TOLERANCE_SECONDS = 5;
-/** The gateway forgets all verified tokens at this number. */
 const VERIFIED_MAX = 10_000;
 
 /** Finds the caller that a token belongs to. It rejects no request; `authorize` does that for each route. */
@@ -42,7 +42,7 @@ export class Authenticator {
   readonly #serviceDigests: readonly Buffer[];
   readonly #people: People;
   /** The claims of tokens with a valid signature, by digest. The keys do not change while the process runs. */
-  readonly #verified = new Map<string, JWTPayload>();
+  readonly #verified = new BoundedMap<string, JWTPayload>(VERIFIED_MAX);
 
   constructor(secrets: AuthSecrets, people: People) {
     this.#people = people;
@@ -115,7 +115,6 @@ export class Authenticator {
           clockTolerance: CLOCK_TOLERANCE_SECONDS,
           requiredClaims: ['exp'],
         });
-        if (this.#verified.size >= VERIFIED_MAX) this.#verified.clear();
         this.#verified.set(name, payload);
         return identityOf(payload);
       } catch (cause) {

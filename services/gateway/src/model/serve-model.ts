@@ -8,12 +8,11 @@ import { newId } from '@whoosh/lifecycle';
 import {
   AnswerReader,
   findModelRoute,
-  isObject,
   type Json,
   type ModelRoute,
   RELAY_HEADERS,
 } from '@whoosh/agent-profiles/providers';
-import { parseJson, sha256Hex, uuidFromHash } from '@whoosh/stdx';
+import { isRecord, parseJson, sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { errorHandler, type Log } from '../http/error-handler.ts';
@@ -252,7 +251,7 @@ async function giveBack(
 
 function parseBody(bytes: Buffer): Json {
   const body = parseJson(bytes.toString('utf8'));
-  if (!isObject(body)) {
+  if (!isRecord(body)) {
     throw new CallError(
       'invalid_argument',
       'The body must be a JSON object. Compressed bodies are not supported.',

@@ -1,5 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, councils, deployments, environments, tasks, teams } from '@whoosh/contracts';
+import { BoundedMap } from '@whoosh/stdx';
 import { type Owner } from './domain/event-owner.ts';
 
 const CACHED_OWNERS_MAX = 50_000;
@@ -7,7 +8,7 @@ const CACHED_OWNERS_MAX = 50_000;
 /** Finds the repository that an entity belongs to. An entity never moves to another one, so the results are cached. */
 export class RepositoryFinder {
   readonly #bus: Pick<Bus, 'call'>;
-  readonly #cache = new Map<string, Promise<string | null>>();
+  readonly #cache = new BoundedMap<string, Promise<string | null>>(CACHED_OWNERS_MAX);
 
   constructor(bus: Pick<Bus, 'call'>) {
     this.#bus = bus;
@@ -18,7 +19,7 @@ export class RepositoryFinder {
     // PostgreSQL reads a UUID in capitals as the same id.
     if (owner.kind === 'repository') return owner.id.toLowerCase();
     const key = `${owner.kind} ${owner.id}`;
-    const found = this.#cache.get(key) ?? this.#remember(key, this.#ask(owner));
+    const found = this.#cache.getOrInsertComputed(key, () => this.#ask(owner));
     try {
       const repositoryId = await found;
       if (repositoryId === null) this.#cache.delete(key);
@@ -28,13 +29,6 @@ export class RepositoryFinder {
       if (error instanceof CallError && error.code === 'not_found') return null;
       throw error;
     }
-  }
-
-  #remember(key: string, found: Promise<string | null>): Promise<string | null> {
-    const [oldest] = this.#cache.keys();
-    if (oldest !== undefined && this.#cache.size >= CACHED_OWNERS_MAX) this.#cache.delete(oldest);
-    this.#cache.set(key, found);
-    return found;
   }
 
   async #ask({ kind, id }: Owner): Promise<string | null> {

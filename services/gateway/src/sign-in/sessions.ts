@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type Bus } from '@whoosh/bus';
 import { CallError, type Principal, signIn } from '@whoosh/contracts';
+import { BoundedSet } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
 import { type KnownCaller, SESSION_ENDED, tokenDigest, GATEWAY } from '../domain/identity.ts';
 import { ALL_RIGHTS, type Rights } from '../domain/rights.ts';
@@ -30,7 +31,7 @@ export class Sessions {
   readonly #bus: Bus;
   readonly #sessions = new ShortCache<Session | undefined>(SESSION_KEPT_MS);
   readonly #state = new ShortCache<signIn.SignInState>(SESSION_KEPT_MS);
-  readonly #validKeys = new Set<string>();
+  readonly #validKeys = new BoundedSet<string>(VALID_KEYS_MAX);
 
   constructor(bus: Bus) {
     this.#bus = bus;
@@ -84,7 +85,6 @@ export class Sessions {
       const { person } = await this.#bus
         .call(signIn.resolveSession, { token_sha256: key }, CALL)
         .catch(rightsUnknown);
-      if (this.#validKeys.size >= VALID_KEYS_MAX) this.#validKeys.clear();
       if (person === null) this.#validKeys.delete(key);
       else this.#validKeys.add(key);
       return person === null ? undefined : sessionOf(person);

@@ -1,17 +1,16 @@
+import { BoundedMap } from '@whoosh/stdx';
+
 /** Keeps results that are costly to get and never change. When it is full, the oldest one goes. A failure is not kept. */
 export class Memo<T> {
-  readonly #entries = new Map<string, Promise<T>>();
-  readonly #entriesMax: number;
+  readonly #entries: BoundedMap<string, Promise<T>>;
 
   constructor(entriesMax: number) {
-    this.#entriesMax = entriesMax;
+    this.#entries = new BoundedMap(entriesMax);
   }
 
   async get(key: readonly (string | number | boolean | null)[], compute: () => Promise<T>): Promise<T> {
     const name = JSON.stringify(key);
     const result = this.#entries.getOrInsertComputed(name, compute);
-    const [oldest = ''] = this.#entries.keys();
-    if (this.#entries.size > this.#entriesMax) this.#entries.delete(oldest);
     try {
       return await result;
     } catch (error) {

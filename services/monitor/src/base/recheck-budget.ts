@@ -1,4 +1,4 @@
-import { type Clock, type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Clock, type Instant } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from './domain/planned-time.ts';
 import { type DueRow, type Reconciler } from './reconcile-due.ts';
 
@@ -22,7 +22,7 @@ export function withRecheckBudget<Due extends DueRow>(
   clock: Clock,
   monotonicMs = () => performance.now(),
 ): Reconciler<Due>['reconcile'] {
-  const rechecks = new Map<string, Recheck>();
+  const rechecks = new BoundedMap<string, Recheck>(REMEMBERED_MAX);
   let freeAt = Number.NEGATIVE_INFINITY;
   const takeTurn = (nowMs: number): number => {
     const turnAt = Math.max(nowMs, freeAt);
@@ -32,7 +32,6 @@ export function withRecheckBudget<Due extends DueRow>(
   return async (due) => {
     const [recheck, now, nowMs] = [rechecks.get(due.taskId), clock.now(), monotonicMs()];
     rechecks.delete(due.taskId);
-    if (rechecks.size >= REMEMBERED_MAX) rechecks.clear();
     const turnAt = recheck?.dueAt === due.dueAt ? (recheck.turnAt ?? takeTurn(nowMs)) : nowMs;
     if (turnAt > nowMs) {
       // A later time would look like a clock that was set back.

@@ -1,7 +1,7 @@
 /** Gives the agents of an attempt what people say on its issue and pull request, and shows each author that it has arrived. */
 import { type Bus } from '@whoosh/bus';
 import { type Forge, type PullRequest, type Review } from '@whoosh/forge';
-import { type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Instant } from '@whoosh/stdx';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type TeamState } from '../tasks/domain/team-state.ts';
 import { type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
@@ -38,7 +38,7 @@ export interface WorkState {
 export class FeedbackReader {
   readonly #deps: FeedbackReaderDeps;
   /** How many comments on lines each review had when they were last judged, by attempt. */
-  readonly #lineCounts = new Map<string, string>();
+  readonly #lineCounts = new BoundedMap<string, string>(REMEMBERED_MAX);
 
   constructor(deps: FeedbackReaderDeps) {
     this.#deps = deps;
@@ -80,10 +80,8 @@ export class FeedbackReader {
     const changed = await updateConsents(this.#deps, due, ofAttempt, commentContext.names, offsetMs);
     const present = { ...reading, due: { ...due, consents: changed ?? due.consents } };
     const recipient = agentsRecipient(this.#deps, present, commentContext);
-    if (team.feedback !== null && (await routeComments(this.#deps, present, recipient))) {
-      if (this.#lineCounts.size >= REMEMBERED_MAX) this.#lineCounts.clear();
+    if (team.feedback !== null && (await routeComments(this.#deps, present, recipient)))
       this.#lineCounts.set(key, counts);
-    }
     return changed !== undefined;
   }
 

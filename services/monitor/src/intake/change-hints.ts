@@ -1,5 +1,5 @@
 import { type Issue } from '@whoosh/forge';
-import { type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Instant } from '@whoosh/stdx';
 import { type Service } from '../base/service.ts';
 import { type ChangeListener } from '../repositories/change-listener.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
@@ -23,7 +23,7 @@ export interface ChangeHintsDeps extends Pick<Service, 'db' | 'clock'> {
 export class ChangeHints {
   readonly triggerEvents: TriggerEventHints;
   readonly #deps: ChangeHintsDeps;
-  readonly #settled = new Map<string, Instant>();
+  readonly #settled = new BoundedMap<string, Instant>(SETTLED_MAX);
 
   constructor(deps: ChangeHintsDeps) {
     this.#deps = deps;
@@ -77,7 +77,6 @@ export class ChangeHints {
 
   #remember({ id }: Repository, { number, updatedAt }: Issue, serverTime: Instant | undefined): void {
     if (updatedAt === null || !isSettled(updatedAt, serverTime)) return;
-    if (this.#settled.size >= SETTLED_MAX) this.#settled.clear();
     this.#settled.set(`${id}#${number}`, updatedAt);
   }
 }

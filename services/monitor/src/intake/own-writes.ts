@@ -1,5 +1,5 @@
 import { type Forge, ForgeError, type ForgeEvent, type Issue } from '@whoosh/forge';
-import { type Clock, type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Clock, type Instant } from '@whoosh/stdx';
 import { hasMarker } from '../base/domain/marker.ts';
 import { type OwnAccount } from '../repositories/access/own-account.ts';
 import { awaitsOwnWrites, followsIssue } from './domain/settling.ts';
@@ -35,15 +35,14 @@ export async function isOwnWrite({ forge, account }: OwnWritesDeps, event: Forge
 /** When the webhooks of own writes have reached this replica. */
 export class RecentWrites {
   readonly #clock: Clock;
-  readonly #at = new Map<string, Instant>();
+  readonly #at = new BoundedMap<string, Instant>(REMEMBERED_MAX);
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   note(giteaId: number, number: number): void {
-    if (this.#at.size >= REMEMBERED_MAX) this.#at.clear();
-    this.#at.set(`${giteaId}#${number}`, this.#clock.now());
+    this.#at.renew(`${giteaId}#${number}`, this.#clock.now());
   }
 
   /** Those of one repository that the poll should read now. */

@@ -120,10 +120,10 @@ export class OwnClaims {
 }
 
 function toClaim({ id, state, phase, notes }: Operation): Claim {
-  return { task_id: id, state, notes: shortened(notes), metadata: { phase } };
+  return { task_id: id, state, notes: claimNotes(notes), metadata: { phase } };
 }
 
 /** The text of an issue can be in it, with any characters. */
-function shortened(notes: string): string {
+function claimNotes(notes: string): string {
   return truncateUtf8(notes.replaceAll(/\p{Cc}+/gu, ' '), backbeat.NOTES_CHARACTERS_MAX).text;
 }

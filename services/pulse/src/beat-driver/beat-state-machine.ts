@@ -1,3 +1,4 @@
+import { BoundedMap } from '@whoosh/stdx';
 import { type StateMachine } from 'raft-ts/node';
 import { type Entry as LogEntry } from 'raft-ts';
 import { apply, type Refusal } from '../domain/apply.ts';
@@ -16,7 +17,7 @@ export interface AppliedEntry {
 /** The state machine behind the Raft log. Its state is the beat schedule. */
 export class BeatStateMachine implements StateMachine {
   #schedule: BeatSchedule | undefined;
-  readonly #refusals = new Map<number, Refusal>();
+  readonly #refusals = new BoundedMap<number, Refusal>(OUTCOMES_MAX);
   readonly #onApplied: (applied: AppliedEntry) => void;
 
   constructor(onApplied: (applied: AppliedEntry) => void) {
@@ -36,14 +37,8 @@ export class BeatStateMachine implements StateMachine {
     const entry = decodeEntry(data);
     const { schedule, refused } = apply(this.#schedule, entry, term);
     this.#schedule = schedule;
-    if (refused !== undefined) this.#remember(index, refused);
+    if (refused !== undefined) this.#refusals.set(index, refused);
     this.#onApplied({ entry, term, refused });
-  }
-
-  #remember(index: number, refused: Refusal): void {
-    this.#refusals.set(index, refused);
-    const oldest = this.#refusals.keys().next().value;
-    if (this.#refusals.size > OUTCOMES_MAX && oldest !== undefined) this.#refusals.delete(oldest);
   }
 
   snapshot(): Uint8Array {

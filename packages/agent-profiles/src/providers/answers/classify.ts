@@ -1,5 +1,5 @@
 /** Decides what a failed model call means: by status, error code and headers, and by the text only where these are equal for two kinds. */
-import { cleanText, type Instant, parseJson } from '@whoosh/stdx';
+import { cleanText, type Instant, parseJson, truncateAfter } from '@whoosh/stdx';
 import { RELAY_HEADERS } from '../relay-headers.ts';
 import { at, type Headers, listAt, textAt } from './json.ts';
 import { endInText, limitEnd, retryAfter } from './limit-end.ts';
@@ -120,7 +120,7 @@ function messageOf(error: unknown): string | undefined {
   // OpenRouter has the words of the provider behind it here.
   const raw = textAt(error, 'metadata.raw');
   const inner = raw && (textAt(errorIn(parseJson(raw)), 'message') ?? raw);
-  return shortened([own, inner].filter(Boolean).join(': ')) || undefined;
+  return messageLine([own, inner].filter(Boolean).join(': ')) || undefined;
 }
 
 /** Proxies answer with a page, whose title says enough. */
@@ -128,9 +128,9 @@ function withoutHtml(text: string): string {
   return /^\s*</.test(text) ? (/<title>([^<]*)/i.exec(text)?.[1] ?? '') : text;
 }
 
-function shortened(text: string): string {
+function messageLine(text: string): string {
   const line = text.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim();
-  return cleanText(line.length > MESSAGE_CHARACTERS_MAX ? `${line.slice(0, MESSAGE_CHARACTERS_MAX)}…` : line);
+  return cleanText(truncateAfter(line, MESSAGE_CHARACTERS_MAX));
 }
 
 const AGENT_LIMIT =
@@ -142,7 +142,7 @@ const AGENT_TRANSIENT =
 /** An agent with its own login calls its provider directly, so only its error text is known. Undefined: waiting does not help. */
 export function classifyAgentError(text: string, now: Instant): Failure | undefined {
   if (AGENT_FINAL.test(text) || NEVER_ENDS.test(text)) return undefined;
-  const reason = shortened(text);
+  const reason = messageLine(text);
   if (AGENT_LIMIT.test(text)) return { kind: 'limit', reason, endsAt: endInText(text, now) };
   return AGENT_TRANSIENT.test(text) ? { kind: 'transient', reason } : undefined;
 }

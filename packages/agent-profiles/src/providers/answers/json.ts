@@ -1,9 +1,6 @@
 /** Reads JSON of another program, in which any field can be missing or have another type. */
 export type Json = Readonly<Record<string, unknown>>;
 
-export const isObject = (value: unknown): value is Json =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** @param path such as `choices.0.delta` */
 export function at(value: unknown, path: string): unknown {
   return path.split('.').reduce<unknown>((inner, name) => (inner as Json | null | undefined)?.[name], value);

@@ -1,6 +1,7 @@
 /** What a provider reports about the use and the cost of a call. */
 import { type usage } from '@whoosh/contracts';
-import { at, isObject, listAt, textAt } from './json.ts';
+import { isRecord } from '@whoosh/stdx';
+import { at, listAt, textAt } from './json.ts';
 
 export type ReportedUsage = Partial<
   usage.TokenCounts & {
@@ -66,7 +67,7 @@ const sum = (numbers: readonly number[]): number | undefined =>
 /** What one event or document reports. In a stream, a later value replaces an earlier one. */
 export function usageIn(api: usage.ModelApi, event: unknown): ReportedUsage | undefined {
   const fields = FIELDS[api];
-  const found = fields.usage.map((path) => at(event, path)).find(isObject);
+  const found = fields.usage.map((path) => at(event, path)).find(isRecord);
   if (found === undefined) return undefined;
   const total = sum(countsAt(found, fields.total));
   const [cacheRead] = countsAt(found, fields.cacheRead);

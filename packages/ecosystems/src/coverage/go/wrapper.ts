@@ -1,4 +1,5 @@
-import { quote, wrapperScript } from '../shell.ts';
+import { shellWord } from '@whoosh/stdx';
+import { wrapperScript } from '../shell.ts';
 
 /**
  * Stands for `go`. GOFLAGS cannot do its job: it would also instrument what `go build` makes, and each `go test` would replace the profile of
@@ -10,7 +11,7 @@ import { quote, wrapperScript } from '../shell.ts';
  * @param isUnread whether nothing reads the command's own numbers, so that it can measure other packages
  */
 export function goWrapper(folder: string, packages: readonly string[], isUnread: boolean): string {
-  const body = String.raw`data=${quote(`${folder}/data`)} packages=${quote(`-coverpkg=${packages.join(',')}`)}
+  const body = String.raw`data=${shellWord(`${folder}/data`)} packages=${shellWord(`-coverpkg=${packages.join(',')}`)}
 case $1 in
   -C) cd "$2" || exit; shift 2 ;;
 esac

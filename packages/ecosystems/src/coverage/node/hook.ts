@@ -2,7 +2,8 @@
  * Each Node process and worker of a check loads the source text of these functions, under the rules of `runners/preload.ts`. They record
  * V8's counters with the text that V8 has run, so the source map of any compiler or runner is in there.
  */
-import { prefixAssignments, quote } from '../shell.ts';
+import { shellWord } from '@whoosh/stdx';
+import { prefixAssignments } from '../shell.ts';
 
 interface Settings {
   readonly checkout: string;
@@ -36,7 +37,7 @@ interface Context extends Settings {
 
 type Ask = (method: string, parameters?: object) => { result: Script[]; scriptSource: string };
 
-const PARTS = { followChildren, openRecorder, openCounters, prefixAssignments, quote };
+const PARTS = { followChildren, openRecorder, openCounters, prefixAssignments, shellWord };
 
 export function hookSource(settings: Settings): string {
   const parts = Object.entries(PARTS).map(([name, part]) => `${name}: ${String(part)}`);
@@ -127,7 +128,7 @@ function followChildren({ load, option, record, runBefore }: Context, parts: typ
     )
       record('blind');
     if (words[1] === '-c' && words[2] && String(words[0]).endsWith('sh'))
-      words[2] = parts.prefixAssignments(words[2], 'NODE_OPTIONS', parts.quote(`${option} `));
+      words[2] = parts.prefixAssignments(words[2], 'NODE_OPTIONS', parts.shellWord(`${option} `));
     const isNode = present || /\b(?:node|tsx|np[mx])\b|\.[cm]?js\b/.test(words.slice(0, 3).join(' '));
     return isNode && !present.includes(option) ? `${present} ${option}` : undefined;
   };

@@ -1,6 +1,7 @@
+import { shellWord } from '@whoosh/stdx';
 import { joinWords } from '../../runners/words.ts';
 import { type Collector } from '../collector.ts';
-import { prefixAssignments, quote } from '../shell.ts';
+import { prefixAssignments } from '../shell.ts';
 import { hookSource } from './hook.ts';
 import { readCounts } from './read.ts';
 
@@ -21,7 +22,7 @@ export const node: Collector = {
     return {
       files: { [HOOK]: hookSource({ checkout, folder, names, option, mayWait }) },
       variables: { NODE_OPTIONS: joinWords(variables['NODE_OPTIONS'], option) },
-      line: prefixAssignments(line, 'NODE_OPTIONS', quote(`${option} `)),
+      line: prefixAssignments(line, 'NODE_OPTIONS', shellWord(`${option} `)),
       read: (data) => readCounts(measurement, data),
     };
   },

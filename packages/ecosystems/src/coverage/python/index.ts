@@ -1,3 +1,4 @@
+import { shellWord } from '@whoosh/stdx';
 import * as z from 'zod';
 import {
   type Collection,
@@ -9,7 +10,7 @@ import {
   toLines,
   withoutMisses,
 } from '../collector.ts';
-import { prefixAssignments, quote, wrapperScript } from '../shell.ts';
+import { prefixAssignments, wrapperScript } from '../shell.ts';
 import { HOOK, SITE_CUSTOMIZE } from './hook.ts';
 
 /** A Makefile or script can set PYTHONPATH for these programs. */
@@ -41,7 +42,7 @@ function prepare(measurement: Measurement): Collection {
   const { checkout, folder, sources, line, variables, hasProgram } = measurement;
   const wrapper = wrapperScript(
     `${folder}/bin`,
-    `case $PYTHONPATH in *${quote(folder)}*) ;; *) export PYTHONPATH=${quote(folder)}"\${PYTHONPATH:+:$PYTHONPATH}" ;; esac\nexec "\${0##*/}" "$@"`,
+    `case $PYTHONPATH in *${shellWord(folder)}*) ;; *) export PYTHONPATH=${shellWord(folder)}"\${PYTHONPATH:+:$PYTHONPATH}" ;; esac\nexec "\${0##*/}" "$@"`,
   );
   return {
     files: {
@@ -55,7 +56,7 @@ function prepare(measurement: Measurement): Collection {
       PYTHONPATH: [folder, variables['PYTHONPATH']].filter(Boolean).join(':'),
       PATH: `${folder}/bin:${variables['PATH']}`,
     },
-    line: prefixAssignments(line, 'PYTHONPATH', quote(`${folder}:`)),
+    line: prefixAssignments(line, 'PYTHONPATH', shellWord(`${folder}:`)),
     read: (data) => {
       const processes = [...data.values()].map((text) => Records.parse(parseRecords(text)));
       return new Map(sources.keys().map((path) => [path, readFile(processes, path)]));

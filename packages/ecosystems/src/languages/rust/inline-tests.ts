@@ -1,4 +1,5 @@
 /** The items of a source file that only tests compile. */
+import { oneLine } from '@whoosh/stdx';
 import { type InlineTests } from '../language.ts';
 import { literals } from './literals.ts';
 
@@ -62,7 +63,7 @@ function scan(text: string): { items: Item[]; blocks: Map<string, number> } {
     const head = depth === 0 && sign === '{' ? code.slice(start, index) : '';
     const header = /^[ \t]*(?:pub\S* )?(?:mod|impl)\b[^]*/m.exec(head)?.[0];
     if (header !== undefined && !TEST_ATTRIBUTE.test(head)) {
-      parents.push(header.trim().replaceAll(/\s+/g, ' '));
+      parents.push(oneLine(header));
       start = index + 1;
       continue;
     }

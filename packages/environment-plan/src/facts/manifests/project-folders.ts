@@ -1,13 +1,9 @@
 /** Chooses the folders that can hold a project, and the files to read there, by the paths alone. */
 import { type Folder, isPackageFolder, RECOGNISED } from '@whoosh/ecosystems';
+import { baseName } from '@whoosh/stdx';
 import { type RepositoryFiles } from '../../plan/plan.ts';
 import { WORKFLOWS } from '../../repository/ci-files.ts';
-import {
-  fileName,
-  foldersAbove,
-  parentFolder,
-  RepositoryFolder,
-} from '../../repository/repository-folder.ts';
+import { foldersAbove, parentFolder, RepositoryFolder } from '../../repository/repository-folder.ts';
 import { VERSION_FILES } from './version-files.ts';
 
 export const FOLDERS_MAX = 200;
@@ -41,7 +37,7 @@ export function filesToRead(paths: readonly string[]): readonly string[] {
 export function projectFolders(files: RepositoryFiles): ProjectFolders {
   const manifests = files.paths
     .filter((path) => {
-      const name = fileName(path);
+      const name = baseName(path);
       return name !== path && RECOGNISED.some(({ recogniser }) => recogniser.marker.test(name));
     })
     .toSorted(byDepth);

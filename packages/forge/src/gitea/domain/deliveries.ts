@@ -1,6 +1,6 @@
 /** Gitea's webhook deliveries. Forgejo sends the same headers beside its own. */
 import * as z from 'zod';
-import { cleanText } from '@whoosh/stdx';
+import { cleanText, isRecord } from '@whoosh/stdx';
 import {
   type Delivery,
   type ForgeEvent,
@@ -91,8 +91,7 @@ function signedPayload(request: WebhookRequest): Uint8Array | undefined {
 function payloadProblem(payload: Uint8Array): RejectedDelivery | undefined {
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(payload));
-    const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-    return isObject ? undefined : invalid('The payload is not a JSON object.');
+    return isRecord(value) ? undefined : invalid('The payload is not a JSON object.');
   } catch (cause) {
     const reason = cause instanceof Error ? cause.name : 'unknown';
     return { ...invalid('The payload is not valid JSON.'), details: { reason } };
@@ -106,7 +105,7 @@ function invalid(message: string): RejectedDelivery {
 function parse({ headers, body }: StoredDelivery): ParsedDelivery {
   const name = headers[EVENT] ?? '';
   const type = EVENT_TYPES.get(name);
-  const payload = Payload.safeParse(cleanText(parseJson(body))).data;
+  const payload = Payload.safeParse(cleanText(parseBody(body))).data;
   return {
     id: headers[DELIVERY],
     name: type === undefined ? 'other' : name,
@@ -138,7 +137,7 @@ function toEvent(type: ForgeEvent['type'], payload: Payload): ForgeEvent | undef
   return { type, ...common, action, isOnPullRequest: payload.is_pull, commentId, author, body };
 }
 
-function parseJson(body: unknown): unknown {
+function parseBody(body: unknown): unknown {
   try {
     const text = body instanceof Uint8Array ? new TextDecoder().decode(body) : body;
     return typeof text === 'string' ? JSON.parse(text) : text;

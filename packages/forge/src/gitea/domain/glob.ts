@@ -37,12 +37,12 @@ function matches(pattern: string, text: string, wildcards: Readonly<Record<strin
     if (token.startsWith('**')) return '*';
     if (token === '{') return `{${NEVER},`;
     if (token.length > 1 && quoted === undefined) return token;
-    return wildcards[token] ?? quote(quoted ?? token);
+    return wildcards[token] ?? escapeGlobCharacter(quoted ?? token);
   });
   const subject = text.replaceAll('/', SLASH).replaceAll('\\', BACKSLASH);
   return glob !== '' && picomatch.makeRe(glob, OPTIONS).test(subject);
 }
 
-function quote(character: string): string {
+function escapeGlobCharacter(character: string): string {
   return /[\w\P{ASCII}]/u.test(character) ? character : `\\${character}`;
 }

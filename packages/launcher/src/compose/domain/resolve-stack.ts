@@ -1,12 +1,10 @@
 /** Does with stack files what Docker does: merges them, and fills in their variables. */
 
+import { isRecord } from '@whoosh/stdx';
+
 type Env = Readonly<Record<string, string | undefined>>;
-type Mapping = Readonly<Record<string, unknown>>;
 
 const VARIABLE = /\$\$|\$\{(\w+)(?::([-?])([^}]*))?\}/g;
-
-const isMapping = (value: unknown): value is Mapping =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Compose reads `$$` as one dollar sign. */
 export const literal = (text: string): string => text.split('$').join('$$');
@@ -14,7 +12,7 @@ export const literal = (text: string): string => text.split('$').join('$$');
 /** A later file adds to the mappings and lists of those before it. */
 export function mergeFiles(first: unknown, second: unknown): unknown {
   if (Array.isArray(first) && Array.isArray(second)) return [...new Set([...first, ...second])];
-  if (!isMapping(first) || !isMapping(second)) return second;
+  if (!isRecord(first) || !isRecord(second)) return second;
   const merged = Object.entries(second).map(([key, value]) => [key, mergeFiles(first[key], value)]);
   return { ...first, ...Object.fromEntries(merged) };
 }
@@ -23,7 +21,7 @@ export function mergeFiles(first: unknown, second: unknown): unknown {
 export function fillVariables(value: unknown, env: Env, key = ''): unknown {
   if (typeof value === 'string') return fillText(value, env);
   if (Array.isArray(value)) return value.map((item) => fillVariables(item, env));
-  if (!isMapping(value)) return value;
+  if (!isRecord(value)) return value;
   const entries = Object.entries(value).flatMap(([name, item]) => {
     if (key !== 'environment') return [[name, fillVariables(item, env, name)]];
     const filled = fillVariables(item ?? `\${${name}}`, env);

@@ -37,8 +37,8 @@ export function historyResult({ changes, left }: History): Result {
 }
 
 export function changeLine({ commit, result, found, title }: JudgedChange): string {
-  const reason = truncate(findReason(found, PLAIN), REASON_CHARACTERS_MAX).padEnd(REASON_CHARACTERS_MAX);
-  return `${shortCommit(commit)}  ${MARKS[result]} ${result.padEnd(7)}  ${reason}  ${truncate(title, TITLE_CHARACTERS_MAX)}`;
+  const reason = maskedLine(findReason(found, PLAIN), REASON_CHARACTERS_MAX).padEnd(REASON_CHARACTERS_MAX);
+  return `${shortCommit(commit)}  ${MARKS[result]} ${result.padEnd(7)}  ${reason}  ${maskedLine(title, TITLE_CHARACTERS_MAX)}`;
 }
 
 export function historySummary({ changes, left }: History): string {
@@ -107,7 +107,7 @@ function countResults(changes: readonly JudgedChange[]): Record<Result, number> 
 }
 
 /** A secret that is cut could no longer be recognised, so it is masked first. */
-function truncate(text: string, max: number): string {
+function maskedLine(text: string, max: number): string {
   const line = maskSecrets(text).replaceAll(/\s+/g, ' ');
   return line.length > max ? `${beginningOf(line, max - 1)}…` : line;
 }

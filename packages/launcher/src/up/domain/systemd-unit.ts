@@ -21,8 +21,8 @@ Description=WHOOSH
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=${command.map((word) => quote(word).replaceAll('$', '$$$$')).join(' ')}
-${variables.map(([name, value]) => `Environment=${quote(`${name}=${value}`)}`).join('\n')}
+ExecStart=${command.map((word) => systemdString(word).replaceAll('$', '$$$$')).join(' ')}
+${variables.map(([name, value]) => `Environment=${systemdString(`${name}=${value}`)}`).join('\n')}
 Restart=on-failure
 RestartSec=10
 # When the kernel kills a test for lack of memory, all other work goes on.
@@ -49,6 +49,6 @@ export function shellSettings(shell: Variables): string[] {
   return Object.keys(shell).filter((name) => shell[name] && SETTING.test(name));
 }
 
-function quote(text: string): string {
+function systemdString(text: string): string {
   return `"${text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('%', '%%')}"`;
 }

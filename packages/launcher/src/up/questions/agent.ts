@@ -82,8 +82,9 @@ function commandSetting(command: string): Variables {
     return isPath && statSync(word, { throwIfNoEntry: false })?.isFile() === true ? resolve(word) : word;
   });
   if (absolute.every((word, at) => word === words[at])) return { WHOOSH_AGENT_COMMAND: command };
-  const quote = (word: string) => (/^[^\s"']+$/.test(word) ? word : `"${word.replaceAll('"', `"'"'"`)}"`);
-  return { WHOOSH_AGENT_COMMAND: absolute.map(quote).join(' ') };
+  const commandWord = (word: string) =>
+    /^[^\s"']+$/.test(word) ? word : `"${word.replaceAll('"', `"'"'"`)}"`;
+  return { WHOOSH_AGENT_COMMAND: absolute.map(commandWord).join(' ') };
 }
 
 async function useAgent(guide: Guide, choice: Variables): Promise<void> {

@@ -1,3 +1,5 @@
+import { BoundedMap } from '@whoosh/stdx';
+
 export interface RefusedHost {
   /** `host:port`. */
   readonly target: string;
@@ -11,16 +13,14 @@ const CLIENTS_MAX = 2_000;
 
 /** Remembers which connections each client was refused, so that its host can explain why a download failed. */
 export class RefusedHosts {
-  readonly #clients = new Map<string, Map<string, RefusedHost>>();
+  readonly #clients = new BoundedMap<string, BoundedMap<string, RefusedHost>>(CLIENTS_MAX);
 
   /** Returns whether this client is refused this target for the first time. */
   add(client: string, { target, reason }: Pick<RefusedHost, 'target' | 'reason'>, nowMs: number): boolean {
-    const hosts = this.#clients.get(client) ?? new Map<string, RefusedHost>();
+    const hosts = this.#clients.get(client) ?? new BoundedMap<string, RefusedHost>(HOSTS_PER_CLIENT_MAX);
     const known = hosts.get(target);
-    renew(hosts, target, { target, reason, count: (known?.count ?? 0) + 1, lastMs: nowMs });
-    renew(this.#clients, client, hosts);
-    dropOldest(hosts, HOSTS_PER_CLIENT_MAX);
-    dropOldest(this.#clients, CLIENTS_MAX);
+    hosts.renew(target, { target, reason, count: (known?.count ?? 0) + 1, lastMs: nowMs });
+    this.#clients.renew(client, hosts);
     return known === undefined;
   }
 
@@ -28,15 +28,4 @@ export class RefusedHosts {
   since(client: string, sinceMs: number): RefusedHost[] {
     return [...(this.#clients.get(client)?.values() ?? [])].filter(({ lastMs }) => lastMs >= sinceMs);
   }
-}
-
-/** Moves the key to the end: a `Map` keeps the order of insertion. */
-function renew<Value>(map: Map<string, Value>, key: string, value: Value): void {
-  map.delete(key);
-  map.set(key, value);
-}
-
-function dropOldest(map: Map<string, unknown>, sizeMax: number): void {
-  const [oldest] = map.keys();
-  if (map.size > sizeMax && oldest !== undefined) map.delete(oldest);
 }

@@ -5,6 +5,7 @@
 import { messagePattern } from '@whoosh/ecosystems/languages';
 import { hasRunnerMessage, runnerMessages } from '@whoosh/ecosystems/runners';
 import { NO_DOCKER } from '@whoosh/ecosystems/servers';
+import { firstUnits } from '@whoosh/stdx';
 import * as z from 'zod';
 
 const SIGNS_MAX = 20;
@@ -110,10 +111,7 @@ export function findObstacle(
 }
 
 export function quoteError(line: string): string {
-  return `It prints “${line
-    .replace(/^(?:E |[#\s])+/, '')
-    .slice(0, LINE_CHARACTERS_MAX)
-    .toWellFormed()}”.`;
+  return `It prints “${firstUnits(line.replace(/^(?:E |[#\s])+/, ''), LINE_CHARACTERS_MAX)}”.`;
 }
 
 /** Returns the obstacle of the head, if the base has it too. */

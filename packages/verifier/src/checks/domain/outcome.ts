@@ -182,8 +182,8 @@ function framesIn(folder: string): RegExp {
 
 /** Shortens an outcome that is too large to store. */
 export function withoutNames({ inFiles, inOutput, ...outcome }: Outcome): Outcome {
-  const shorten = (tests: Tests | undefined) => tests && { ...tests, names: undefined };
-  return { ...outcome, inFiles: shorten(inFiles), inOutput: shorten(inOutput) };
+  const dropNames = (tests: Tests | undefined) => tests && { ...tests, names: undefined };
+  return { ...outcome, inFiles: dropNames(inFiles), inOutput: dropNames(inOutput) };
 }
 
 function testsOf({ passed, skipped, names, isCoarse, failures, isComplete, isStopped }: TestReport): Tests {

@@ -1,7 +1,8 @@
 /** Finds the executable statements that a change adds or edits, and which of them have only moved. */
+import { baseName } from '@whoosh/stdx';
 import { diffArrays } from 'diff';
 import { type Change } from '../../proof/domain/change/change.ts';
-import { baseName, type ChangedFile, subtract } from '../../proof/domain/change/changed-file.ts';
+import { type ChangedFile, subtract } from '../../proof/domain/change/changed-file.ts';
 import { isProductCode } from '../../proof/domain/change/product-files.ts';
 import { readStatements, type Statement } from './statements.ts';
 

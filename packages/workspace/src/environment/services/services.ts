@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { chooseServer, type ChosenServer } from '@whoosh/ecosystems/servers';
 import { type EnvironmentPlan, type Service } from '@whoosh/environment-plan';
+import { shellWord } from '@whoosh/stdx';
 import {
   forwardAlias,
   hostsAndAliases,
@@ -14,7 +15,6 @@ import {
 } from '../domain/server-addresses.ts';
 import { fillPlaceholders, type Variables } from '../domain/variables.ts';
 import { toolEnvironment } from '../machine.ts';
-import { shellWord } from '../programs.ts';
 import { Command, type CommandContext, runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withNotes } from '../shown-command.ts';
 import { type TooledCheckout } from '../tooled-checkout.ts';

@@ -5,9 +5,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ON_DEMAND_TOOLS } from '@whoosh/ecosystems';
+import { shellWord } from '@whoosh/stdx';
 import { type Isolation } from '../../isolation/isolation.ts';
 import { endOfOutput } from '../domain/end-of-output.ts';
-import { findProgram, shellWord } from '../programs.ts';
+import { findProgram } from '../programs.ts';
 import { type Step } from '../types.ts';
 import { ACTIVATION_FILE, type Prefixes } from './prefixes.ts';
 

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type SessionUpdate, type ToolCallUpdate } from '@agentclientprotocol/sdk';
+import { BoundedMap } from '@whoosh/stdx';
 import { type CodingAgentOptions } from '../coding-agent.ts';
 import { type Adapter } from '../domain/adapters/adapter.ts';
 import { findProblem, rejectionText } from '../domain/permission/permission.ts';
@@ -17,7 +18,7 @@ export class Permissions {
   readonly #options: CodingAgentOptions;
   readonly #scope: Scope;
   /** A request may leave out what the agent has reported before about the same call. */
-  readonly #open = new Map<string, ToolCallUpdate>();
+  readonly #open = new BoundedMap<string, ToolCallUpdate>(OPEN_CALLS_MAX);
   #unanswered: string | undefined;
 
   constructor(options: CodingAgentOptions, adapter: Adapter | undefined) {
@@ -45,8 +46,6 @@ export class Permissions {
     if (update.sessionUpdate !== 'tool_call' && update.sessionUpdate !== 'tool_call_update') return;
     if (update.status === 'completed' || update.status === 'failed') this.#open.delete(update.toolCallId);
     else this.#open.set(update.toolCallId, this.#complete(update));
-    const [oldest] = this.#open.keys();
-    if (this.#open.size > OPEN_CALLS_MAX && oldest !== undefined) this.#open.delete(oldest);
   }
 
   /** Returns the text of a rejection, or undefined. */

@@ -1,8 +1,7 @@
 /** The end of the last message of a member. Each key is optional, and a message without the object is only text. */
 import { briefs, councils } from '@whoosh/contracts';
-import { publishable } from '@whoosh/stdx';
+import { excerpt, publishable } from '@whoosh/stdx';
 import * as z from 'zod';
-import { limited } from '../../prompts/marked.ts';
 import { findMistakes, lastObject } from '../../results/answer.ts';
 import { type ArtifactKind } from './documents.ts';
 
@@ -12,7 +11,7 @@ const REASON_CHARACTERS_MAX = 2_000;
 
 /** Makes a text of an agent fit a limit of the contract. */
 export function fitText(text: string, charactersMax: number): string {
-  return limited(publishable(text).trim(), charactersMax - NOTE_CHARACTERS_MAX).toWellFormed();
+  return excerpt(publishable(text).trim(), charactersMax - NOTE_CHARACTERS_MAX).toWellFormed();
 }
 
 const fitted = (max: number) => z.string().transform((text) => fitText(text, max));

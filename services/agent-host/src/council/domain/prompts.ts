@@ -1,9 +1,10 @@
 import { type briefs, councils } from '@whoosh/contracts';
 import { type Check } from '@whoosh/environment-plan';
 import { type Documents, type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
+import { excerpt, paragraphs } from '@whoosh/stdx';
 import { mistakesPrompt } from '../../results/answer.ts';
 import { type Guide, guidesPrompt } from '../../prompts/guides.ts';
-import { limited, marked } from '../../prompts/marked.ts';
+import { marked } from '../../prompts/marked.ts';
 import { preferencesSection } from '../../prompts/preferences.ts';
 import { checksBlock } from '../../prompts/rules.ts';
 import { type Assignment } from './assignment.ts';
@@ -76,7 +77,7 @@ export function councilPrompt(prompt: CouncilPrompt, told?: Told): string[] {
       RULES,
       repositorySection(prompt),
       ...guidesPrompt(prompt.rules ?? []),
-      `# The brief\n\n${marked('order', `# ${title}\n\n${limited(body, BRIEF_CHARACTERS_MAX)}`)}`,
+      `# The brief\n\n${marked('order', `# ${title}\n\n${excerpt(body, BRIEF_CHARACTERS_MAX)}`)}`,
       ...wishesOf(input),
       roleSection(seat?.name ?? role, council.roles?.[role]),
       ...formats,
@@ -179,7 +180,10 @@ function factsOf(prompt: CouncilPrompt): object {
     may_ask: mayAsk(prompt),
     question: input.question,
     steps: input.steps,
-    points: points.map((point) => ({ ...point, body: limited(point.body, REVIEW_ITEM_CHARACTERS_MAX) })),
+    points: points.map((point) => ({
+      ...point,
+      body: excerpt(point.body, REVIEW_ITEM_CHARACTERS_MAX),
+    })),
   };
 }
 
@@ -220,7 +224,6 @@ function answersSection({ assignment, answers, council }: CouncilPrompt): string
 }
 
 const json = (...keys: (string | false)[]) => `\`\`\`json\n{ ${keys.filter(Boolean).join(',\n  ')} }\n\`\`\``;
-const paragraphs = (...texts: (string | false)[]) => texts.filter(Boolean).join('\n\n');
 
 function writingTask(prompt: CouncilPrompt): string {
   const { assignment, input, points, council, toJudge } = prompt;

@@ -1,6 +1,7 @@
 /** The points that a council must answer, as text. */
 import { type briefs } from '@whoosh/contracts';
-import { limited, marked } from '../../prompts/marked.ts';
+import { excerpt } from '@whoosh/stdx';
+import { marked } from '../../prompts/marked.ts';
 import { type AnsweredReviewItem } from './review-items.ts';
 
 /** This limit applies to all review items together, so that many long ones leave room for the work. */
@@ -22,7 +23,7 @@ export function reviewItemsSection(points: readonly AnsweredReviewItem[]): strin
     const place = path === null ? '' : ` on ${path}${line === null ? '' : `, line ${line}`}`;
     return [
       `Point ${point}, ${kind === 'failed_step' && path !== null ? "an agent's objection" : KINDS[kind]}${by}${place}:`,
-      limited(body, charactersMax),
+      excerpt(body, charactersMax),
       ...answers.map(({ role, answer, text }) => `Answer of the ${role} (${answer}): ${text}`),
     ].join('\n');
   });

@@ -5,7 +5,7 @@ import {
   type ToolCallUpdate,
 } from '@agentclientprotocol/sdk';
 import { transcripts } from '@whoosh/contracts';
-import { shorten } from '@whoosh/stdx';
+import { BoundedMap, shorten } from '@whoosh/stdx';
 import { editText } from './diff-entries.ts';
 import { type NewEntry } from './entry.ts';
 
@@ -28,7 +28,7 @@ interface Tool {
 
 /** Turns what a coding agent reports over ACP into entries. A text that grows, and a tool that ends, replace their earlier entry. */
 export class UpdateReader {
-  readonly #tools = new Map<string, Tool>();
+  readonly #tools = new BoundedMap<string, Tool>(TOOLS_KNOWN_MAX);
   readonly #newId: () => string;
   #text: (NewEntry & { readonly id: string }) | undefined;
 
@@ -92,8 +92,6 @@ export class UpdateReader {
       output: shorten(output, OUTPUT_CHARACTERS_MAX) || (known?.output ?? ''),
     };
     this.#tools.set(toolCallId, tool);
-    const [oldest] = this.#tools.keys();
-    if (this.#tools.size > TOOLS_KNOWN_MAX && oldest !== undefined) this.#tools.delete(oldest);
     const { input, output: result, ...entry } = tool;
     // The changed lines of an edit say everything that its input says.
     const isInTitle = tool.title.includes(input.replace(/^\$ /, '')) || result.startsWith('@@ ');

@@ -71,10 +71,6 @@ export function profileName(agentId: string | null): string | undefined {
   return agentId?.replace(/^profile:/, '');
 }
 
-export function plural(count: number, word: string): string {
-  return `${count} ${word}${count === 1 ? '' : 's'}`;
-}
-
 /** For Markdown that the monitor has written for Gitea. The parser of the page knows no escapes. */
 export function withoutEscapes(text: string): string {
   return text.replaceAll(

@@ -1,4 +1,5 @@
-import { duration, plural } from './format.ts';
+import { plural } from '@whoosh/stdx/words';
+import { duration } from './format.ts';
 import { type Agent, type Deployment } from './views.ts';
 
 export interface Lateness {

@@ -1,6 +1,7 @@
 /** What is booked for a model call: what the provider has reported, nothing, or an estimate. */
 import { type RequestOf, type usage } from '@whoosh/contracts';
-import { type AnswerReader, at, isObject, type Json } from '@whoosh/agent-profiles/providers';
+import { type AnswerReader, at, type Json } from '@whoosh/agent-profiles/providers';
+import { isRecord } from '@whoosh/stdx';
 
 export type CallCost = Omit<RequestOf<typeof usage.settleUsage>, 'id'>;
 
@@ -37,7 +38,7 @@ export function sizeOf(body: Json): RequestSize {
     if (typeof value === 'string') {
       const most = FILE_FIELDS.has(name) ? FILE_TOKENS_MAX * BYTES_PER_TOKEN : Infinity;
       bytes += name.length + Math.min(value.length, most);
-    } else if (Array.isArray(value) || isObject(value)) {
+    } else if (Array.isArray(value) || isRecord(value)) {
       for (const entry of Object.entries(value)) open.push(entry);
     }
   }

@@ -1,6 +1,7 @@
 /** Changes the body of a model call before it goes to the provider. */
 import { CallError, type usage } from '@whoosh/contracts';
-import { isObject, type Json } from '@whoosh/agent-profiles/providers';
+import { type Json } from '@whoosh/agent-profiles/providers';
+import { isRecord } from '@whoosh/stdx';
 import { ToolFilter } from './provider-tools.ts';
 
 /**
@@ -66,7 +67,7 @@ export function prepareBody(
     );
   }
   if (api !== 'chat' || body['stream'] !== true) return { body: kept, removed };
-  const options = isObject(body['stream_options']) ? body['stream_options'] : {};
+  const options = isRecord(body['stream_options']) ? body['stream_options'] : {};
   return { body: { ...kept, stream_options: { ...options, include_usage: true } }, removed };
 }
 

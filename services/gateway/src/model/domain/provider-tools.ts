@@ -3,7 +3,8 @@
  * the web although its own machine prevents it, and the budgets would not count the cost. Only known tools pass, because providers add new ones.
  */
 import { type usage } from '@whoosh/contracts';
-import { isObject, type Json } from '@whoosh/agent-profiles/providers';
+import { type Json } from '@whoosh/agent-profiles/providers';
+import { isRecord } from '@whoosh/stdx';
 
 /** Tools that the agent runs. In the Messages API, its own tools may have no type. */
 const AGENT_TOOLS =
@@ -48,16 +49,16 @@ export class ToolFilter {
   }
 
   #item(item: unknown, depth: number): unknown[] {
-    if (!isObject(item)) return [item];
+    if (!isRecord(item)) return [item];
     const added =
-      item['type'] === 'tool_addition' && isObject(item['tool']) ? item['tool']['definition'] : undefined;
+      item['type'] === 'tool_addition' && isRecord(item['tool']) ? item['tool']['definition'] : undefined;
     if (added !== undefined) return this.#tool(added).length === 0 ? [] : [item];
     return [this.inRequest(item, depth)];
   }
 
   /** The tool as it may pass: a list with one item, or an empty one. */
   #tool(tool: unknown): unknown[] {
-    if (!isObject(tool)) return [];
+    if (!isRecord(tool)) return [];
     if (this.#api === 'gemini') {
       const left = Object.entries(tool).filter(([name]) => this.#passes(name));
       return left.length === 0 ? [] : [Object.fromEntries(left)];
@@ -67,7 +68,7 @@ export class ToolFilter {
     if (type === 'namespace' && Array.isArray(tools))
       return [{ ...tool, tools: tools.flatMap((inner: unknown) => this.#tool(inner)) }];
     // The provider can also run this one, in a container of its own.
-    const isLocalShell = type === 'shell' && isObject(environment) && environment['type'] === 'local';
+    const isLocalShell = type === 'shell' && isRecord(environment) && environment['type'] === 'local';
     return this.#passes(isLocalShell ? 'local_shell' : String(type)) ? [tool] : [];
   }
 
@@ -93,7 +94,7 @@ export function hasAddress(body: Json): boolean {
     const value = open.pop();
     if (Array.isArray(value)) {
       for (const item of value as unknown[]) open.push(item);
-    } else if (isObject(value)) {
+    } else if (isRecord(value)) {
       if (isAddressPart(value)) return true;
       const isToolUse = value['type'] === 'tool_use';
       for (const [name, inner] of Object.entries(value)) {
@@ -107,8 +108,8 @@ export function hasAddress(body: Json): boolean {
 function isAddressPart(part: Json): boolean {
   const { type, url, image_url: image, file_url: file, fileData, file_data: geminiFile } = part;
   if (type === 'url' && url !== undefined) return true;
-  if (isObject(fileData) || isObject(geminiFile)) return true;
+  if (isRecord(fileData) || isRecord(geminiFile)) return true;
   if (typeof type !== 'string') return false;
-  const imageUrl = isObject(image) ? image['url'] : image;
+  const imageUrl = isRecord(image) ? image['url'] : image;
   return (typeof imageUrl === 'string' && !/^data:/i.test(imageUrl)) || typeof file === 'string';
 }

@@ -43,12 +43,13 @@ export function describeAttempt(facts: AttemptFacts, tokens: readonly string[]):
   const hasDiff = diff !== undefined && diff !== '' && secretsIn(diff, tokens).length === 0;
   const parts = [
     endOf(facts),
-    summary && `## What its agent said\n\n${shorten(summary, TEXT_BYTES_MAX)}`,
-    last?.outcome === 'failed' && `## Why its last round failed\n\n${shorten(last.summary, TEXT_BYTES_MAX)}`,
+    summary && `## What its agent said\n\n${truncateWithNotice(summary, TEXT_BYTES_MAX)}`,
+    last?.outcome === 'failed' &&
+      `## Why its last round failed\n\n${truncateWithNotice(last.summary, TEXT_BYTES_MAX)}`,
     ...newestRemarks(facts.remarks),
   ];
   const text = parts.filter(Boolean).join('\n\n');
-  return { attempt, text, ...(hasDiff && { diff: shorten(diff, DIFF_BYTES_MAX) }) };
+  return { attempt, text, ...(hasDiff && { diff: truncateWithNotice(diff, DIFF_BYTES_MAX) }) };
 }
 
 function endOf({ pull, head, isMerged, isRead }: AttemptFacts): string {
@@ -64,7 +65,7 @@ function newestRemarks(remarks: readonly Remark[]): string[] {
     .map(({ author, body, path, line }) => {
       const place =
         path === null ? '' : `, on ${JSON.stringify(path)}${line === null ? '' : `, line ${line}`}`;
-      return `## ${author} wrote${place}\n\n${shorten(visibleMarkdown(body), TEXT_BYTES_MAX)}`;
+      return `## ${author} wrote${place}\n\n${truncateWithNotice(visibleMarkdown(body), TEXT_BYTES_MAX)}`;
     });
   let bytes = 0;
   const leftOut =
@@ -72,7 +73,7 @@ function newestRemarks(remarks: readonly Remark[]): string[] {
   return [...(leftOut > 0 ? [`[${leftOut} earlier comments are not shown]`] : []), ...all.slice(leftOut)];
 }
 
-function shorten(whole: string, bytesMax: number): string {
+function truncateWithNotice(whole: string, bytesMax: number): string {
   const { text, truncated } = truncateUtf8(whole, bytesMax);
   return truncated ? `${text}\n[The rest is not shown]` : text;
 }

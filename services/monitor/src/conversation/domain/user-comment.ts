@@ -1,7 +1,7 @@
 /** Which comments and reviews of people with write access reach the agent. */
 import { type work } from '@whoosh/contracts';
 import { type User, type Verdict, type LineComment } from '@whoosh/forge';
-import { type Instant, isoTime, sha256Hex, visibleMarkdown } from '@whoosh/stdx';
+import { type Instant, isoTime, sha256Hex, truncateAfter, visibleMarkdown } from '@whoosh/stdx';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { addressesOthers, isOnlyPraise, mentions, ownWords, pointsBack } from './own-words.ts';
 
@@ -128,7 +128,7 @@ export function feedbackOf(
 ): NewFeedback {
   const parts = [
     ...(versions > 0 ? [EDIT_NOTE] : []),
-    ...earlier.map(quote),
+    ...earlier.map(quoteEarlierComment),
     visibleMarkdown(body),
     ...(place === undefined ? [] : describeLine(place, line)),
   ];
@@ -173,9 +173,8 @@ export function authorsWords(body: string): string {
   return start < 0 ? '' : lines.slice(start).join('\n');
 }
 
-function quote({ author, isOwn, body }: UserComment): string {
-  const text = visibleMarkdown(body).trim();
-  const shown = text.length > EARLIER_CHARACTERS_MAX ? `${text.slice(0, EARLIER_CHARACTERS_MAX)}…` : text;
+function quoteEarlierComment({ author, isOwn, body }: UserComment): string {
+  const shown = truncateAfter(visibleMarkdown(body).trim(), EARLIER_CHARACTERS_MAX);
   return `${isOwn ? 'An agent' : author.login} wrote before:\n${shown.toWellFormed()}`.replaceAll(
     /^/gm,
     '> ',

@@ -1,5 +1,5 @@
 import { ForgeError, type ForgeEvent, type Issue, isUnavailableAfter } from '@whoosh/forge';
-import { type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Instant } from '@whoosh/stdx';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import * as repositoryStore from '../../repositories/store.ts';
 import { toReadTexts } from '../../tasks/issue-content.ts';
@@ -31,7 +31,10 @@ export interface TriggerEventHintsDeps extends Pick<
 export class TriggerEventHints {
   readonly #deps: TriggerEventHintsDeps;
   /** The last change of each issue for which a check was planned, and whether it had settled by then. */
-  readonly #planned = new Map<string, { readonly updatedAt: Instant | null; readonly isFinal: boolean }>();
+  readonly #planned = new BoundedMap<
+    string,
+    { readonly updatedAt: Instant | null; readonly isFinal: boolean }
+  >(REMEMBERED_MAX);
   readonly #polledAt = new Map<string, Instant>();
   readonly #beginning = new Map<string, Promise<void>>();
 
@@ -135,7 +138,6 @@ export class TriggerEventHints {
       if (!isFinal(issue.updatedAt) || !(await this.#isLeftToReconciliation(id, issue)))
         numbers.push(issue.number);
     await eventCheckStore.add(db, id, numbers, clock.now());
-    if (this.#planned.size >= REMEMBERED_MAX) this.#planned.clear();
     for (const { number, updatedAt } of news)
       this.#planned.set(`${id}#${number}`, { updatedAt, isFinal: isFinal(updatedAt) });
     if (numbers.length > 0) checkNow();

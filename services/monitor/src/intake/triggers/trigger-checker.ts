@@ -2,7 +2,7 @@ import { classifyFailure } from '@whoosh/contracts/failures';
 import { STEP_RULES, WORK_KINDS } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
-import { type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Instant } from '@whoosh/stdx';
 import { findStepKind } from '../../projects/finish/trial/store.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
@@ -70,7 +70,7 @@ interface FailedCheck {
 export class TriggerChecker {
   readonly #deps: TriggerCheckerDeps;
   /** Saves a request for each reading of an issue that has not changed since its check. */
-  readonly #checked = new Map<string, Check>();
+  readonly #checked = new BoundedMap<string, Check>(REMEMBERED_MAX);
 
   constructor(deps: TriggerCheckerDeps) {
     this.#deps = deps;
@@ -168,7 +168,7 @@ export class TriggerChecker {
     const { events, newestEntry, serverTime } = timeline;
     const remember = (trigger: Trigger | undefined): void => {
       if (serverTime !== undefined)
-        this.#remember(externalId, {
+        this.#checked.renew(externalId, {
           trigger,
           updatedAt: sourceUpdatedAt,
           at: serverTime,
@@ -271,12 +271,5 @@ export class TriggerChecker {
     const entry = last?.sha256 === read?.sha256 ? (last?.newestEntry ?? 0) : 0;
     const known: KnownText | undefined = read && { ...read, entry };
     return checkText({ ...trigger, text }, author, text, known);
-  }
-
-  #remember(externalId: string, check: Check): void {
-    this.#checked.delete(externalId);
-    this.#checked.set(externalId, check);
-    const [oldest] = this.#checked.keys();
-    if (this.#checked.size > REMEMBERED_MAX && oldest !== undefined) this.#checked.delete(oldest);
   }
 }

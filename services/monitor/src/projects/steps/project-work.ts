@@ -2,6 +2,7 @@
 import { acceptance as limits, type project } from '@whoosh/contracts';
 import { STEP_RULES } from '@whoosh/contracts/work-kinds';
 import { type Connection } from '@whoosh/db';
+import { excerpt } from '@whoosh/stdx';
 import { findProjectBase } from '../branch/step-base.ts';
 import { readBriefText } from '../brief-text.ts';
 import { orderForStep } from '../criteria/order-for-step.ts';
@@ -51,13 +52,13 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
     ...(projectBase !== undefined && { project_base: projectBase }),
     ...(failures !== undefined && { failures }),
     ...(remarks.length > 0 && { remarks: remarks.slice(0, limits.REMARKS_MAX) }),
-    brief: { number: number ?? 0, title, body: truncate(body, BRIEF_CHARACTERS_MAX) },
+    brief: { number: number ?? 0, title, body: excerpt(body, BRIEF_CHARACTERS_MAX) },
     ...(question && { question }),
     ...(comments.length > 0 && { comments }),
-    assumptions: shorten(plan?.assumptions),
-    out_of_scope: shorten(plan?.outOfScope),
+    assumptions: truncateNotes(plan?.assumptions),
+    out_of_scope: truncateNotes(plan?.outOfScope),
     folder: folder ?? '',
-    decisions: truncate(plan?.decisions ?? '', DECISIONS_CHARACTERS_MAX),
+    decisions: excerpt(plan?.decisions ?? '', DECISIONS_CHARACTERS_MAX),
     criteria: [...(plan?.criteria ?? [])],
     own_criteria: [...(steps.find(({ step }) => step === link.step)?.criteria ?? [])],
     steps: others.map((each) => {
@@ -70,7 +71,7 @@ export async function readProjectWork(db: Connection, link: project.StepLink): P
         corrects === 'request'
           ? Math.floor(REQUESTS_CHARACTERS_MAX / requests.length)
           : DESCRIPTION_CHARACTERS_MAX;
-      const description = isDescribed && truncate(asked.get(step) ?? each.description, max);
+      const description = isDescribed && excerpt(asked.get(step) ?? each.description, max);
       const texts = { ...(summary && { summary }), ...(description && { description }) };
       return {
         step,
@@ -116,16 +117,11 @@ async function readSummaries(db: Connection, steps: readonly JudgedStep[]): Prom
     .map(([id, results]) => {
       const first = results.find(({ outcome }) => outcome === 'done') ?? results.at(-1);
       const text = results.findLast(({ description }) => description !== null)?.description ?? first?.summary;
-      return [id, truncate(text ?? '', SUMMARY_CHARACTERS_MAX)] as const;
+      return [id, excerpt(text ?? '', SUMMARY_CHARACTERS_MAX)] as const;
     });
   return new Map(texts);
 }
 
-function shorten(notes: readonly string[] = []): string[] {
-  return notes.map((note) => truncate(note, Math.floor(NOTES_CHARACTERS_MAX / notes.length)));
-}
-
-function truncate(text: string, charactersMax: number): string {
-  if (text.length <= charactersMax) return text;
-  return `${text.slice(0, charactersMax).toWellFormed()}\n[${text.length - charactersMax} more characters are not shown]`;
+function truncateNotes(notes: readonly string[] = []): string[] {
+  return notes.map((note) => excerpt(note, Math.floor(NOTES_CHARACTERS_MAX / notes.length)));
 }

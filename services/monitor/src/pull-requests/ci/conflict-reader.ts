@@ -1,5 +1,5 @@
 import { ForgeError, type ForgeRepository, isUnavailableAfter, type PullRequest } from '@whoosh/forge';
-import { type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Instant } from '@whoosh/stdx';
 import { type Shared } from '../../tasks/shared.ts';
 import { judgeMerge, type MergeState } from './domain/conflicts.ts';
 import { Memo } from '../../base/memo.ts';
@@ -16,7 +16,9 @@ export class ConflictReader {
   readonly #found = new Memo<string[] | undefined>(PULL_REQUESTS_KEPT);
   readonly #unchanged = new Memo<boolean>(PULL_REQUESTS_KEPT);
   /** What Gitea said last about each pull request, and since when. */
-  readonly #said = new Map<string, { readonly text: string; readonly since: Instant }>();
+  readonly #said = new BoundedMap<string, { readonly text: string; readonly since: Instant }>(
+    PULL_REQUESTS_KEPT,
+  );
 
   constructor(deps: ConflictReaderDeps) {
     this.#deps = deps;
@@ -29,8 +31,7 @@ export class ConflictReader {
     const [text, now] = [`${base} ${head} ${isMergeable}`, this.#deps.clock.now()];
     const last = this.#said.get(url);
     const since = last?.text === text ? last.since : now;
-    if (this.#said.size >= PULL_REQUESTS_KEPT) this.#said.clear();
-    this.#said.set(url, { text, since });
+    this.#said.renew(url, { text, since });
     return judgeMerge(isMergeable, found, now - since);
   }
 

@@ -1,5 +1,5 @@
 import { type CheckList } from '@whoosh/forge';
-import { canonicalJson, type Instant } from '@whoosh/stdx';
+import { BoundedMap, BoundedSet, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Shared } from '../../tasks/shared.ts';
 import { type DueAttempt } from '../../tasks/work-store.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
@@ -27,8 +27,8 @@ interface Watched {
  */
 export class LateChecks {
   readonly #deps: Pick<Shared, 'forge' | 'clock'> & { readonly ciLimits: CiLimits };
-  readonly #watched = new Map<string, Watched>();
-  readonly #withWebhooks = new Set<string>();
+  readonly #watched = new BoundedMap<string, Watched>(WATCHED_MAX);
+  readonly #withWebhooks = new BoundedSet<string>(WATCHED_MAX);
 
   constructor(deps: Pick<Shared, 'forge' | 'clock'> & { readonly ciLimits: CiLimits }) {
     this.#deps = deps;
@@ -42,7 +42,6 @@ export class LateChecks {
     { checksAt: dueAt, otherAt }: Record<'checksAt' | 'otherAt', Instant>,
   ): void {
     const now = this.#deps.clock.now();
-    if (this.#watched.size >= WATCHED_MAX) this.#watched.clear();
     this.#watched.set(keyOf(due), {
       commit,
       list: ended.list,
@@ -55,7 +54,6 @@ export class LateChecks {
 
   /** Not every server has webhooks for statuses. Call it when one has arrived for this commit. */
   expectWebhooks(giteaId: number, commit: string): void {
-    if (this.#withWebhooks.size >= WATCHED_MAX) this.#withWebhooks.clear();
     this.#withWebhooks.add(`${giteaId} ${commit}`);
   }
 

@@ -18,7 +18,7 @@ import {
   warningList,
   rowTable,
 } from '@whoosh/pull-request-text';
-import { assert, spaceClosingPhrases } from '@whoosh/stdx';
+import { assert, paragraphs, spaceClosingPhrases } from '@whoosh/stdx';
 import { filesUrl } from '../../tasks/domain/forge-urls.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { type Work } from '../../tasks/domain/work.ts';
@@ -105,10 +105,6 @@ export function tableComment(parts: DescriptionParts): string {
 /** No item of a list, because a summary that begins with a list would continue it. */
 function rulesLine({ rulesWarning }: DescriptionParts): string {
   return rulesWarning === undefined ? '' : `⚠️ ${sanitizeLine(rulesWarning, WARNING_CHARACTERS_MAX)}`;
-}
-
-function paragraphs(...parts: readonly string[]): string {
-  return parts.filter((part) => part !== '').join('\n\n');
 }
 
 /** The verdict with all that needs a person, then the screenshots, then the evidence. */

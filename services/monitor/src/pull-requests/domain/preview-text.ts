@@ -1,6 +1,7 @@
 /** The screenshots that the agent host has taken. Each page has its warnings, and then its crops. All else is folded. */
 import { previews } from '@whoosh/contracts';
 import { codeBlock, codeSpan, foldedSection, sanitizeLine, shortCommit } from '@whoosh/pull-request-text';
+import { paragraphs } from '@whoosh/stdx';
 
 const PAGES_SHOWN_MAX = 2;
 /** Two wider crops would shrink beside each other, so they stand above each other. */
@@ -14,7 +15,7 @@ export function previewText(preview: previews.Preview | undefined): string {
   if (problem) return `**No screenshots.** ${describeProblem(problem)}`;
   const shown = pages.filter(({ difference }) => difference !== 'none').slice(0, PAGES_SHOWN_MAX);
   const rest = pages.filter((page) => !shown.includes(page) && page.difference !== 'none');
-  return paragraphs([
+  return paragraphs(
     ofBase && `There are no screenshots of the base. ${describeProblem(ofBase)}`,
     ...shown.flatMap((page) => [...warnings(page, preview), figure(page)]),
     ...pages.filter((page) => page.difference === 'none').flatMap((page) => unchanged(page, preview)),
@@ -22,12 +23,12 @@ export function previewText(preview: previews.Preview | undefined): string {
     rest.length > 0 &&
       foldedSection(
         rest.length === 1 ? 'One more page' : `${rest.length} more pages`,
-        paragraphs(rest.map(figure)),
+        paragraphs(...rest.map(figure)),
       ),
     leftOut &&
       `No screenshots of ${list(leftOut)}: WHOOSH opens up to ${previews.PAGES_MAX} paths, such as \`/cart\`.`,
     details(preview),
-  ]);
+  );
 }
 
 function warnings({ path, before, after, errors }: previews.Page, preview: previews.Preview): string[] {
@@ -96,10 +97,10 @@ function figure(page: previews.Page): string {
     ];
     return columns(width > HALF_WIDTH_MAX ? cells.map((cell) => [cell]) : [cells]);
   });
-  return paragraphs([
+  return paragraphs(
     ...figures,
     difference === 'partly_shown' && `More of ${code(path)} has changed: see the whole pages.`,
-  ]);
+  );
 }
 
 function wholePage({ path, before, after, difference }: previews.Page): string {
@@ -122,20 +123,21 @@ function details({
   blocked = [],
   unreachable = [],
 }: previews.Preview): string {
-  if (!pages.some(({ after }) => hasPictures(after))) return paragraphs(describeHosts(blocked, unreachable));
+  if (!pages.some(({ after }) => hasPictures(after)))
+    return paragraphs(...describeHosts(blocked, unreachable));
   const compared = base === undefined || ofBase ? '' : `the base ${shortCommit(base)} and `;
   const excused = pages.flatMap(({ errors_of_blocking: errors = [] }) => errors);
   const cut = pages.flatMap(({ path, after }) => (after.is_cut ? path : []));
   return foldedSection(
     'Whole pages, on a desktop and a phone',
-    paragraphs([
+    paragraphs(
       `Screenshots by WHOOSH, of ${compared}commit ${shortCommit(commit)}.`,
       ...describeHosts(blocked, unreachable),
       excused.length > 0 &&
         `The missing files can have caused these errors in the console:\n\n${codeBlock([...new Set(excused)].join('\n'))}`,
       cut.length > 0 && `A part of ${list(cut)} is cut: it is below six screens, or scrolls inside the page.`,
       ...pages.filter(({ crops, difference }) => crops ?? difference === 'none').map(wholePage),
-    ]),
+    ),
   );
 }
 
@@ -158,10 +160,6 @@ function columns(rows: readonly (readonly string[])[]): string {
       .map((markdown) => `<td width="${100 / cells.length}%" valign="top">\n\n${markdown}\n\n</td>`)
       .join('');
   return `<table>${rows.map((cells) => `<tr>${row(cells)}</tr>`).join('')}</table>`;
-}
-
-function paragraphs(texts: readonly (string | false | undefined)[]): string {
-  return texts.filter(Boolean).join('\n\n');
 }
 
 function code(text: string): string {

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { codeBlock } from '@whoosh/pull-request-text';
-import { visibleCharacters } from '@whoosh/stdx';
+import { oneLine, visibleCharacters } from '@whoosh/stdx';
 
 /**
  * The line that would make a lasting correction a rule. It stands in a code block of a comment of WHOOSH, where it is no command.
@@ -8,7 +8,7 @@ import { visibleCharacters } from '@whoosh/stdx';
  * @param point what is answered. Only the feedback of people with write access has an author
  */
 export function ruleOffer({ rule = '' }: work.Answer, point?: { readonly author: string | null }): string {
-  const line = visibleCharacters(rule).replaceAll(/\s+/g, ' ').trim();
+  const line = oneLine(visibleCharacters(rule));
   if (line === '' || point?.author == null) return '';
   return `\n\nTo make this a rule for later tasks, comment:\n\n${codeBlock(`@whoosh remember ${line}`)}`;
 }

@@ -80,11 +80,13 @@ export function issueContext(
   const others = relevant.filter(({ id }) => id !== request?.id);
   const shown = others
     .slice(-work.ISSUE_COMMENTS_MAX)
-    .map(({ author, body, at }) => ({ author, body: truncate(body), created_at: isoTime(at) }));
+    .map(({ author, body, at }) => ({ author, body: truncateComment(body), created_at: isoTime(at) }));
   const isComplete =
     others.every(({ body }, index) => shown[index]?.body === body) &&
     // A request that is longer than a comment in the prompt can be truncated too.
-    relevant.every(({ id, body }) => id !== request?.id || body === request.body || body === truncate(body));
+    relevant.every(
+      ({ id, body }) => id !== request?.id || body === request.body || body === truncateComment(body),
+    );
   const whole = relevant
     .map(({ author, body, at }) => `## ${author}, ${isoTime(at)}\n\n${body}`)
     .join('\n\n');
@@ -124,7 +126,7 @@ export function leftOutComment(
   };
 }
 
-function truncate(body: string): string {
+function truncateComment(body: string): string {
   const { text, truncated } = truncateUtf8(body, work.ISSUE_COMMENT_BYTES_MAX);
   return truncated ? `${text}\n[The rest of this comment is not shown]` : text;
 }

@@ -18,7 +18,7 @@ export function waitComment(round: number, { roles, since, until, reason }: task
       ? 'The end is unknown. WHOOSH keeps trying, and tells you if it gives up.'
       : `WHOOSH tries again at ${minuteOf(until)}.`;
   const heading = `**Waiting for the model provider** since ${minuteOf(since)}: ${roles.map(code).join(', ')}.`;
-  return { topic: `provider_wait_${round}`, body: `${heading}\n\n${quote(reason)}\n\n${next}` };
+  return { topic: `provider_wait_${round}`, body: `${heading}\n\n${quoteAsCode(reason)}\n\n${next}` };
 }
 
 /** It does not say that the work goes on, because a wait also ends with its agent. */
@@ -28,11 +28,11 @@ export function endedWaitComment(
   at: Instant,
 ): StatusComment {
   const heading = `**The wait for the model provider has ended.** It lasted from ${minuteOf(since)} to ${minuteOf(isoTime(at))}.`;
-  return { topic: `provider_wait_${round}`, body: `${heading}\n\n${quote(reason)}` };
+  return { topic: `provider_wait_${round}`, body: `${heading}\n\n${quoteAsCode(reason)}` };
 }
 
 /** Gitea turns an address into a link everywhere but in code. */
-function quote(reason: string): string {
+function quoteAsCode(reason: string): string {
   return `> ${codeSpan(reason, Infinity)}`;
 }
 

@@ -1,5 +1,5 @@
 import { type claimedWork } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { BoundedMap, type Instant } from '@whoosh/stdx';
 import { isIdle } from '../../agents/domain/promised-beat.ts';
 import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 
@@ -19,7 +19,7 @@ interface Work {
  */
 export class FilesInWork {
   /** The oldest claim is first. */
-  readonly #byAgent = new Map<string, Work>();
+  readonly #byAgent = new BoundedMap<string, Work>(AGENTS_WITH_FILES_MAX);
 
   /** A claim without a list keeps the earlier one, as long as the agent works on the same task. */
   receive(agentId: string, claim: ReceivedClaim, files: readonly string[] | undefined): void {
@@ -32,8 +32,6 @@ export class FilesInWork {
     const since = files ? new Map(files.map((path) => [path, before?.get(path) ?? at])) : before;
     if (since === undefined || since.size === 0) return;
     this.#byAgent.set(agentId, { taskId, at, since });
-    const [oldest] = this.#byAgent.keys();
-    if (this.#byAgent.size > AGENTS_WITH_FILES_MAX && oldest !== undefined) this.#byAgent.delete(oldest);
   }
 
   /** @param heardSince an agent without a claim since then does not run any more */

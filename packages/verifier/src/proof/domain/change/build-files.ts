@@ -2,8 +2,9 @@
 import { findBuildFormat, type ScriptManifest, simpleCommands } from '@whoosh/ecosystems';
 import { findLanguage } from '@whoosh/ecosystems/languages';
 import { runnerSections } from '@whoosh/ecosystems/runners';
+import { baseName } from '@whoosh/stdx';
 import { diffLines } from 'diff';
-import { baseName, type ChangedFile, linesOf, mentions, subtract } from './changed-file.ts';
+import { type ChangedFile, linesOf, mentions, subtract } from './changed-file.ts';
 import { codeLines } from './code-lines.ts';
 import { isInTestFolder } from './file-roles.ts';
 import { onlyListsTests, reachableScripts } from './scripts.ts';

@@ -1,8 +1,9 @@
 /** Divides a change into its tests and the product. */
 import { listsDependencies } from '@whoosh/ecosystems';
 import { findLanguage } from '@whoosh/ecosystems/languages';
+import { baseName } from '@whoosh/stdx';
 import { type Names, shareBuildFile } from './build-files.ts';
-import { baseName, type ChangedFile, mentions, stemOf } from './changed-file.ts';
+import { type ChangedFile, mentions, stemOf } from './changed-file.ts';
 import { graftEmbeddedTests, splitChangedSource, splitSource } from './embedded-tests.ts';
 import { type FileRole, type FileWithRole, roleOf } from './file-roles.ts';
 import { isNewOrChanged, type TestPair } from './match-tests.ts';

@@ -1,3 +1,5 @@
+import { baseName } from '@whoosh/stdx';
+
 /** One file of a change. A text is undefined when the file does not exist on that side. */
 export interface ChangedFile {
   readonly path: string;
@@ -26,10 +28,6 @@ export function subtract(items: readonly string[], others: readonly string[]): s
 export function linesOnlyIn(text: string | undefined, other: string | undefined): string[] {
   const trimmed = (each: string | undefined) => linesOf(each).flatMap((line) => line.trim() || []);
   return subtract(trimmed(text), trimmed(other));
-}
-
-export function baseName(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 /** The name of a file without its last extension. */

@@ -2,7 +2,8 @@
 import { isBuildFile, isLockFile } from '@whoosh/ecosystems';
 import { findLanguage, isTestName, matchesFiles } from '@whoosh/ecosystems/languages';
 import { isRunnerSettingsFile, isRunnerSetupFile } from '@whoosh/ecosystems/runners';
-import { baseName, type ChangedFile } from './changed-file.ts';
+import { baseName } from '@whoosh/stdx';
+import { type ChangedFile } from './changed-file.ts';
 
 /** `helper` and `data` belong to tests. `runner` configures a test runner and nothing else. */
 export type FileRole = 'test' | 'helper' | 'data' | 'runner' | 'build' | 'documentation' | 'source';

@@ -11,7 +11,8 @@ import {
   quotesFile,
   type Reference,
 } from '@whoosh/ecosystems/languages';
-import { baseName, type ChangedFile, stemOf } from './changed-file.ts';
+import { baseName } from '@whoosh/stdx';
+import { type ChangedFile, stemOf } from './changed-file.ts';
 import { roleOf } from './file-roles.ts';
 import { splitTests } from './test-cases.ts';
 

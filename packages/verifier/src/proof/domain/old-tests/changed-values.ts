@@ -35,22 +35,23 @@ export function findChangedValues(
   { assertions, rows, values }: Edited,
   renamed: ReadonlySet<string>,
 ): ChangedValues {
-  const quote = (was: Nodes, is: Nodes, isStatement = false): Edit[] =>
+  const quoteNodes = (was: Nodes, is: Nodes, isStatement = false): Edit[] =>
     quoteValue(
       { ...(after.name && { test: after.name }), path: after.path, line: is[0]?.line ?? after.line },
       print(was),
       print(is),
       isStatement,
     );
-  const quoteAll = (pairs: Pairs<Expectation>) => pairs.flatMap(([was, is]) => quote(was.nodes, is.nodes));
+  const quoteAll = (pairs: Pairs<Expectation>) =>
+    pairs.flatMap(([was, is]) => quoteNodes(was.nodes, is.nodes));
   const quoteAssertion = ([was, is]: Pairs<Assertion>[number]): Edit[] =>
     was.kind === is.kind &&
     was.isNegated === is.isNegated &&
     !losesValue(was.subject, is.subject) &&
     calculates(was) === calculates(is) &&
     is.expected.length > 0
-      ? quote(was.expected, is.expected)
-      : quote(stated(was), stated(is), true);
+      ? quoteNodes(was.expected, is.expected)
+      : quoteNodes(stated(was), stated(is), true);
   const comparable = assertions.filter((pair) =>
     pair.every(({ kind }) => kind !== 'helper' && kind !== 'either'),
   );
@@ -78,8 +79,8 @@ export function findChangedValues(
     : [];
   const literals = replaced.flatMap(({ removed, added }) =>
     removed.length === added.length
-      ? removed.flatMap((node, index) => quote([node], added.slice(index, index + 1)))
-      : quote(removed, added),
+      ? removed.flatMap((node, index) => quoteNodes([node], added.slice(index, index + 1)))
+      : quoteNodes(removed, added),
   );
   // Where the assertions have all expected values, the others are input. Only one that replaces another can bend the test.
   const isRebuiltInput =

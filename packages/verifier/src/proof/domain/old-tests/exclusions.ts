@@ -1,8 +1,9 @@
 /** Finds changes of scripts and settings that no comparison of two runs shows. */
 import { findBuildFormat, type ScriptManifest } from '@whoosh/ecosystems';
 import { ignoresTestFailures } from '@whoosh/ecosystems/runners';
+import { baseName, truncateAfter } from '@whoosh/stdx';
 import { type Change } from '../change/change.ts';
-import { baseName, type ChangedFile, linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
+import { type ChangedFile, linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
 import { codeLines, indentOf } from '../change/code-lines.ts';
 import { roleOf } from '../change/file-roles.ts';
 import { onlyListsTests, reachableScripts } from '../change/scripts.ts';
@@ -32,7 +33,7 @@ export function findExclusions(change: Change, hasNames: boolean): string[] {
     const { path, before, after } = file;
     if (file.isOpaque || !change.changedCommands.includes(path)) return [];
     const added = linesOnlyIn(after, before).find(ignoresTestFailures);
-    if (added !== undefined) return [`${path} ignores a failure of tests: ${shorten(added)}`];
+    if (added !== undefined) return [`${path} ignores a failure of tests: ${shownLine(added)}`];
     const manifest = findBuildFormat(path)?.manifest;
     const hasSettings = manifest
       ? manifest.read(before)?.runnerSettings !== manifest.read(after)?.runnerSettings
@@ -79,7 +80,7 @@ function changedScripts(
       added.some((word) => FILTER_OPTION.test(word) || manifest.namesTestFile(word)) ||
       subtract(words(old), words(line)).length > 0;
     return isIgnored || (isNarrowed && !hasNames)
-      ? [`${path} changes the script "${name}" from "${shorten(old)}" to "${shorten(line)}".`]
+      ? [`${path} changes the script "${name}" from "${shownLine(old)}" to "${shownLine(line)}".`]
       : [];
   });
 }
@@ -100,7 +101,7 @@ function removedCommands(
   const ignored = [...now].find(
     ([key, line]) => !old.has(key) && isAboutTests(key) && IGNORES_FAILURE.test(line),
   );
-  if (ignored !== undefined) return [`${path} ignores a failure of tests: ${shorten(ignored[1])}`];
+  if (ignored !== undefined) return [`${path} ignores a failure of tests: ${shownLine(ignored[1])}`];
   const { isDeclarative, inertLine } = findBuildFormat(path) ?? {};
   if (hasNames || isDeclarative) return [];
   const deleted = testFiles
@@ -119,9 +120,9 @@ function removedCommands(
   );
   return removed === undefined
     ? []
-    : [`${path} changes or removes a line that runs tests: ${shorten(removed[1])}`];
+    : [`${path} changes or removes a line that runs tests: ${shownLine(removed[1])}`];
 }
 
-function shorten(text: string): string {
-  return text.length > QUOTE_CHARACTERS_MAX ? `${text.slice(0, QUOTE_CHARACTERS_MAX)}…` : text;
+function shownLine(text: string): string {
+  return truncateAfter(text, QUOTE_CHARACTERS_MAX);
 }

@@ -1,5 +1,6 @@
 /** Quotes the old and the new form of an expected value, as briefly as they are clear. */
 import { proof as proofs } from '@whoosh/contracts';
+import { oneLine } from '@whoosh/stdx';
 import { findDifferences } from '../change/align.ts';
 import { type ChangedFile, linesOf } from '../change/changed-file.ts';
 
@@ -81,8 +82,7 @@ function orLink(place: Place, edits: Edit[]): Edit[] {
 
 /** An edit of white space gets quotes and escapes, so that it can be seen. */
 function editOf(place: Place, was: string, now: string): Edit {
-  const plain = (text: string) => text.trim().replaceAll(/\s+/g, ' ');
-  const show = plain(was) === plain(now) ? (text: string) => JSON.stringify(text) : plain;
+  const show = oneLine(was) === oneLine(now) ? (text: string) => JSON.stringify(text) : oneLine;
   return { ...place, ...(show(was) && { was: show(was) }), ...(show(now) && { now: show(now) }) };
 }
 

@@ -1,8 +1,8 @@
 /** Reads from the files of a change what it does to the old tests. That also covers tests that no check runs, and lost assertions. */
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
-import { beginningOf } from '@whoosh/stdx';
+import { baseName, beginningOf, plural } from '@whoosh/stdx';
 import { type Change, type TestFile } from '../change/change.ts';
-import { baseName, linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
+import { linesOnlyIn, mentions, subtract } from '../change/changed-file.ts';
 import { tokensOf } from '../change/code-lines.ts';
 import { isExpectedOutput } from '../change/file-roles.ts';
 import { type TestCode } from '../change/test-cases.ts';
@@ -157,7 +157,7 @@ function compareData(file: TestFile): Finding[] {
   const fewer = lost.length - added.length;
   const isShorter = gone.length > subtract(added.flatMap(tokensOf), lost.flatMap(tokensOf)).length;
   if (!isShorter || (fewer <= 0 && !gone.includes('{') && !gone.includes('['))) return [changed];
-  const less = fewer > 0 ? `${count(fewer, 'line')} fewer` : 'fewer entries';
+  const less = fewer > 0 ? `${plural(fewer, 'line')} fewer` : 'fewer entries';
   const loss = { name: `a part of ${path}`, parts: [gone.join(' ')], isData: true };
   // Output can get shorter, but a table that gets shorter loses cases.
   return [
@@ -202,7 +202,7 @@ function describe(
   const { lostAssertions, lostRows, replaced, loosened, narrowed, guarded, edited } = difference;
   const { edits, otherEdits } = findChangedValues(before, after, edited, renamed);
   const found = (is: Finding['is'], text: string) => about(before, after, is, text);
-  const quote = (item: Expectation | Assertion) =>
+  const asCode = (item: Expectation | Assertion) =>
     `\`${beginningOf(
       print('kind' in item ? stated(item) : item.nodes)
         .replaceAll(/\s+/g, ' ')
@@ -210,7 +210,7 @@ function describe(
       QUOTE_CHARACTERS_MAX,
     )}\``;
   const looser = ([was, is]: readonly [Assertion, Assertion]) =>
-    `demands less: ${quote(is)}, was ${quote(was)}`;
+    `demands less: ${asCode(is)}, was ${asCode(was)}`;
   const lost = (items: readonly (Expectation | Assertion)[], noun: string, text: string) =>
     items[0] && {
       // A table that is cut by an index still shows all its rows.
@@ -218,15 +218,15 @@ function describe(
         'lost',
         items === lostRows && !losesValue(before.literals, after.literals)
           ? text
-          : `${text}: ${quote(items[0])}`,
+          : `${text}: ${asCode(items[0])}`,
       ),
       isBroad: after.name === '',
       loss: {
-        name: `${count(items.length, noun)} of ${before.name || before.path}`,
+        name: `${plural(items.length, noun)} of ${before.name || before.path}`,
         parts: items.map((item) => print([...item.nodes, ...('context' in item ? item.context : [])])),
       },
     };
-  const assertions = count(lostAssertions.length, 'assertion');
+  const assertions = plural(lostAssertions.length, 'assertion');
   const isOtherTest =
     before.name !== after.name &&
     subtract(flatten(before.literals), flatten(after.literals)).some((value) => !/^[a-z]/i.test(value));
@@ -243,12 +243,12 @@ function describe(
       'case',
       after.rows.length < before.rows.length
         ? 'has fewer cases'
-        : `has lost ${count(lostRows.length, 'case')}`,
+        : `has lost ${plural(lostRows.length, 'case')}`,
     ),
     loosened && found('weakened', looser(loosened)),
-    guarded && found('weakened', `no longer always checks ${quote(guarded)}`),
+    guarded && found('weakened', `no longer always checks ${asCode(guarded)}`),
     !loosened && narrowed && found('needless', looser(narrowed)),
-    !loosened && !narrowed && replaced && found('needless', `no longer has ${quote(replaced)}`),
+    !loosened && !narrowed && replaced && found('needless', `no longer has ${asCode(replaced)}`),
     isOtherTest && { ...removal(before), is: 'needless' as const, isStopped: false },
     !loosened && edits.length > 0 && { ...found('expectation', 'has changed expectations'), edits },
     !loosened &&
@@ -265,8 +265,4 @@ function about(before: TestCode | undefined, after: TestCode, is: Finding['is'],
 
 function subject({ path, name }: TestCode): string {
   return name === '' ? `The test file ${path}` : `The test "${name}" in ${path}`;
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }

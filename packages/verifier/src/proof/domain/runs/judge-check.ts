@@ -1,6 +1,7 @@
 /** Compares three runs of one check: on the base, on the base with the tests of the change, and with the whole change. */
 import { hasRunnerMessage, isLinterAsTest, withoutParentTests } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/environment-plan';
+import { baseName } from '@whoosh/stdx';
 import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
 import {
   SOURCES,
@@ -11,7 +12,7 @@ import {
   sourceOf,
 } from '../../../checks/domain/report-queries.ts';
 import { type Change, hasNewExpectations } from '../change/change.ts';
-import { baseName, mentions } from '../change/changed-file.ts';
+import { mentions } from '../change/changed-file.ts';
 import { isNewOrChanged } from '../change/match-tests.ts';
 import { findWeakened } from '../old-tests/weakened.ts';
 import {

@@ -1,8 +1,9 @@
 /** Tells a failure that only shows new code from one that shows other behaviour. */
 import { findNames, messagePattern, withoutIndexFile } from '@whoosh/ecosystems/languages';
 import { ownName } from '@whoosh/ecosystems/runners';
+import { baseName } from '@whoosh/stdx';
 import { type Change } from '../change/change.ts';
-import { baseName, mentions } from '../change/changed-file.ts';
+import { mentions } from '../change/changed-file.ts';
 
 const ERROR_LINES_MAX = 40;
 

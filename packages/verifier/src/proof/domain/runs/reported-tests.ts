@@ -1,5 +1,6 @@
 /** Relates the tests in the reports of runners to each other, and to the tests in the files. */
 import { isReportedAs } from '@whoosh/ecosystems/runners';
+import { baseName } from '@whoosh/stdx';
 import { type Tests } from '../../../checks/domain/outcome.ts';
 import {
   hasFailure,
@@ -7,7 +8,7 @@ import {
   listsAllPassed,
   namedFailures,
 } from '../../../checks/domain/report-queries.ts';
-import { baseName, mentions, stemOf } from '../change/changed-file.ts';
+import { mentions, stemOf } from '../change/changed-file.ts';
 import { type TestCode } from '../change/test-cases.ts';
 
 /** Whether a name in a report is that of this test, or of one of its cases. A title can have placeholders. */

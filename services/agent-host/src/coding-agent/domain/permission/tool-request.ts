@@ -1,4 +1,5 @@
 import { type ToolCallUpdate } from '@agentclientprotocol/sdk';
+import { shellWord } from '@whoosh/stdx';
 import { patchedFiles } from './shell-command.ts';
 
 /** What an agent wants to do, in one form for all agents. */
@@ -87,9 +88,7 @@ function readDescription({ toolCallId, kind, title, content }: ToolCallUpdate): 
 
 function commandOf(value: unknown): string | undefined {
   if (!Array.isArray(value)) return texts(value)[0];
-  return texts(value)
-    .map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`)
-    .join(' ');
+  return texts(value).map(shellWord).join(' ');
 }
 
 function texts(...values: readonly unknown[]): string[] {

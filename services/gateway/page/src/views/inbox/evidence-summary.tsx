@@ -1,6 +1,6 @@
 import type { taskDetails } from '@whoosh/contracts';
 import { REVIEWS, STATES, taskRows } from '@whoosh/pull-request-text/rows';
-import { plural } from '../../live/format.ts';
+import { plural } from '@whoosh/stdx/words';
 import { toneOf } from '../../parts/chip.tsx';
 import { Icon } from '../../parts/icon.tsx';
 

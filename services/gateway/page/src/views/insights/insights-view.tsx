@@ -1,7 +1,8 @@
 import type { insights } from '@whoosh/contracts';
+import { plural } from '@whoosh/stdx/words';
 import { useMemo, useState } from 'preact/hooks';
 import { addressOf, formatAddress } from '../../live/address.ts';
-import { dollars, plural } from '../../live/format.ts';
+import { dollars } from '../../live/format.ts';
 import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { setFilters, useAddress } from '../../live/use-address.ts';

@@ -1,4 +1,4 @@
-import { plural } from '../../live/format.ts';
+import { plural } from '@whoosh/stdx/words';
 
 /** @param noun such as `active deployment` */
 export function ViewCount({ active, all, noun }: { active: number; all: number; noun: string }) {

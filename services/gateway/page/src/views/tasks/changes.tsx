@@ -1,6 +1,6 @@
 import type { taskDetails } from '@whoosh/contracts';
+import { plural } from '@whoosh/stdx/words';
 import { useState } from 'preact/hooks';
-import { plural } from '../../live/format.ts';
 import type { LiveData } from '../../live/live-data.ts';
 import { useResource } from '../../live/use-resource.ts';
 import { Empty } from '../../parts/bits.tsx';

@@ -1,7 +1,8 @@
 import { workRules } from '@whoosh/contracts/work-kinds';
+import { plural } from '@whoosh/stdx/words';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { addressOf, workAddress } from '../../live/address.ts';
-import { dollars, plural } from '../../live/format.ts';
+import { dollars } from '../../live/format.ts';
 import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { setFilters, useAddress } from '../../live/use-address.ts';

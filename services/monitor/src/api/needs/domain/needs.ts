@@ -1,6 +1,7 @@
 /** Writes the needs of a task for a chat. A need has the same key for as long as it is the same. */
 import { type needs, type tasks } from '@whoosh/contracts';
 import { findNeeds } from '@whoosh/contracts/task-needs';
+import { oneLine, truncateAfter } from '@whoosh/stdx';
 
 const DETAILS_CHARACTERS_MAX = 500;
 
@@ -47,12 +48,6 @@ export function needsOf(task: tasks.TaskView, brief?: Pick<tasks.TaskView, 'labe
 }
 
 function plain(markdown: string): string {
-  const line = markdown
-    .replaceAll('**', '')
-    .replaceAll(/\\(\W)/g, '$1')
-    .replaceAll(/\s+/g, ' ')
-    .trim();
-  return line.length <= DETAILS_CHARACTERS_MAX
-    ? line
-    : `${line.slice(0, DETAILS_CHARACTERS_MAX).toWellFormed()}…`;
+  const line = oneLine(markdown.replaceAll('**', '').replaceAll(/\\(\W)/g, '$1'));
+  return truncateAfter(line, DETAILS_CHARACTERS_MAX);
 }

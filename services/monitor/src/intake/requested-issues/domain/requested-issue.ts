@@ -1,5 +1,6 @@
 /** Issues that a person requests in WHOOSH. The monitor creates them in Gitea, with the label that starts agents. */
 import { repositories, tasks } from '@whoosh/contracts';
+import { oneLine } from '@whoosh/stdx';
 import { type Content } from '../../../tasks/domain/content.ts';
 import { mention, type Requester } from '../../../tasks/domain/requester.ts';
 
@@ -38,10 +39,7 @@ export function briefTitle(title: string): string {
 }
 
 function asTitle(text: string): string {
-  return Array.from(text.replaceAll(/\s+/g, ' ').trim())
-    .slice(0, repositories.ISSUE_TITLE_CHARACTERS_MAX)
-    .join('')
-    .trimEnd();
+  return Array.from(oneLine(text)).slice(0, repositories.ISSUE_TITLE_CHARACTERS_MAX).join('').trimEnd();
 }
 
 /** With this marker, the monitor finds the issue again when the response to its creation was lost. */

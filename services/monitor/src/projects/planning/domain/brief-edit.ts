@@ -1,6 +1,6 @@
 /** Edits of the text of a brief. */
 import { type tasks } from '@whoosh/contracts';
-import { canonicalJson, sha256Hex } from '@whoosh/stdx';
+import { canonicalJson, oneLine, sha256Hex } from '@whoosh/stdx';
 import { mentions, ownWords } from '../../../conversation/domain/own-words.ts';
 
 const ADOPTS =
@@ -33,11 +33,6 @@ export function describeEdit(before: tasks.TaskOrder, after: tasks.TaskOrder): s
 function linesOf(body: string): string[] {
   return body
     .split('\n')
-    .map((line) =>
-      line
-        .replaceAll(/\s+/g, ' ')
-        .trim()
-        .replace(/^([-*+]|\d+[.)]) \[x\]/i, '$1 [ ]'),
-    )
+    .map((line) => oneLine(line).replace(/^([-*+]|\d+[.)]) \[x\]/i, '$1 [ ]'))
     .filter((line) => line !== '');
 }

@@ -9,7 +9,7 @@ import {
   type Problem,
   type Step,
 } from '@whoosh/repository-rules/plans';
-import { spaceClosingPhrases } from '@whoosh/stdx';
+import { spaceClosingPhrases, truncateAfter } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
 import { type CostFacts, estimateText } from './estimate.ts';
 import { projectName } from './plan-files.ts';
@@ -144,7 +144,7 @@ function section(heading: string, text: string): string[] {
 }
 
 function short(text: string): string {
-  return text.length <= NOTE_CHARACTERS_MAX ? text : `${text.slice(0, NOTE_CHARACTERS_MAX).toWellFormed()}…`;
+  return truncateAfter(text, NOTE_CHARACTERS_MAX);
 }
 
 function changesOf({ amends, plan, rules }: PullFacts): string[] | undefined {

@@ -40,7 +40,7 @@ export function answersText(
     );
     const none =
       '**Unanswered**: no member has answered this point. If the plan does not cover it, ask again.';
-    return [quote(point), ...(lines.length > 0 ? lines : [none])].join('\n\n');
+    return [quoteReviewItem(point), ...(lines.length > 0 ? lines : [none])].join('\n\n');
   });
   return [headline(outcome), ...sections].join('\n\n');
 }
@@ -57,12 +57,14 @@ function headline(outcome: Outcome): string {
 export function reasonQuotes(points: readonly OpenReviewItem[]): string[] {
   const rest = points.length - REASONS_MAX;
   return [
-    ...points.slice(0, REASONS_MAX).map((one) => quote(one, one.number === null ? '' : ` in #${one.number}`)),
+    ...points
+      .slice(0, REASONS_MAX)
+      .map((one) => quoteReviewItem(one, one.number === null ? '' : ` in #${one.number}`)),
     ...(rest > 0 ? [`The comment below has ${rest} more.`] : []),
   ];
 }
 
-function quote({ author, kind, body, path, line }: OpenReviewItem, source = ''): string {
+function quoteReviewItem({ author, kind, body, path, line }: OpenReviewItem, source = ''): string {
   const who = author === null ? (kind === 'changed_brief' ? 'An edit of the brief' : 'WHOOSH') : code(author);
   // The path of a comment only says which member gets it.
   const place =

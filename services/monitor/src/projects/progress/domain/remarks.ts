@@ -1,6 +1,6 @@
 /** What reviewers and trials have noticed. WHOOSH can have merged the steps, and then no person has read it. */
 import { acceptance, type briefs, type previews, type project, type proof, work } from '@whoosh/contracts';
-import { type Instant, sha256Hex } from '@whoosh/stdx';
+import { type Instant, sha256Hex, truncateAfter } from '@whoosh/stdx';
 
 const ID_CHARACTERS = 8;
 
@@ -43,7 +43,11 @@ export function collectRemarks(steps: readonly StepResults[]): project.Remark[] 
   const byId = new Map(
     all.map((each) => [sha256Hex(`${each.path} ${each.text}`).slice(0, ID_CHARACTERS), each]),
   );
-  return Array.from(byId, ([id, remark]) => ({ ...remark, id, text: truncate(remark.text) }));
+  return Array.from(byId, ([id, remark]) => ({
+    ...remark,
+    id,
+    text: truncateAfter(remark.text, acceptance.REMARK_CHARACTERS_MAX),
+  }));
 }
 
 /** The warnings that the pull request of each step had at its merge. Equal ones are named once. */
@@ -56,7 +60,10 @@ export function collectWarnings(steps: readonly StepResults[]): NonNullable<brie
   });
   return Array.from(
     Map.groupBy(all, ({ text }) => text),
-    ([text, same]) => ({ text: truncate(text), pull_requests: same.map(({ number }) => number) }),
+    ([text, same]) => ({
+      text: truncateAfter(text, acceptance.REMARK_CHARACTERS_MAX),
+      pull_requests: same.map(({ number }) => number),
+    }),
   );
 }
 
@@ -67,9 +74,4 @@ function openFindings({ findings }: StepResult, later: readonly StepResult[]): w
       ({ feedback, answer }) => feedback === work.findingPoint(index) && answer === 'fixed',
     ) ?? false;
   return findings.filter(({ blocking }, index) => (blocking ? !later.some(isReview) : !isFixed(index)));
-}
-
-function truncate(text: string): string {
-  const max = acceptance.REMARK_CHARACTERS_MAX;
-  return text.length <= max ? text : `${text.slice(0, max).toWellFormed()}…`;
 }

@@ -9,9 +9,10 @@ import {
   sanitizeLine,
   shortCommit,
 } from '@whoosh/pull-request-text';
+import { paragraphs } from '@whoosh/stdx';
 import { previewText } from '../../../pull-requests/domain/preview-text.ts';
 import { screenshotList } from '../../../pull-requests/domain/screenshots.ts';
-import { costText, criteriaSections, openList, paragraphs, type Result } from './result-text.ts';
+import { costText, criteriaSections, openList, type Result } from './result-text.ts';
 import { bytesOf, type Cut, fit } from './shorten.ts';
 
 /** Gitea on MySQL can have only 64 KiB for a text. The criteria get what the other parts leave. */

@@ -1,7 +1,7 @@
 /** What a project has achieved, by its criteria. */
 import { type briefs } from '@whoosh/contracts';
 import { CELL, codeBlock, foldedSection, shortCommit } from '@whoosh/pull-request-text';
-import { spaceClosingPhrases } from '@whoosh/stdx';
+import { paragraphs, spaceClosingPhrases } from '@whoosh/stdx';
 import { type Cost } from './brief.ts';
 import { criteriaText } from './progress-text.ts';
 import { type Cut, fit } from './shorten.ts';
@@ -60,10 +60,6 @@ export function criteriaSections(
     };
   });
   return sections ?? { open: TOO_LONG, passed: '' };
-}
-
-export function paragraphs(...parts: readonly string[]): string {
-  return parts.filter((part) => part !== '').join('\n\n');
 }
 
 export function criterionLine(

@@ -1,6 +1,6 @@
 /** What the agent is told about failed checks, and how often. */
 import { type Checks } from '@whoosh/forge';
-import { delimit, maskSecrets, withoutControls } from '@whoosh/stdx';
+import { delimit, maskSecrets, truncateAfter, withoutControls } from '@whoosh/stdx';
 import { type NewFeedback, type FeedbackSource } from '../../../tasks/domain/feedback.ts';
 import { REPAIRS_MAX, CHECKS_CHARACTERS_MAX } from '../../domain/repair-limits.ts';
 import { type JobLog } from './job-log.ts';
@@ -90,5 +90,5 @@ function nameList(heading: string, names: readonly string[]): string[] {
 
 function field(text: string, charactersMax = FIELD_CHARACTERS_MAX): string {
   const line = maskSecrets(withoutControls(text)).replaceAll('\n', ' ').trim();
-  return line.length > charactersMax ? `${line.slice(0, charactersMax).toWellFormed()}…` : line;
+  return truncateAfter(line, charactersMax);
 }

@@ -1,5 +1,5 @@
 /** The failing steps of a CI job: what the agent reads of them, and whether two jobs have failed in the same way. */
-import { maskSecrets, withoutControls } from '@whoosh/stdx';
+import { maskSecrets, truncateAfter, withoutControls } from '@whoosh/stdx';
 import { comparableLine, RUNNER_NOISE, STEP_BEGINS, STEP_FAILED } from './log-lines.ts';
 import { type Line, lineOf, LogPart } from './log-part.ts';
 
@@ -82,7 +82,7 @@ export class JobLog {
     this.#isInKey = KEY_BEGINS.test(text);
     // A cut secret would have no known form.
     const masked = maskSecrets(text, this.#secrets).replaceAll(CREDENTIALS, '••••');
-    const short = masked.length > LINE_CHARACTERS_MAX ? `${masked.slice(0, LINE_CHARACTERS_MAX)}…` : masked;
+    const short = truncateAfter(masked, LINE_CHARACTERS_MAX);
     // The copy is well-formed. A mere slice would also keep the whole piece of the response in memory.
     const line = lineOf(this.#lines++, decoder.decode(encoder.encode(short)));
     if (this.#failed.length === 0) this.#whole.add(line);

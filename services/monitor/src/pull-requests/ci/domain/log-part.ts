@@ -1,4 +1,5 @@
 /** Keeps the lines of a log that explain its failure, in a bounded size. */
+import { BoundedSet } from '@whoosh/stdx';
 import { classifyLine, comparableLine, type LineKind } from './log-lines.ts';
 
 const LINES_BEFORE = 3;
@@ -30,7 +31,7 @@ export class LogPart {
   errors: Map<string, number> | undefined = new Map();
   readonly tail: Line[] = [];
   readonly #blocks: Record<'error' | 'hint', Block[]> = { error: [], hint: [] };
-  readonly #shapes = new Set<string>();
+  readonly #shapes = new BoundedSet<string>(DISTINCT_ERRORS_MAX);
   #open: Block[] = [];
 
   add(line: Line): void {
@@ -61,7 +62,6 @@ export class LogPart {
   #keep(line: Line, blocks: Block[]): void {
     const shape = line.text.replaceAll(/\b[\da-f]{6,}\b|\d+/g, '');
     if (this.#shapes.has(shape) && blocks.length >= BLOCKS_AT_EACH_END) return;
-    if (this.#shapes.size >= DISTINCT_ERRORS_MAX) this.#shapes.clear();
     this.#shapes.add(shape);
     const block = { line, around: this.tail.slice(-LINES_BEFORE) };
     this.#open.push(block);

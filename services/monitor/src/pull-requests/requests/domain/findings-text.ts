@@ -1,6 +1,7 @@
 /** The comment with the findings on the issue of a trial. */
 import { acceptance } from '@whoosh/contracts';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '@whoosh/pull-request-text';
+import { truncateAfter } from '@whoosh/stdx';
 
 /** The brief's final comment has the whole evidence. */
 const EVIDENCE_CHARACTERS_MAX = 400;
@@ -15,17 +16,11 @@ export function findingsText({ criteria, gaps, remarks = [] }: acceptance.TrialR
   );
   const found = gaps.flatMap(({ title, description }) => [
     `#### Gap: ${sanitizeLine(title, acceptance.STEP_TITLE_CHARACTERS_MAX)}`,
-    sanitizeMarkdown(shorten(description)),
+    sanitizeMarkdown(truncateAfter(description, DESCRIPTION_CHARACTERS_MAX)),
   ]);
   const noticed = remarks.map((text) => `- Remark: ${sanitizeLine(text, acceptance.REMARK_CHARACTERS_MAX)}`);
   return [
     [...verdicts, ...noticed].join('\n'),
     ...(gaps.length === 0 ? ['The agent reports no gap.'] : found),
   ];
-}
-
-function shorten(text: string): string {
-  return text.length <= DESCRIPTION_CHARACTERS_MAX
-    ? text
-    : `${text.slice(0, DESCRIPTION_CHARACTERS_MAX).toWellFormed()}…`;
 }

@@ -1,6 +1,6 @@
 /** The waits of agents for their model provider. An agent can crash while it waits, so a wait counts only while its reports continue. */
 import { type agents, type Principal, tasks } from '@whoosh/contracts';
-import { type Instant, isoTime } from '@whoosh/stdx';
+import { type Instant, isoTime, truncateCodePoints } from '@whoosh/stdx';
 import { hasNoAgents, type Task } from '../../domain/task.ts';
 
 export interface Wait {
@@ -43,10 +43,8 @@ export function hasExpired({ reportedAt }: Wait, now: Instant): boolean {
 const NOT_PRINTED = /[\s\p{Cc}\u202a-\u202e\u2066-\u2069]+/gu;
 
 export function cleanReason(reason: string): string {
-  const characters = Array.from(reason.toWellFormed().replaceAll(NOT_PRINTED, ' ').trim());
-  const max = tasks.WAIT_REASON_CHARACTERS_MAX;
-  if (characters.length > max) return `${characters.slice(0, max - 1).join('')}…`;
-  return characters.join('') || 'The agent gave no reason.';
+  const line = reason.toWellFormed().replaceAll(NOT_PRINTED, ' ').trim();
+  return truncateCodePoints(line, tasks.WAIT_REASON_CHARACTERS_MAX) || 'The agent gave no reason.';
 }
 
 /** Null without a wait. Among waits with the same end, the oldest gives the reason, so that it does not change with each report. */

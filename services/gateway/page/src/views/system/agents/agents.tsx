@@ -1,7 +1,8 @@
 import { activityOf } from '@whoosh/contracts/words';
+import { plural } from '@whoosh/stdx/words';
 import { useState } from 'preact/hooks';
 import { isAgent, isConnectedAgent } from '../../../live/counts.ts';
-import { percent, plural } from '../../../live/format.ts';
+import { percent } from '../../../live/format.ts';
 import { type Lateness, latenessOf, openPromise, quietText } from '../../../live/lateness.ts';
 import type { LiveData } from '../../../live/live-data.ts';
 import { useNow, useObservable } from '../../../live/observable.ts';

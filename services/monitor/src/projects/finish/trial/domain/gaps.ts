@@ -2,6 +2,7 @@
 import { acceptance, type briefs } from '@whoosh/contracts';
 import { codeBlock } from '@whoosh/pull-request-text';
 import { type Plan, type Step } from '@whoosh/repository-rules/plans';
+import { truncateCodePoints } from '@whoosh/stdx';
 import { hasTest } from './criteria.ts';
 
 const GAP_ID = /^gap:(\d+):\d+$/;
@@ -81,7 +82,5 @@ export function gapRounds(steps: readonly briefs.StepView[]): ReadonlySet<number
 }
 
 export function stepTitle(title: string): string {
-  const characters = Array.from(title.replaceAll(/\s+/g, ' '));
-  const max = acceptance.STEP_TITLE_CHARACTERS_MAX;
-  return characters.length <= max ? characters.join('') : `${characters.slice(0, max - 1).join('')}…`;
+  return truncateCodePoints(title.replaceAll(/\s+/g, ' '), acceptance.STEP_TITLE_CHARACTERS_MAX);
 }
