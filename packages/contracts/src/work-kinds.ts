@@ -292,3 +292,8 @@ export function workKind(fields: WorkFields | null | undefined): WorkKind {
 export function workRules(fields: WorkFields | null | undefined): WorkRules {
   return WORK_KINDS[workKind(fields)];
 }
+
+/** Whether a result is a reviewer's verdict. */
+export function isReview({ outcome }: { readonly outcome: string }): boolean {
+  return outcome === 'approved' || outcome === 'changes_requested';
+}

@@ -1,13 +1,12 @@
 /** The prompts for a question, and for work on a person's pull request. What all tasks share comes first, for the provider's cache. */
 import { type work } from '@whoosh/contracts';
-import { workRules } from '@whoosh/contracts/work-kinds';
+import { isReview, workRules } from '@whoosh/contracts/work-kinds';
 import { type IssueFile } from './issue-files.ts';
 import { diffPrompt } from './diff.ts';
 import {
   earlierResult,
   END_WITH_RESULT,
   feedbackPrompt,
-  isReview,
   orderOf,
   reviewItemsOf,
   type Reasons,

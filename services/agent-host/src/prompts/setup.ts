@@ -1,6 +1,7 @@
 /** The prompts of an agent that writes the `.whoosh.yaml` of a repository. */
 import { previews, type work } from '@whoosh/contracts';
 import { describeTests } from '@whoosh/contracts/check-verdicts';
+import { isReview } from '@whoosh/contracts/work-kinds';
 import { LEFT_OUT_REASONS, type LeftOut } from '@whoosh/environment-plan';
 import { excerpt } from '@whoosh/stdx';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
@@ -10,15 +11,7 @@ import { followUp } from './follow-ups.ts';
 import { type IssueFile } from './issue-files.ts';
 import { marked } from './marked.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
-import {
-  answersRule,
-  earlierResult,
-  END_WITH_RESULT,
-  isReview,
-  orderOf,
-  reviewItemsOf,
-  RULES,
-} from './task.ts';
+import { answersRule, earlierResult, END_WITH_RESULT, orderOf, reviewItemsOf, RULES } from './task.ts';
 
 const ITEMS_MAX = 30;
 const ITEM_CHARACTERS_MAX = 300;

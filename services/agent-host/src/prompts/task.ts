@@ -1,4 +1,5 @@
 import { type work } from '@whoosh/contracts';
+import { isReview } from '@whoosh/contracts/work-kinds';
 import { excerpt } from '@whoosh/stdx';
 import { decisionsPrompt } from './finished-projects.ts';
 import { filesPrompt, type IssueFile } from './issue-files.ts';
@@ -87,10 +88,6 @@ export function executorPrompt(task: work.TaskWork, reasons: Reasons): string {
   return last !== undefined && reviewItemsToAnswer(task, reasons.feedback).length > 0
     ? correctionPrompt(task, last, reasons, findings)
     : orderPrompt(task, last, reasons);
-}
-
-export function isReview({ outcome }: Pick<work.RoundRecord, 'outcome'>): boolean {
-  return outcome === 'approved' || outcome === 'changes_requested';
 }
 
 function introduction(task: work.TaskWork): string {

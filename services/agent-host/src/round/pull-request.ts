@@ -1,8 +1,7 @@
 /** What a round on a person's pull request does differently. */
-import { workRules } from '@whoosh/contracts/work-kinds';
+import { isReview, workRules } from '@whoosh/contracts/work-kinds';
 import { isOwnCommit } from '../branch/replay.ts';
 import { type ExecutorResult } from '../results/fit-submission.ts';
-import { isReview } from '../prompts/task.ts';
 import { type PullChange } from '../prompts/request.ts';
 import { suggest } from '../branch/suggestion.ts';
 import { type Prepared } from './prepare.ts';

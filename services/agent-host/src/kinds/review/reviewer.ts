@@ -1,6 +1,6 @@
 import { isBuiltin } from '@whoosh/agent-profiles';
 import { type proof, type work } from '@whoosh/contracts';
-import { workRules } from '@whoosh/contracts/work-kinds';
+import { isReview, workRules } from '@whoosh/contracts/work-kinds';
 import { Verification } from '@whoosh/verifier';
 import {
   firstReviewerMistake,
@@ -13,7 +13,6 @@ import { cutDiffNotices } from '../../prompts/diff.ts';
 import { leftOutNotices, type SortedFindings, sortFindings } from '../../prompts/earlier-findings.ts';
 import { type ReviewResult } from '../../results/fit-submission.ts';
 import { VERDICT_PROMPT } from '../../prompts/follow-ups.ts';
-import { isReview } from '../../prompts/task.ts';
 import { reviewPrompt } from '../../prompts/review.ts';
 import { failedStepNotices } from '../../prompts/steps.ts';
 import { prepare, type Prepared } from '../../round/prepare.ts';

@@ -1,6 +1,6 @@
 /** Title and text of the pull request. What has changed and what needs a person come first, and details are folded. */
 import { type previews, type proof, type taskPlans, type untested, type work } from '@whoosh/contracts';
-import { workRules } from '@whoosh/contracts/work-kinds';
+import { isReview, workRules } from '@whoosh/contracts/work-kinds';
 import {
   CELL,
   checkDetails,
@@ -27,7 +27,7 @@ import { type Evidence, isDone } from './evidence.ts';
 import { previewText } from './preview-text.ts';
 import { folded, type ResultText } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
-import { isReview, isSilentReview } from './round-answers.ts';
+import { isSilentReview } from './round-answers.ts';
 import { SCREENSHOT_OFFER } from './screenshot-offer.ts';
 import { figures, screenshotList } from './screenshots.ts';
 import { headDetails } from './verdicts.ts';

@@ -25,10 +25,6 @@ export interface AnswerFacts {
   readonly isStep: boolean;
 }
 
-export function isReview({ outcome }: Outcome): boolean {
-  return outcome === 'approved' || outcome === 'changes_requested';
-}
-
 /** Its row and its commit status say all. */
 export function isSilentReview({ outcome, findings }: Pick<ResultText, 'outcome' | 'findings'>): boolean {
   return outcome === 'approved' && findings.length === 0;

@@ -1,5 +1,5 @@
 /** Reconciles an attempt that opens no pull request. It never edits, closes or merges the pull request of a person. */
-import { workRules } from '@whoosh/contracts/work-kinds';
+import { isReview, workRules } from '@whoosh/contracts/work-kinds';
 import { type FeedbackReader } from '../../conversation/feedback-reader.ts';
 import { REVIEW_STATUS } from '../../repositories/domain/warnings.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
@@ -52,7 +52,7 @@ export async function reconcileRequest(
 
 /** Only where a protection asks for it: elsewhere, a review neither approves nor blocks. The review of a fix covers only the agent's commits. */
 async function writeReviewStatus({ task, results, remote }: AttemptContext): Promise<void> {
-  const review = results.findLast(({ outcome }) => outcome === 'approved' || outcome === 'changes_requested');
+  const review = results.findLast(isReview);
   if (!workRules(task.work).givesVerdict || review?.head == null || review.isPublished) return;
   const { ownChecks } = await remote.branches.getRequirements(task.work.baseBranch);
   if (!ownChecks.some(({ names }) => names.includes(REVIEW_STATUS))) return;

@@ -1,16 +1,11 @@
 /** Writes the reviews of agents and the executor's answers that the pull request does not show yet, in as few messages as possible. */
+import { isReview } from '@whoosh/contracts/work-kinds';
 import { type Forge, type LineComment } from '@whoosh/forge';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { listSources } from '../../tasks/feedback-store.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { answeredReviewItems, replyTexts } from '../domain/review-replies.ts';
-import {
-  type AnswerFacts,
-  isReview,
-  isSilentReview,
-  resultsToShow,
-  roundAnswer,
-} from '../domain/round-answers.ts';
+import { type AnswerFacts, isSilentReview, resultsToShow, roundAnswer } from '../domain/round-answers.ts';
 import { FIX_SOURCE } from '../domain/untested.ts';
 import { type PublishDeps } from '../pull-context.ts';
 import { requireWanted } from '../require-wanted.ts';

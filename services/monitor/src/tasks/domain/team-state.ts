@@ -1,5 +1,6 @@
 /** Where the team of an attempt stands. The status of the task cannot tell this: `in_review` can still be that of the round before. */
 import { type tasks, type teams } from '@whoosh/contracts';
+import { isReview } from '@whoosh/contracts/work-kinds';
 
 export interface TeamState {
   /** No agent works, and none starts without new feedback. */
@@ -48,7 +49,7 @@ export function presentTeamState(
   const isIdle = status === 'in_review' || status === 'completed';
   if (stored !== undefined && stored.isIdle === (isIdle || status === 'waiting')) return stored;
   const round = Math.max(stored?.round ?? 0, results.at(-1)?.round ?? 0);
-  const hasReview = results.some(({ outcome }) => outcome === 'approved' || outcome === 'changes_requested');
+  const hasReview = results.some(isReview);
   return {
     isIdle,
     round,

@@ -1,6 +1,7 @@
 /** The checks, the proof and the review of an attempt. Each names its commit, because a later push makes it outdated. */
 import { type taskDetails } from '@whoosh/contracts';
 import { isNeeded } from '@whoosh/contracts/check-verdicts';
+import { isReview } from '@whoosh/contracts/work-kinds';
 import { evidenceRows, worstOf } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
 import {
@@ -40,8 +41,6 @@ export function evidenceOf(
   results: readonly Result[],
   pushed: Pick<LaterHead, 'commit' | 'at' | 'checks' | 'renewal' | 'mergedInto'> | undefined,
 ): Evidence {
-  const isReview = ({ outcome }: Result): boolean =>
-    outcome === 'approved' || outcome === 'changes_requested';
   const own = results.filter((result) => !isReview(result));
   const submitted = own.findLast(({ head }) => head !== null);
   const renewal =

@@ -1,5 +1,6 @@
 /** What is known about the product as a whole. The table and the commit statuses have the same verdicts. */
 import { type briefs, type work } from '@whoosh/contracts';
+import { isReview } from '@whoosh/contracts/work-kinds';
 import { type CommitStatus } from '@whoosh/forge';
 import {
   CELL,
@@ -17,12 +18,7 @@ import {
 import { toStatuses } from '../../../pull-requests/domain/commit-statuses.ts';
 import { type CiState } from '../../../pull-requests/domain/pull-request-state.ts';
 import { headRows } from '../../../pull-requests/domain/verdicts.ts';
-import {
-  collectRemarks,
-  collectWarnings,
-  isReview,
-  type StepResults,
-} from '../../progress/domain/remarks.ts';
+import { collectRemarks, collectWarnings, type StepResults } from '../../progress/domain/remarks.ts';
 import { criteriaText } from '../../status/domain/progress-text.ts';
 
 export const NO_CI: CiState = {

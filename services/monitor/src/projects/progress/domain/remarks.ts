@@ -1,5 +1,6 @@
 /** What reviewers and trials have noticed. WHOOSH can have merged the steps, and then no person has read it. */
 import { acceptance, type briefs, type previews, type project, type proof, work } from '@whoosh/contracts';
+import { isReview } from '@whoosh/contracts/work-kinds';
 import { type Instant, sha256Hex, truncateAfter } from '@whoosh/stdx';
 
 const ID_CHARACTERS = 8;
@@ -25,10 +26,6 @@ export interface StepResults {
   readonly isMerge?: boolean;
   /** Oldest first. */
   readonly results: readonly StepResult[];
-}
-
-export function isReview({ outcome }: StepResult): boolean {
-  return outcome === 'approved' || outcome === 'changes_requested';
 }
 
 export function collectRemarks(steps: readonly StepResults[]): project.Remark[] {
