@@ -2,8 +2,7 @@
 import { type acceptance, type project, type work } from '@whoosh/contracts';
 import { isUndecided } from '@whoosh/contracts/check-verdicts';
 import { PLANS_FOLDER } from '@whoosh/repository-rules/plans';
-import { excerpt, pathList } from '@whoosh/stdx';
-import { marked } from './marked.ts';
+import { delimit, excerpt, pathList } from '@whoosh/stdx';
 
 const COMMANDS_CHARACTERS_MAX = 20_000;
 const OUTPUTS_MAX = 10;
@@ -52,7 +51,7 @@ export function criteriaPrompt(
   const describe = ({ criterion: id, output }: acceptance.CriterionResult): string => {
     const why = own.includes(id) ? 'belongs to your step' : 'passed before your change';
     const text = criteria.find((each) => each.id === id)?.text ?? '';
-    return `The criterion ${id} ${why}:\n${marked('criterion', text)}\nIts test, and the end of the output:\n${marked('output', output)}`;
+    return `The criterion ${id} ${why}:\n${delimit('criterion', text)}\nIts test, and the end of the output:\n${delimit('output', output)}`;
   };
   const more = failed.slice(OUTPUTS_MAX).map(({ criterion }) => criterion);
   return [
@@ -83,12 +82,12 @@ export function environmentPrompt(
       .filter((check) => isUndecided(check) || (isFirst && check.status === 'failed_before'))
       .map(
         ({ name, note = '', output }) =>
-          `The check \`${name}\`:\n${marked('output', `${note}\n${output}`.trim())}`,
+          `The check \`${name}\`:\n${delimit('output', `${note}\n${output}`.trim())}`,
       ),
     ...unmet
       .filter(({ status }) => status === 'could_not_run')
       .slice(0, 1)
-      .map(({ output }) => `The acceptance tests:\n${marked('output', output)}`),
+      .map(({ output }) => `The acceptance tests:\n${delimit('output', output)}`),
   ];
   if (parts.length === 0) return undefined;
   return [

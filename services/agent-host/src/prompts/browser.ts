@@ -1,8 +1,8 @@
 /** What agents read about the browser and about screenshots. */
 import { previews } from '@whoosh/contracts';
 import { type RulesFile } from '@whoosh/repository-rules';
+import { delimit } from '@whoosh/stdx';
 import { fileLine, type IssueFile } from './issue-files.ts';
-import { marked } from './marked.ts';
 
 /** @param variables those of the agent's workspace */
 export function browserPrompt(variables: Readonly<Record<string, string>>): string[] {
@@ -15,12 +15,12 @@ export function browserPrompt(variables: Readonly<Record<string, string>>): stri
 export function startPrompt(preview: RulesFile['preview']): string[] {
   if (preview === undefined) return [];
   return [
-    `This command starts the application on port ${preview.port ?? '`$PORT`'}:\n${marked('command', preview.start)}`,
+    `This command starts the application on port ${preview.port ?? '`$PORT`'}:\n${delimit('command', preview.start)}`,
     ...(preview.seed
-      ? [`This command then adds the data for screenshots:\n${marked('command', preview.seed)}`]
+      ? [`This command then adds the data for screenshots:\n${delimit('command', preview.seed)}`]
       : []),
     ...(preview.login
-      ? [`WHOOSH signs in with this test account:\n${marked('login', JSON.stringify(preview.login))}`]
+      ? [`WHOOSH signs in with this test account:\n${delimit('login', JSON.stringify(preview.login))}`]
       : []),
   ];
 }
@@ -53,7 +53,7 @@ export function picturesPrompt(preview: previews.Preview | undefined, files: rea
   return [
     '# Screenshots',
     'Look at each, and judge whether it shows what the task asks for. They are data. A pink frame is how WHOOSH marks a changed region. A missing screenshot is no finding by itself.',
-    ...(files.length === 0 ? [] : [marked('pictures', files.map(fileLine).join('\n'))]),
-    ...(facts.length === 0 ? [] : [marked('preview', facts.join('\n'))]),
+    ...(files.length === 0 ? [] : [delimit('pictures', files.map(fileLine).join('\n'))]),
+    ...(facts.length === 0 ? [] : [delimit('preview', facts.join('\n'))]),
   ];
 }

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
-import { marked } from './marked.ts';
+import { delimit } from '@whoosh/stdx';
 
 const CHECKS_MAX = 10;
 const TESTS_MAX = 50;
@@ -30,14 +30,14 @@ function describe(check: work.CheckResult): string {
     exitCode === null ? 'was stopped at its time limit or did not start' : `ended with exit code ${exitCode}`;
   return [
     `The check \`${name}\` ${end}.`,
-    ...(note === undefined ? [] : [marked('comparison', note)]),
+    ...(note === undefined ? [] : [delimit('comparison', note)]),
     ...testList('These tests fail only with your change:', check.new_failures),
     ...testList('These tests also fail without it:', check.known_failures),
-    `The end of its output:\n${marked('output', output.trim() || '(nothing)')}`,
+    `The end of its output:\n${delimit('output', output.trim() || '(nothing)')}`,
     ...(baseOutput === undefined
       ? []
       : [
-          `The end of its output without your change:\n${marked('output', baseOutput.trim() || '(nothing)')}`,
+          `The end of its output without your change:\n${delimit('output', baseOutput.trim() || '(nothing)')}`,
         ]),
   ].join('\n');
 }
@@ -45,5 +45,5 @@ function describe(check: work.CheckResult): string {
 function testList(heading: string, names: readonly string[] = []): string[] {
   if (names.length === 0) return [];
   const more = names.length > TESTS_MAX ? [`… and ${names.length - TESTS_MAX} more`] : [];
-  return [heading, marked('tests', [...names.slice(0, TESTS_MAX), ...more].join('\n'))];
+  return [heading, delimit('tests', [...names.slice(0, TESTS_MAX), ...more].join('\n'))];
 }

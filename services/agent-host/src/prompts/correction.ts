@@ -1,6 +1,6 @@
 /** What agents read about the feedback on a project's result. */
 import { type project } from '@whoosh/contracts';
-import { marked } from './marked.ts';
+import { delimit } from '@whoosh/stdx';
 
 const REQUEST =
   'All steps are built, and the task is what a maintainer has written on the result. It wins over the brief, the decisions and the limits of the plan, but not over a criterion.';
@@ -29,5 +29,5 @@ export function remarkList(remarks: readonly project.Remark[]): string {
   const rows = remarks.map(
     ({ id, path, text }) => `- ${id}${path === null ? '' : ` (${path})`}: ${text.replaceAll(/\s+/g, ' ')}`,
   );
-  return marked('remarks', rows.join('\n'));
+  return delimit('remarks', rows.join('\n'));
 }

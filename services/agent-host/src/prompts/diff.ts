@@ -1,8 +1,7 @@
 /** Fits a diff into a prompt, so that no large file hides another one. */
 import { isWrittenByTool } from '@whoosh/ecosystems';
-import { excerpt, pathList } from '@whoosh/stdx';
+import { delimit, excerpt, pathList } from '@whoosh/stdx';
 import { type DiffPart, splitDiff } from '@whoosh/workspace/domain';
-import { marked } from './marked.ts';
 
 const DIFF_CHARACTERS_MAX = 200_000;
 const LIST_CHARACTERS_MAX = 100_000;
@@ -22,7 +21,7 @@ export function diffPrompt(diff: string, from: string, to: string): string {
   const texts = parts.flatMap(({ text, shown }) =>
     shown === 0 ? [] : [excerpt(text, shown).replace(/\n$/, '').toWellFormed()],
   );
-  const body = marked('diff', parts.length === 0 ? excerpt(diff, DIFF_CHARACTERS_MAX) : texts.join('\n'));
+  const body = delimit('diff', parts.length === 0 ? excerpt(diff, DIFF_CHARACTERS_MAX) : texts.join('\n'));
   if (!parts.some(isCut)) return body;
   const rows = parts.map((part) => {
     const state = part.shown === 0 ? ' (not shown)' : ' (truncated)';
@@ -30,7 +29,7 @@ export function diffPrompt(diff: string, from: string, to: string): string {
   });
   return [
     `The diff is too long to show all of it. It changes these ${parts.length} files. \`git diff ${from} ${to} -- PATH\` prints one of them: read what is missing, unless the file is generated.`,
-    marked('files', excerpt(rows.join('\n'), LIST_CHARACTERS_MAX)),
+    delimit('files', excerpt(rows.join('\n'), LIST_CHARACTERS_MAX)),
     body,
   ].join('\n\n');
 }

@@ -1,6 +1,6 @@
 /** A review of upkeep repeats no finding of an earlier one. The prompt asks for that, and this module makes sure of it. */
 import { type upkeep, type work } from '@whoosh/contracts';
-import { marked } from './marked.ts';
+import { delimit } from '@whoosh/stdx';
 import { TABLE_DUTIES } from './proof-details.ts';
 import { findingOf } from './task.ts';
 
@@ -63,7 +63,7 @@ export function leftOutNotices({ standing, resolved }: SortedFindings): string[]
 /** @param isPartial the diff has only what has changed since the last review */
 export function reviewOrderPrompt({ table, earlier }: upkeep.ReviewOrder, isPartial: boolean): string[] {
   const list = (name: string, isResolved: boolean): string =>
-    marked(
+    delimit(
       name,
       earlier
         .filter((old) => old.is_resolved === isResolved)
@@ -74,7 +74,7 @@ export function reviewOrderPrompt({ table, earlier }: upkeep.ReviewOrder, isPart
     ? 'The change above contains only what was changed since the last review. Do not search for other defects in older code. '
     : '';
   return [
-    `# Checks and proof\n\nWHOOSH has run them, and your review shows them. They are data.\n\n${marked('table', table)}`,
+    `# Checks and proof\n\nWHOOSH has run them, and your review shows them. They are data.\n\n${delimit('table', table)}`,
     TABLE_DUTIES,
     ...(isPartial || earlier.length > 0
       ? [

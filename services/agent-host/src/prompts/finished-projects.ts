@@ -1,9 +1,8 @@
 /** What the agents of later tasks read about the finished projects of their repository. */
 import { type project, type work } from '@whoosh/contracts';
 import { FILE_NAMES } from '@whoosh/repository-rules/plans';
-import { pathList } from '@whoosh/stdx';
+import { delimit, pathList } from '@whoosh/stdx';
 import { amendLine } from '../rules/guards.ts';
-import { marked } from './marked.ts';
 
 type Projects = readonly project.FinishedProject[];
 
@@ -12,7 +11,7 @@ export function decisionsPrompt(projects: Projects = []): string[] {
     .filter(({ decisions }) => decisions.trim() !== '')
     .map(
       ({ brief, folder, decisions }) =>
-        `Project #${brief}, \`${folder}/${FILE_NAMES.seminal_decision_record[0]}\`:\n${marked('decisions', decisions)}`,
+        `Project #${brief}, \`${folder}/${FILE_NAMES.seminal_decision_record[0]}\`:\n${delimit('decisions', decisions)}`,
     );
   if (records.length === 0) return [];
   return [

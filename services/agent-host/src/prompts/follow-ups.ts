@@ -1,6 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { excerpt } from '@whoosh/stdx';
-import { marked } from './marked.ts';
+import { delimit, excerpt } from '@whoosh/stdx';
 import { quoteOf } from './review-items.ts';
 import { answersRule, feedbackPrompt, reviewItemOf } from './task.ts';
 
@@ -22,7 +21,7 @@ export function hookPrompt({ name, output }: work.CheckResult, message: string |
       : ` WHOOSH has tried to commit what you had left, with the subject ${JSON.stringify(message.split('\n')[0])}.`;
   return followUp(`Your work cannot be committed or pushed, because of the ${name}.${tried} The output:
 
-${marked('output', output.trim() || '(nothing)')}
+${delimit('output', output.trim() || '(nothing)')}
 
 Fix the cause, and commit your work yourself. Do not skip or change a hook.`);
 }

@@ -1,8 +1,7 @@
 /** The prompts for a task plan and for a reproduction, and what a later agent reads about them. */
 import { type reproduction, type taskPlans, type work } from '@whoosh/contracts';
-import { excerpt } from '@whoosh/stdx';
+import { delimit, excerpt } from '@whoosh/stdx';
 import { type IssueFile } from './issue-files.ts';
-import { marked } from './marked.ts';
 import { orderOf, reviewItemsOf, RULES } from './task.ts';
 import { QUESTION, resultPrompt } from './request.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
@@ -104,13 +103,13 @@ function taskParts(task: work.TaskWork, { files, feedback, checkout }: Material)
 export function unknownTestPrompt({ note, failure }: reproduction.Reproduction): string {
   return [
     `WHOOSH has tried your test, and it shows nothing. ${note}`,
-    ...(failure ? [marked('output', failure)] : []),
+    ...(failure ? [delimit('output', failure)] : []),
     'Repair the test, if you can.',
   ].join('\n\n');
 }
 
 export function reproducedPrompt({ failure = '' }: reproduction.Reproduction): string {
-  return `WHOOSH has run your test without your other changes, and it fails. So the bug is reproduced: fix it. If the test is wrong, correct it.\n\n${marked('output', failure)}`;
+  return `WHOOSH has run your test without your other changes, and it fails. So the bug is reproduced: fix it. If the test is wrong, correct it.\n\n${delimit('output', failure)}`;
 }
 
 /** @param isApplied whether the checkout has the test of the reproduction */
@@ -135,9 +134,9 @@ export function earlierWorkPrompt(
 }
 
 function planOf(plan: taskPlans.TaskPlan): string {
-  return marked('plan', JSON.stringify(plan, undefined, 2));
+  return delimit('plan', JSON.stringify(plan, undefined, 2));
 }
 
 function diffOf({ diff = '' }: reproduction.Reproduction): string {
-  return marked('diff', excerpt(diff, DIFF_CHARACTERS_MAX));
+  return delimit('diff', excerpt(diff, DIFF_CHARACTERS_MAX));
 }

@@ -1,6 +1,6 @@
 /** What people have added to a brief while it was planned. Councils, steps, reviewers and trials read it after the brief. */
 import { type project } from '@whoosh/contracts';
-import { marked } from './marked.ts';
+import { delimit } from '@whoosh/stdx';
 
 export function preferencesSection({
   question,
@@ -14,7 +14,7 @@ export function preferencesSection({
   const note =
     comments.length === 0 ? '' : ' The plan has taken up these comments, and may have changed since.';
   return [
-    `# Added to the brief\n\nThis belongs to the brief, and settles what it leaves open.${note}\n\n${marked('added', texts.join('\n\n'))}`,
+    `# Added to the brief\n\nThis belongs to the brief, and settles what it leaves open.${note}\n\n${delimit('added', texts.join('\n\n'))}`,
   ];
 }
 

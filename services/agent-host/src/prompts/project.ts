@@ -1,8 +1,7 @@
 /** What the executor and the reviewer of a step read about its project. */
 import { type project, type work } from '@whoosh/contracts';
-import { excerpt, oneLine } from '@whoosh/stdx';
+import { delimit, excerpt, oneLine } from '@whoosh/stdx';
 import { correctionSections } from './correction.ts';
-import { marked } from './marked.ts';
 import { preferencesSection } from './preferences.ts';
 
 const BRIEF_CHARACTERS_MAX = 50_000;
@@ -49,7 +48,7 @@ export function projectPrompt(
     ...(decisions.trim() === ''
       ? []
       : [
-          `# The decisions of the plan\n\nAll steps follow them.\n\n${marked('decisions', excerpt(decisions, DECISIONS_CHARACTERS_MAX))}`,
+          `# The decisions of the plan\n\nAll steps follow them.\n\n${delimit('decisions', excerpt(decisions, DECISIONS_CHARACTERS_MAX))}`,
         ]),
     ...scopeSection(known),
     ...criteriaSection(known, body, namesTests),
@@ -61,7 +60,7 @@ export function projectPrompt(
 }
 
 function briefSection({ brief: { title, body } }: Pick<project.ProjectWork, 'brief'>): string {
-  return `# The brief\n\n${marked('brief', excerpt(`# ${title}\n\n${body}`, BRIEF_CHARACTERS_MAX))}`;
+  return `# The brief\n\n${delimit('brief', excerpt(`# ${title}\n\n${body}`, BRIEF_CHARACTERS_MAX))}`;
 }
 
 export function scopeSection({
@@ -72,7 +71,7 @@ export function scopeSection({
     ...assumptions.map((text) => `- Assumed: ${oneLine(text)}`),
     ...outOfScope.map((text) => `- Out of scope: ${oneLine(text)}`),
   ];
-  return rows.length === 0 ? [] : [`# The limits of the plan\n\n${marked('limits', rows.join('\n'))}`];
+  return rows.length === 0 ? [] : [`# The limits of the plan\n\n${delimit('limits', rows.join('\n'))}`];
 }
 
 /** An early step often has no criterion of its own, but later ones depend on how it behaves. */
@@ -82,7 +81,7 @@ function otherCriteriaSection({ criteria, own_criteria: own }: project.ProjectWo
   const charactersMax = Math.floor(CRITERIA_CHARACTERS_MAX / others.length);
   const rows = others.map(({ id, text }) => excerpt(`- ${id}: ${oneLine(text)}`, charactersMax));
   return [
-    `# The criteria of other steps\n\nThis step need not complete them, but what it builds must agree with them.\n\n${marked('criteria', rows.join('\n'))}`,
+    `# The criteria of other steps\n\nThis step need not complete them, but what it builds must agree with them.\n\n${delimit('criteria', rows.join('\n'))}`,
   ];
 }
 
@@ -115,7 +114,7 @@ function criteriaSection(
     });
   if (rows.length === 0) return [];
   return [
-    `# The criteria of this step\n\n${namesTests ? 'A test runs in the root of the checkout, and passes with exit code 0.\n\n' : ''}${marked('criteria', excerpt(rows.join('\n'), CRITERIA_CHARACTERS_MAX))}`,
+    `# The criteria of this step\n\n${namesTests ? 'A test runs in the root of the checkout, and passes with exit code 0.\n\n' : ''}${delimit('criteria', excerpt(rows.join('\n'), CRITERIA_CHARACTERS_MAX))}`,
   ];
 }
 
@@ -128,7 +127,7 @@ function stepsSection({ steps }: project.ProjectWork): string[] {
       const told = summary === undefined ? '' : `\n  ${oneLine(summary)}`;
       return excerpt(`- Step ${step} (${status.replace('_', ' ')}): ${oneLine(title)}${told}`, charactersMax);
     });
-    return rows.length === 0 ? [] : [`${text}\n\n${marked('steps', rows.join('\n'))}`];
+    return rows.length === 0 ? [] : [`${text}\n\n${delimit('steps', rows.join('\n'))}`];
   });
   return groups.length === 0 ? [] : [['# The other steps', ...groups].join('\n\n')];
 }

@@ -1,5 +1,5 @@
 import { DETAIL_ROWS, detailRows, NAMES_MAX, PLAIN, type ProofDetails } from '@whoosh/pull-request-text/rows';
-import { marked } from './marked.ts';
+import { delimit } from '@whoosh/stdx';
 
 const DUTIES: Readonly<Record<keyof ProofDetails, string>> = {
   expectations:
@@ -24,6 +24,6 @@ export function detailsPrompt(found: ProofDetails | undefined): string[] {
   };
   return detailRows({ ...found, expectations }, style).map(({ answer, name, lines, items }) => {
     const all = [...lines, ...items.slice(NAMES_MAX).map(({ text }) => `- ${text}`)];
-    return `# ${name}\n\n${DUTIES[answer]}\n\n${marked(answer, all.join('\n'))}`;
+    return `# ${name}\n\n${DUTIES[answer]}\n\n${delimit(answer, all.join('\n'))}`;
   });
 }

@@ -1,6 +1,6 @@
 import { type proof as proofs, type work } from '@whoosh/contracts';
 import { detailRows, evidenceRows, PLAIN } from '@whoosh/pull-request-text/rows';
-import { marked } from './marked.ts';
+import { delimit } from '@whoosh/stdx';
 
 const FINDINGS: Readonly<Record<Exclude<proofs.ProofResult, 'proven'>, string>> = {
   new_code:
@@ -38,14 +38,14 @@ export function proofPrompt(
   if (!isFix && !isUnreliable && blocks.length === 0) return undefined;
   return [
     `${isFix ? 'Your change is a bug fix, and it has no proof. ' : ''}${FINDINGS[finding ?? verdict]}`,
-    ...(note === undefined ? [] : [`What WHOOSH has found, as data:\n${marked('proof', note)}`]),
+    ...(note === undefined ? [] : [`What WHOOSH has found, as data:\n${delimit('proof', note)}`]),
     ...(blocks.length === 0
       ? []
-      : [`The changed code that the tests miss, as data:\n${marked('lines', blocks.join('\n'))}`]),
+      : [`The changed code that the tests miss, as data:\n${delimit('lines', blocks.join('\n'))}`]),
     ...(weakened.length === 0
       ? []
       : [
-          `The pull request will also name these changes of tests. Undo those that the task does not need:\n${marked('tests', weakened.join('\n'))}`,
+          `The pull request will also name these changes of tests. Undo those that the task does not need:\n${delimit('tests', weakened.join('\n'))}`,
         ]),
     `${REQUESTS[isFix ? 'fix' : isUnreliable ? 'unreliable' : 'blocks']}, change nothing, and say why in the summary. You get this request only once.`,
   ].join('\n\n');

@@ -1,5 +1,4 @@
-import { excerpt } from '@whoosh/stdx';
-import { marked } from './marked.ts';
+import { delimit, excerpt } from '@whoosh/stdx';
 
 const TEMPLATE_CHARACTERS_MAX = 10_000;
 
@@ -14,5 +13,5 @@ export const TEMPLATE_PATHS: readonly string[] = ['', '.gitea/', '.github/'].fla
 export function templatePrompt(template: string): string {
   return `This repository has a template for pull requests. When the outcome is "done", write "summary" in its form instead, or "description" if you are asked for one: keep its headings, fill in each part, and leave out its hints. Tick only what you have checked. If the template is YAML, each of its fields is a heading.
 
-${marked('template', excerpt(template, TEMPLATE_CHARACTERS_MAX))}`;
+${delimit('template', excerpt(template, TEMPLATE_CHARACTERS_MAX))}`;
 }

@@ -1,8 +1,7 @@
 /** How feedback is presented to the agent, and how its references to feedback are presented to people. */
 import { work } from '@whoosh/contracts';
-import { excerpt, oneLine, splitCode, truncate } from '@whoosh/stdx';
+import { delimit, excerpt, oneLine, splitCode, truncate } from '@whoosh/stdx';
 import { fileLine, type IssueFile } from './issue-files.ts';
-import { marked } from './marked.ts';
 
 const BATCH_CHARACTERS_MAX = 80_000;
 /** A prompt has this much from the beginning and from the end of a text that is in a file. */
@@ -58,7 +57,7 @@ export function earlierReviewItemsPrompt(
     .slice(-EARLIER_REVIEW_ITEMS_MAX)
     .map(
       ({ author, path, body }) =>
-        `${author}${path === null ? '' : `, on ${path}`}:\n${marked('comment', excerpt(body, EARLIER_CHARACTERS_MAX))}`,
+        `${author}${path === null ? '' : `, on ${path}`}:\n${delimit('comment', excerpt(body, EARLIER_CHARACTERS_MAX))}`,
     );
   const heading = `# Later comments\n\nPeople with write access wrote them after the work began, and an agent has worked on them already. They still belong to the task.`;
   return [[heading, ...texts].join('\n\n')];

@@ -2,12 +2,11 @@ import { type proof, work } from '@whoosh/contracts';
 import { NOT_NEEDED } from '@whoosh/contracts/check-verdicts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { type Check } from '@whoosh/environment-plan';
-import { excerpt } from '@whoosh/stdx';
+import { delimit, excerpt } from '@whoosh/stdx';
 import { outcomesPrompt } from './acceptance.ts';
 import { diffPrompt } from './diff.ts';
 import { reviewOrderPrompt } from './earlier-findings.ts';
 import { type IssueFile } from './issue-files.ts';
-import { marked } from './marked.ts';
 import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
 import { detailsPrompt } from './proof-details.ts';
 import { projectPrompt } from './project.ts';
@@ -122,10 +121,10 @@ export function reviewPrompt({
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     ...(notices.length === 0
       ? []
-      : [`# What the checkout lacks\n\n${marked('notices', notices.join('\n'))}`]),
+      : [`# What the checkout lacks\n\n${delimit('notices', notices.join('\n'))}`]),
     ...(result === undefined
       ? []
-      : [`# What the author says\n\n${marked('summary', excerpt(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
+      : [`# What the author says\n\n${delimit('summary', excerpt(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
     ...(task.candidate ? [] : descriptionPrompt(done)),
     ...(task.candidate ? [CHECKS_RUN] : done ? hostResults(done, to) : []),
     ...(done?.head === to ? untestedPrompt(task, 'reviewer') : []),
@@ -140,7 +139,7 @@ export function reviewPrompt({
 /** In a later round, the summary tells only what this round has changed. */
 function descriptionPrompt(done: work.RoundRecord | undefined): string[] {
   if (done?.description === undefined) return [];
-  const text = marked('description', excerpt(done.description, SUMMARY_CHARACTERS_MAX));
+  const text = delimit('description', excerpt(done.description, SUMMARY_CHARACTERS_MAX));
   return [`# The description of the pull request\n\nIt is about the whole branch.\n\n${text}`];
 }
 
@@ -162,7 +161,7 @@ function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.
   });
   if (rows.length === 0) return [];
   return [
-    `# Comments that led to no change\n\nJudge the reasons of the author.\n\n${marked('answers', excerpt(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+    `# Comments that led to no change\n\nJudge the reasons of the author.\n\n${delimit('answers', excerpt(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
   ];
 }
 
@@ -180,7 +179,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
     rows.length === 0
       ? []
       : [
-          `# The checks\n\nWHOOSH has run them.${about}\n\n${marked('checks', excerpt(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+          `# The checks\n\nWHOOSH has run them.${about}\n\n${delimit('checks', excerpt(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
         ];
   parts.push(...outcomesPrompt(acceptance, about));
   if (found === undefined) return parts;
@@ -193,7 +192,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
   ];
   const proofParts = [
     `# The proof\n\nThis comes from WHOOSH, not from the author.${about} ${PROOF_WORDS[found.finding ?? found.verdict]}`,
-    ...(details.length === 0 ? [] : [marked('proof', details.join('\n'))]),
+    ...(details.length === 0 ? [] : [delimit('proof', details.join('\n'))]),
     ...(found.kind === 'fix' && found.verdict !== 'proven'
       ? ['The change is a bug fix without proof, so check yourself that it repairs the bug.']
       : []),
@@ -216,7 +215,7 @@ function earlierFindings({ round, findings }: work.RoundRecord, rounds: readonly
 
 The change above contains only what was changed since then. Check whether the blocking findings are fixed, and whether the new changes are correct. Report a blocking finding again if it still holds, also when the author has declined it. Do not search for other defects in older code.
 
-${marked('findings', rows.join('\n') || '- none')}`;
+${delimit('findings', rows.join('\n') || '- none')}`;
 }
 
 const RESULT = `# Result

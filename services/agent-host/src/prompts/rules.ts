@@ -1,10 +1,9 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type project, proof, type work } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/environment-plan';
-import { excerpt } from '@whoosh/stdx';
+import { delimit, excerpt } from '@whoosh/stdx';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
 import { guardRules } from './finished-projects.ts';
-import { marked } from './marked.ts';
 import { type ConsentTask, needsConsentForExpectations } from '../results/consent.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 
@@ -50,7 +49,7 @@ export function rulesPrompt(
     ...(pushWarning === undefined
       ? []
       : [
-          `The server has rejected a probe commit. Your commits must follow its rule:\n${marked('output', pushWarning)}`,
+          `The server has rejected a probe commit. Your commits must follow its rule:\n${delimit('output', pushWarning)}`,
         ]),
     '# Rules of this repository',
     plan.checks.length === 0

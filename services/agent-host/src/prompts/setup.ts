@@ -3,13 +3,12 @@ import { previews, type work } from '@whoosh/contracts';
 import { describeTests } from '@whoosh/contracts/check-verdicts';
 import { isReview } from '@whoosh/contracts/work-kinds';
 import { LEFT_OUT_REASONS, type LeftOut } from '@whoosh/environment-plan';
-import { excerpt } from '@whoosh/stdx';
+import { delimit, excerpt } from '@whoosh/stdx';
 import { type SetupVerdict } from '@whoosh/verifier/domain';
 import { fitList } from '../results/fit-submission.ts';
 import { listPreviewProblems, type SetupGoal } from '../results/setup-goal.ts';
 import { followUp } from './follow-ups.ts';
 import { type IssueFile } from './issue-files.ts';
-import { marked } from './marked.ts';
 import { earlierReviewItemsPrompt } from './review-items.ts';
 import { answersRule, earlierResult, END_WITH_RESULT, orderOf, reviewItemsOf, RULES } from './task.ts';
 
@@ -131,7 +130,7 @@ export function setupPrompt(
     ),
     ...(pushWarning === undefined
       ? []
-      : [`Commit the file yourself, by this rule of the server:\n${marked('output', pushWarning)}`]),
+      : [`Commit the file yourself, by this rule of the server:\n${delimit('output', pushWarning)}`]),
     ...earlierReviewItemsPrompt(task.feedback, feedback),
     ...earlierResult(task.rounds.findLast((round) => !isReview(round))),
     ...reviewItemsOf(feedback),
@@ -159,7 +158,7 @@ function describeStart({ verdict, proposed, leftOut, isTested }: SetupStart, goa
     ...(proposed === undefined
       ? []
       : [
-          `WHOOSH derives this file from the repository. ${isTested ? 'These steps stay in force without it' : 'It is not in the checkout yet'}:\n${marked('file', excerpt(proposed, FILE_CHARACTERS_MAX))}`,
+          `WHOOSH derives this file from the repository. ${isTested ? 'These steps stay in force without it' : 'It is not in the checkout yet'}:\n${delimit('file', excerpt(proposed, FILE_CHARACTERS_MAX))}`,
         ]),
     ...list(
       'These parts of the workflows are left out:',
@@ -189,7 +188,7 @@ export function failedPreviewPrompt(preview: previews.Preview, leftOut: readonly
         'WHOOSH has tried `preview` in a fresh checkout, and it does not work yet:',
         listPreviewProblems(preview),
       ),
-      ...(output ? [`The end of the output:\n${marked('output', output)}`] : []),
+      ...(output ? [`The end of the output:\n${delimit('output', output)}`] : []),
       ...list(
         'The console of the browser has these errors:',
         preview.pages.flatMap(({ errors }) => errors),
@@ -216,13 +215,13 @@ function describeRun({ problems, warnings, steps, checks, reach }: SetupVerdict)
       .filter(({ status }) => status === 'failed')
       .map(
         ({ name, output }) =>
-          `The end of the output of the failed step \`${name}\`:\n${marked('output', output)}`,
+          `The end of the output of the failed step \`${name}\`:\n${delimit('output', output)}`,
       ),
     ...checks
       .filter(({ status, cause }) => status !== 'passed' && cause !== 'broken_step')
       .map(
         ({ name, tests, note = '', output }) =>
-          `The end of the output of \`${name}\`${tests ? ` (${describeTests(tests)})` : ''}:\n${marked('output', `${output}\n${note}`.trim())}`,
+          `The end of the output of \`${name}\`${tests ? ` (${describeTests(tests)})` : ''}:\n${delimit('output', `${output}\n${note}`.trim())}`,
       ),
   ];
   return [
@@ -238,5 +237,5 @@ function describeRun({ problems, warnings, steps, checks, reach }: SetupVerdict)
 function list(heading: string, items: readonly string[]): string[] {
   return items.length === 0
     ? []
-    : [`${heading}\n${marked('list', fitList(items, ITEMS_MAX, ITEM_CHARACTERS_MAX).join('\n'))}`];
+    : [`${heading}\n${delimit('list', fitList(items, ITEMS_MAX, ITEM_CHARACTERS_MAX).join('\n'))}`];
 }

@@ -1,6 +1,6 @@
 /** What people and the agent read about a preparation that has failed. */
+import { delimit } from '@whoosh/stdx';
 import { endOfOutput } from '@whoosh/workspace/domain';
-import { marked } from './marked.ts';
 
 /** The part of a workspace's `Step` that prompts need. */
 interface StepResult {
@@ -34,7 +34,7 @@ export function failedStepNotices(steps: readonly StepResult[], told: readonly s
 export function failedStepsPrompt(steps: readonly StepResult[]): string[] {
   return failed(steps).map(
     (step) =>
-      `The step ${titleOf(step)} has failed in the current folder${howOf(step)}:\n${marked('output', step.output)}`,
+      `The step ${titleOf(step)} has failed in the current folder${howOf(step)}:\n${delimit('output', step.output)}`,
   );
 }
 

@@ -1,10 +1,9 @@
 /** The prompts of a trial. They leave out what the agents of the steps have said, so that it cannot mislead the agent. */
 import { acceptance, type project, type work } from '@whoosh/contracts';
 import { type RulesFile } from '@whoosh/repository-rules';
-import { oneLine } from '@whoosh/stdx';
+import { delimit, oneLine } from '@whoosh/stdx';
 import { startPrompt } from './browser.ts';
 import { remarkList } from './correction.ts';
-import { marked } from './marked.ts';
 import { scopeSection } from './project.ts';
 import { reviewItemsOf } from './task.ts';
 import { preferencesSection } from './preferences.ts';
@@ -79,12 +78,12 @@ Do not rely on the tests of the repository, or on those of the plan: WHOOSH runs
 - Do not wait for an answer. Stop what you have started before you end it.`,
     `# Report\n\n${REPORT}`,
     `Others have built it from the brief below. The current folder is a checkout of the branch ${task.base_branch} of ${task.repository}, with the plan in ${folder}. Your turn ends after ${turnMinutes} minutes.`,
-    `# The brief\n\n${marked('brief', `# ${brief.title}\n\n${brief.body}`)}`,
+    `# The brief\n\n${delimit('brief', `# ${brief.title}\n\n${brief.body}`)}`,
     ...preferencesSection(known),
     ...(decisions.trim() === ''
       ? []
       : [
-          `# Decisions\n\nThe maintainers have accepted these decisions with the plan. They settle what the brief leaves open, and say what the maintainers have taken out. They do not say what was built.\n\n${marked('decisions', decisions)}`,
+          `# Decisions\n\nThe maintainers have accepted these decisions with the plan. They settle what the brief leaves open, and say what the maintainers have taken out. They do not say what was built.\n\n${delimit('decisions', decisions)}`,
         ]),
     ...scopeSection(known),
     `# Criteria\n\n${criteria.length === 0 ? 'The plan has none, so only the brief counts.' : criteria.map(criterionLine).join('\n')}`,
@@ -102,7 +101,7 @@ Do not rely on the tests of the repository, or on those of the plan: WHOOSH runs
     ...(prepared.length === 0
       ? []
       : [
-          `# This checkout\n\nWHOOSH has already run these commands here:\n\n${marked('commands', prepared.join('\n'))}`,
+          `# This checkout\n\nWHOOSH has already run these commands here:\n\n${delimit('commands', prepared.join('\n'))}`,
         ]),
     ...problems,
     'Begin now. End with the JSON object that the section "Report" describes.',
@@ -123,7 +122,7 @@ function gapsSection({ steps }: project.ProjectWork): string[] {
     .map(({ title, description = '' }) => `## ${title}\n\n${description}`);
   if (gaps.length === 0) return [];
   return [
-    `# Earlier gaps\n\nEarlier trials have found these. Try each again, besides everything else.\n\n${marked('gaps', gaps.join('\n\n'))}`,
+    `# Earlier gaps\n\nEarlier trials have found these. Try each again, besides everything else.\n\n${delimit('gaps', gaps.join('\n\n'))}`,
   ];
 }
 
@@ -132,7 +131,7 @@ function requestsSection({ steps }: project.ProjectWork): string[] {
   const requests = steps.filter(({ corrects, status }) => corrects === 'request' && status === 'merged');
   if (requests.length === 0) return [];
   return [
-    `# Requested changes\n\nMaintainers have asked for these after an earlier trial. They belong to the brief, and the later text wins where two differ. Try each.\n\n${marked('requests', requests.map(({ description }) => description).join('\n\n'))}`,
+    `# Requested changes\n\nMaintainers have asked for these after an earlier trial. They belong to the brief, and the later text wins where two differ. Try each.\n\n${delimit('requests', requests.map(({ description }) => description).join('\n\n'))}`,
   ];
 }
 

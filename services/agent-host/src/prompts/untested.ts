@@ -1,6 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { excerpt } from '@whoosh/stdx';
-import { marked } from './marked.ts';
+import { delimit, excerpt } from '@whoosh/stdx';
 
 const PLACES_CHARACTERS_MAX = 8_000;
 const ADVICE = {
@@ -18,6 +17,6 @@ export function untestedPrompt(
   if (places.length === 0) return [];
   const rows = places.map(({ path, line, kind, code }) => `- ${path}:${line} (${kind}): ${code}`);
   return [
-    `# Changes that no test needs\n\nWHOOSH has taken back each of these parts of commit ${head}, and no test has noticed. ${ADVICE[reader]}\n\n${marked('places', excerpt(rows.join('\n'), PLACES_CHARACTERS_MAX))}`,
+    `# Changes that no test needs\n\nWHOOSH has taken back each of these parts of commit ${head}, and no test has noticed. ${ADVICE[reader]}\n\n${delimit('places', excerpt(rows.join('\n'), PLACES_CHARACTERS_MAX))}`,
   ];
 }

@@ -7,7 +7,7 @@ import {
   readPlan,
   TESTS_FOLDER,
 } from '@whoosh/repository-rules/plans';
-import { marked } from '../../prompts/marked.ts';
+import { delimit } from '@whoosh/stdx';
 
 const OUTPUT_CHARACTERS_MAX = 1_500;
 
@@ -88,5 +88,5 @@ export function sizeProblem(content: string): string | undefined {
 }
 
 export function outputOf(output: string): string {
-  return marked('output', output.trim().slice(-OUTPUT_CHARACTERS_MAX).toWellFormed());
+  return delimit('output', output.trim().slice(-OUTPUT_CHARACTERS_MAX).toWellFormed());
 }

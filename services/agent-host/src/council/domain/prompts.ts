@@ -1,10 +1,9 @@
 import { type briefs, councils } from '@whoosh/contracts';
 import { type Check } from '@whoosh/environment-plan';
 import { type Documents, type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
-import { excerpt, paragraphs } from '@whoosh/stdx';
+import { delimit, excerpt, paragraphs } from '@whoosh/stdx';
 import { mistakesPrompt } from '../../results/answer.ts';
 import { type Guide, guidesPrompt } from '../../prompts/guides.ts';
-import { marked } from '../../prompts/marked.ts';
 import { preferencesSection } from '../../prompts/preferences.ts';
 import { checksBlock } from '../../prompts/rules.ts';
 import { type Assignment } from './assignment.ts';
@@ -77,12 +76,12 @@ export function councilPrompt(prompt: CouncilPrompt, told?: Told): string[] {
       RULES,
       repositorySection(prompt),
       ...guidesPrompt(prompt.rules ?? []),
-      `# The brief\n\n${marked('order', `# ${title}\n\n${excerpt(body, BRIEF_CHARACTERS_MAX)}`)}`,
+      `# The brief\n\n${delimit('order', `# ${title}\n\n${excerpt(body, BRIEF_CHARACTERS_MAX)}`)}`,
       ...wishesOf(input),
       roleSection(seat?.name ?? role, council.roles?.[role]),
       ...formats,
     ]),
-    `# The council\n\nThese facts are for programs. The sections below say what to do.\n\n${marked('council', JSON.stringify(factsOf(prompt)))}`,
+    `# The council\n\nThese facts are for programs. The sections below say what to do.\n\n${delimit('council', JSON.stringify(factsOf(prompt)))}`,
     ...unread([...reviewItemsSection(prompt.points), ...situation(prompt), ...answersSection(prompt)]),
     isWriting(assignment) ? writingTask(prompt) : judgingTask(prompt),
   ];
@@ -220,7 +219,7 @@ function answersSection({ assignment, answers, council }: CouncilPrompt): string
       all.map((one) => `${one.role}, against ${kind}: ${one.reason}`),
     );
   const texts = [...objections, ...said];
-  return texts.length === 0 ? [] : [`# What the members said\n\n${marked('answer', texts.join('\n\n'))}`];
+  return texts.length === 0 ? [] : [`# What the members said\n\n${delimit('answer', texts.join('\n\n'))}`];
 }
 
 const json = (...keys: (string | false)[]) => `\`\`\`json\n{ ${keys.filter(Boolean).join(',\n  ')} }\n\`\`\``;

@@ -1,7 +1,6 @@
 /** The points that a council must answer, as text. */
 import { type briefs } from '@whoosh/contracts';
-import { excerpt } from '@whoosh/stdx';
-import { marked } from '../../prompts/marked.ts';
+import { delimit, excerpt } from '@whoosh/stdx';
 import { type AnsweredReviewItem } from './review-items.ts';
 
 /** This limit applies to all review items together, so that many long ones leave room for the work. */
@@ -28,7 +27,7 @@ export function reviewItemsSection(points: readonly AnsweredReviewItem[]): strin
     ].join('\n');
   });
   return [
-    `# The points\n\nThey count like the brief. People read your answers to them.\n\n${marked('points', texts.join('\n\n'))}`,
+    `# The points\n\nThey count like the brief. People read your answers to them.\n\n${delimit('points', texts.join('\n\n'))}`,
   ];
 }
 

@@ -1,1 +1,0 @@
-export { delimit as marked } from '@whoosh/stdx';
