@@ -57,8 +57,10 @@ export function explainBreaks(
   contradictions: readonly Contradiction[] = CONTRADICTIONS,
 ): Finding[] {
   const place = ({ entry, change }: Break): string => `${entry} ${change.split(':')[0]}`;
-  const changedBefore = new Set(later.flatMap((surface) => findBreaks(released, surface)).map(place));
-  return findBreaks(released, present).map((found) => ({
+  const breaks = findBreaks(released, present);
+  const broken = Object.fromEntries(breaks.map(({ entry }) => [entry, released[entry] ?? {}]));
+  const changedBefore = new Set(later.flatMap((surface) => findBreaks(broken, surface)).map(place));
+  return breaks.map((found) => ({
     ...found,
     contradiction: changedBefore.has(place(found))
       ? contradictions.find(({ entry, change }) => entry.test(found.entry) && change.test(found.change))
