@@ -14,10 +14,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { repositoryRoot } from '@whoosh/servers/paths';
 import { processesWith } from '@whoosh/lifecycle';
-import { findTestBubblewrap, until } from '@whoosh/testkit';
+import { compiledProgram, findTestBubblewrap, until } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 
-const WHOOSH = join(repositoryRoot, 'packages/launcher/src/main.ts');
+const WHOOSH = compiledProgram(join(repositoryRoot, 'packages/launcher/src/main.ts'));
 const bubblewrap = await findTestBubblewrap();
 const testOf = (name: string, sum: string) =>
   `require('node:test')('${name}', () => require('node:assert').ok(require('./add.js')${sum}, 'wrong sum'));\n`;

@@ -5,7 +5,7 @@ import { repositoryRoot } from '@whoosh/servers/paths';
 import { bundlePrograms } from './bundle-programs.ts';
 
 const PROGRAMS = [
-  'packages/{cli,db,setup}/src/main.ts',
+  'packages/{cli,db,launcher,setup}/src/main.ts',
   'packages/launcher/src/run/services-main.ts',
   'services/*/src/main.ts',
 ];
