@@ -18,7 +18,8 @@ export const goBuild: ProgramSource = {
     const args = ['build', '-trimpath', '-buildvcs=false', '-ldflags', '-s -w', '-o', target, MODULE];
     const options = {
       cwd: natsBuildDirectory,
-      env: { ...env, CGO_ENABLED: '0', GOWORK: 'off' },
+      // With fewer garbage collections, the compiler needs less processor time.
+      env: { GOGC: '400', ...env, CGO_ENABLED: '0', GOWORK: 'off' },
       timeoutMs: INSTALL_MS_MAX,
     };
     try {
