@@ -3,6 +3,8 @@ import pg from 'pg';
 import { inject } from 'vitest';
 import { timed } from './time-use.ts';
 
+let admin: pg.Pool | undefined;
+
 export interface TestDatabase extends AsyncDisposable {
   readonly url: string;
   readonly name: string;
@@ -17,23 +19,21 @@ export async function cloneDatabase({ empty = false }: { empty?: boolean } = {})
   const adminUrl = inject('postgresUrl');
   const name = `test_${randomBytes(6).toString('hex')}`;
   const template = empty ? 'template0' : inject('postgresTemplate');
-  await timed('database', () => asAdmin(adminUrl, `create database ${name} template ${template}`));
+  const pool = (admin ??= openAdmin(adminUrl));
+  const run = async (statement: string) => void (await timed('database', () => pool.query(statement)));
+  // The default strategy would write each page to the log too.
+  await run(`create database ${name} template ${template} strategy file_copy`);
   const url = new URL(adminUrl);
   url.pathname = name;
   return {
     name,
     url: url.href,
-    [Symbol.asyncDispose]: () =>
-      timed('database', () => asAdmin(adminUrl, `drop database if exists ${name} with (force)`)),
+    [Symbol.asyncDispose]: () => run(`drop database if exists ${name} with (force)`),
   };
 }
 
-async function asAdmin(url: string, statement: string): Promise<void> {
-  const client = new pg.Client(url);
-  await client.connect();
-  try {
-    await client.query(statement);
-  } finally {
-    await client.end();
-  }
+/** A new session has to fill its caches first, so a worker keeps its sessions for the next test. */
+function openAdmin(connectionString: string): pg.Pool {
+  // Without this listener, an error of an idle connection would end the worker.
+  return new pg.Pool({ connectionString, allowExitOnIdle: true }).on('error', () => {});
 }
