@@ -4,9 +4,14 @@ import { basename, join } from 'node:path';
 import { shellWord } from '@whoosh/stdx';
 import { findProgram } from '@whoosh/workspace';
 import { type Files } from '@whoosh/workspace/isolation';
-import { AGENT_PROGRAMS } from './domain/adapters/adapters.ts';
+import { adapterOfCommand, AGENT_PROGRAMS } from './domain/adapters/adapters.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
+/**
+ * For each session, pi-acp starts pi a second time for its version, and then asks npm for a newer one. That takes a second, and no setting
+ * stops it. Without a version, it asks nobody. The commands of pi itself have the variable, and get their answer.
+ */
+const NO_UPDATE_CHECK = '[ "$*" != --version ] || [ -n "$PI_CODING_AGENT" ] || exit 0\n';
 
 /**
  * The command with absolute paths for its program and for the interpreter of a script. Node is the one of WHOOSH. Undefined when the
@@ -48,7 +53,8 @@ export async function writeAgentPrograms(
     files.write(join(folder, name), `#!/bin/sh\n${line}\n`, { mode: 0o700 });
   for (const name of AGENT_PROGRAMS) {
     const pinned = await pinCommand([name], path);
-    if (pinned !== undefined) await write(name, `exec ${pinned.map(shellWord).join(' ')} "$@"`);
+    const guard = name === 'pi' && adapterOfCommand(command)?.program === 'pi-acp' ? NO_UPDATE_CHECK : '';
+    if (pinned !== undefined) await write(name, `${guard}exec ${pinned.map(shellWord).join(' ')} "$@"`);
   }
   if (basename(command[0] ?? '') !== 'npx') return;
   // npx starts the agent from its own cache, with the Node of the PATH.
