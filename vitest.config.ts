@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
@@ -15,16 +16,24 @@ function suiteFiles(ending: string, all: readonly string[], others: readonly str
 }
 
 /**
+ * Starting a program copies the page tables of what a worker has from `malloc`. With huge pages, that takes a quarter of the time. Only
+ * glibc reads the variable, and the programs that a test starts do not inherit it.
+ */
+const HUGE_PAGES = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
+const ONLY_IN_WORKER = '--import=data:text/javascript,delete process.env.GLIBC_TUNABLES';
+
+/**
  * Node runs the sources itself, as it does in production. Vite would translate them for each run, and every call of an imported function
  * would pass a getter. A larger space for new objects saves most garbage collections.
  */
 const native = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
+  env: HUGE_PAGES,
+  execArgv: [ONLY_IN_WORKER, '--min-semi-space-size=64', '--max-semi-space-size=64'],
 };
 
 /** Starting a program copies the page tables of the worker, so a worker that starts many keeps its space for new objects small. */
-const startingPrograms = { ...native, execArgv: ['--max-semi-space-size=8'] };
+const startingPrograms = { ...native, execArgv: [ONLY_IN_WORKER, '--max-semi-space-size=8'] };
 
 /** A whole WHOOSH, a coding agent or a test runner keeps a core busy, so three such files fill two cores. These projects run together. */
 const busyFiles = { ...startingPrograms, maxWorkers: 3 };
@@ -42,17 +51,26 @@ const waitingFiles = {
 };
 
 /**
- * End-to-end files are the longest, so shorter ones fill the time at their end. The tests of the agent host start thousands of programs. A
- * worker grows with each file, and then each start costs five times as much.
+ * End-to-end files are the longest, so shorter ones fill the time at their end. The tests of the agent host and of the verifier start
+ * thousands of programs. A worker grows with each file, and then each start costs several times as much.
  */
 class DearFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId, project }: TestSpecification) => {
-      if (project.name === 'e2e') return 0;
-      return project.name === 'integration' && moduleId.includes('/agent-host/') ? 1 : 2;
+      if (project.name === 'e2e' || moduleId.includes('/test/e2e/')) return 0;
+      if (project.name === 'unit') return moduleId.includes('/verifier/test/') ? 1 : 2;
+      return project.name === 'integration' && /\/agent-host\/|\/prove\./.test(moduleId) ? 1 : 2;
     };
-    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+    return (await super.sort(files)).toSorted(
+      (a, b) => rank(a) - rank(b) || sharedOptions(b).localeCompare(sharedOptions(a)),
+    );
   }
+}
+
+/** Files share a WHOOSH only while they run together, so those with the same options follow each other. */
+function sharedOptions({ moduleId, project }: TestSpecification): string {
+  if (project.name !== 'e2e') return '';
+  return /shareWhoosh\((\w+)/.exec(readFileSync(moduleId, 'utf8'))?.[1] ?? '';
 }
 
 export default defineConfig({
@@ -85,6 +103,7 @@ export default defineConfig({
           exclude: [...exclude, '**/*.int.test.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
+          isolate: false,
         },
       },
       {
@@ -126,6 +145,7 @@ export default defineConfig({
           exclude,
           setupFiles,
           testTimeout: 600_000,
+          isolate: false,
         },
       },
       {
