@@ -49,8 +49,10 @@ async function runProjects(): Promise<StepResult[]> {
 /** They run beside the tests and take the time that these leave, so that no test waits for a processor. */
 async function runChecks(): Promise<StepResult[]> {
   const done: StepResult[] = [];
+  const isBackground = projects.length > 0;
+  // Each thread of the linter computes the same types again, which only pays when the other cores are idle.
+  const env = { ...FEWER_COLLECTIONS, ...(isBackground && { GOMAXPROCS: '1' }) };
   for (const step of checkSteps)
-    if (!signal.aborted)
-      done.push(await runStep(step, { signal, env: FEWER_COLLECTIONS, isBackground: projects.length > 0 }));
+    if (!signal.aborted) done.push(await runStep(step, { signal, env, isBackground }));
   return done;
 }
