@@ -11,7 +11,7 @@ MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo down status logs reset test test-changed test-unit test-slow test-operations test-details test-on-gitea test-agents test-ecosystems test-servers check dev ci ci-all build production pack page gen record-release migrate migrate-down \
-	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-compose test-bare test-page test-install test-grow bench-idle-stack test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
+	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-compose test-containers test-bare test-page test-install test-grow bench-idle-stack test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
@@ -82,6 +82,9 @@ test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engin
 
 test-compose: ## The installed command with Docker Compose: a proven pull request, isolation, backup and update, in an engine of its own or at DOCKER_HOST (FROM=a release's tarball: only the update from it)
 	$(NODE) test/compose/run.ts
+
+test-containers: ## test-swarm and test-compose side by side, with one engine and one build of the images (TEST_SUITE=quick leaves out the updates of Swarm)
+	$(NODE) test/containers/run.ts swarm compose
 
 test-bare: ## `whoosh prove` as a user on a Debian with only git, Node and bubblewrap: native packages, cgo and PostgreSQL (needs root and mmdebstrap; ONLY=go-race for one)
 	$(NODE) test/bare/run.ts

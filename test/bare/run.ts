@@ -6,7 +6,7 @@ import { mkdtemp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { writeFiles } from '@whoosh/workspace/testing';
-import { runWithResources } from '../swarm/run-with-resources.ts';
+import { runWithResources } from '../containers/run-with-resources.ts';
 import { buildMachine, HOME, runAsUser, USER_ID, WHOOSH } from './machine.ts';
 import { type Project, PROJECTS } from './projects.ts';
 

@@ -5,7 +5,7 @@ import { until } from '@whoosh/testkit';
 import { type Site } from './site.ts';
 
 export const REPOSITORY = 'acme/orders';
-export const WAIT = { timeoutMs: 600_000, everyMs: 2_000 };
+export const WAIT = { timeoutMs: 600_000, everyMs: 500 };
 
 const testFile = (title: string, list: string, sum: number) => `const assert = require('node:assert');
 require('node:test')('${title}', () => {

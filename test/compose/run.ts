@@ -8,7 +8,7 @@ import { connect } from '@nats-io/transport-node';
 import { isInstallService } from '@whoosh/lifecycle/egress';
 import { until } from '@whoosh/testkit';
 import { startOwnGitea } from '../main-workflow/own-gitea.ts';
-import { runWithResources } from '../swarm/run-with-resources.ts';
+import { runWithResources } from '../containers/run-with-resources.ts';
 import { fixWithNativePackage, fixWithPostgresOnOldKernel, takeScreenshots } from './applications.ts';
 import { updateFromRelease } from './release.ts';
 import {
@@ -82,6 +82,8 @@ async function leaveNothing(site: Site): Promise<void> {
     docker exec $id find /tmp /dev/shm /run/secrets /opt/whoosh/work -mindepth 1 -maxdepth 1; done`;
   await until(async () => (await site.sh(script).catch(String)) === '', {
     ...WAIT,
+    // Each attempt starts a program in every container.
+    everyMs: 2_000,
     describe: 'empty containers',
   });
 }

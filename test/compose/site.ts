@@ -11,9 +11,9 @@ import { promisify } from 'node:util';
 import { dockerCommand, dockerProgram } from '@whoosh/launcher';
 import { freePort } from '@whoosh/servers';
 import { packProduct } from '@whoosh/devkit/pack';
+import { NoEngine } from '../containers/engine.ts';
+import { prepareEngine } from '../containers/prepare-engine.ts';
 import { Gitea } from '../main-workflow/gitea.ts';
-import { baseImages } from '../swarm/base-images.ts';
-import { NoEngine, startEngine } from '../swarm/engine.ts';
 
 const COMMAND_TIMEOUT_MS = 1_800_000;
 const execute = promisify(execFile);
@@ -47,8 +47,7 @@ export async function prepareSite(
       throw new NoEngine('Docker Compose is missing. conda-forge has it as docker-compose.');
     },
   );
-  process.env['DOCKER_HOST'] ||= resources.use(await startEngine(docker)).host;
-  const base = await baseImages(docker, print);
+  const { base } = await prepareEngine(resources, print);
   const hosts = await dockerCommand(docker, [
     'run',
     '--rm',

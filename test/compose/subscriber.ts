@@ -7,7 +7,7 @@ import { installSubscribers, startSubscriber } from '../main-workflow/manual-sub
 import { REPOSITORY } from './repository.ts';
 import { type Site } from './site.ts';
 
-const WAIT = { timeoutMs: 300_000, everyMs: 2_000 };
+const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 const STATES = ['failed', 'done', 'in_review'];
 
 const countOf = ({ issues }: backbeat.BarReport, state: string) =>

@@ -14,7 +14,7 @@ import { until } from '@whoosh/testkit';
 import { Gitea } from '../main-workflow/gitea.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { Rest } from '../main-workflow/rest.ts';
-import { runWithResources } from '../swarm/run-with-resources.ts';
+import { runWithResources } from '../containers/run-with-resources.ts';
 import { GITEA_TOKENS, install, print, type Shell, startSite } from './installed.ts';
 import { addressOf } from './network.ts';
 import { GITEA_URL } from './sample.ts';

@@ -7,7 +7,7 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { runWithResources } from '../swarm/run-with-resources.ts';
+import { runWithResources } from '../containers/run-with-resources.ts';
 import { GITEA_TOKENS, install, print, startSite } from './installed.ts';
 import { GITEA_URL } from './sample.ts';
 import { type SwarmMachine } from './swarm.ts';

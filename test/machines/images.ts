@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { dockerCommand, IMAGES } from '@whoosh/launcher';
 import { OwnedProcess, type PrintLine } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
-import { baseImages } from '../swarm/base-images.ts';
-import { startDockerd } from '../swarm/engine.ts';
+import { baseImages } from '../containers/base-images.ts';
+import { startDockerd } from '../containers/engine.ts';
 import { make } from './make.ts';
 import { addressOf, NETWORK } from './network.ts';
 

@@ -2,7 +2,7 @@
 import { access, glob, mkdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dockerCommand } from '@whoosh/launcher';
-import { untilAnswers } from '../swarm/engine.ts';
+import { untilAnswers } from '../containers/engine.ts';
 import { Machine } from './machine.ts';
 import { addressOf, type Network, NETWORK } from './network.ts';
 

@@ -1,25 +1,17 @@
 /**
  * `make test-swarm`: deploys WHOOSH with `docker stack deploy` to a real Docker Swarm, runs the tests against it, and removes everything.
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
+ * `BUILT_VERSION` names images that this engine has already.
  */
 import { readSwitch } from '@whoosh/lifecycle/config';
-import {
-  buildImages,
-  dockerCommand,
-  dockerProgram,
-  readImageOptions,
-  removeStack,
-  rollOut,
-  sourceVersion,
-  stackOptions,
-} from '@whoosh/launcher';
+import { dockerCommand, readImageOptions, removeStack, rollOut, stackOptions } from '@whoosh/launcher';
 import { freePort } from '@whoosh/servers';
 import { reportResults, runTests, selectedFiles } from '@whoosh/devkit/run-tests';
+import { buildCheckout } from '../containers/build-checkout.ts';
+import { prepareEngine } from '../containers/prepare-engine.ts';
+import { runWithResources } from '../containers/run-with-resources.ts';
 import { registryNetworks } from '../main-workflow/registry-networks.ts';
-import { baseImages } from './base-images.ts';
 import { machineAddress } from './bridge-address.ts';
-import { startEngine } from './engine.ts';
-import { runWithResources } from './run-with-resources.ts';
 
 const print = (line: string) => console.log(line);
 /** Two beats a second: a test does not wait half a minute for each beat. */
@@ -27,14 +19,12 @@ const SETTINGS = { BACKBEAT_TEMPO_BPM: '120', WHOOSH_SERVER_RATE_LIMIT_PER_MINUT
 
 async function main(resources: AsyncDisposableStack): Promise<number> {
   const isKept = readSwitch(process.env, 'KEEP', false);
-  const docker = await dockerProgram();
-  if (!process.env['DOCKER_HOST']) process.env['DOCKER_HOST'] = resources.use(await startEngine(docker)).host;
+  const engine = await prepareEngine(resources, print);
+  const { docker, base } = engine;
   const isManager = await dockerCommand(docker, ['info', '--format', '{{.Swarm.ControlAvailable}}']);
   if (isManager !== 'true') throw new Error('The Docker Engine at DOCKER_HOST is no manager of a swarm');
 
-  const base = await baseImages(docker, print);
-  const images = { ...readImageOptions({}, await sourceVersion(process.env)), nodeImage: base.node };
-  await buildImages({ ...images, docker, network: 'host', print });
+  const images = readImageOptions({}, process.env['BUILT_VERSION'] || (await buildCheckout(engine, print)));
 
   const env = { ...SETTINGS, STACK: process.env['STACK'] || 'whoosh-test' };
   const options = stackOptions({ ...env, DOCKER_HOST: process.env['DOCKER_HOST'] }, images, {

@@ -15,7 +15,7 @@ export async function scaleUp(
   const path = `/api/v1/scaling/operations/${id}`;
   await until(async () => (await stack.rest.get<scaling.ScalingOperationView>(path)).status !== 'running', {
     timeoutMs: 150_000,
-    everyMs: 1_000,
+    everyMs: 250,
     describe: `${request.agents} agents with the role ${request.role} work`,
   });
 }

@@ -11,31 +11,33 @@ import { scaleDown, scaledContainers } from './scale.ts';
 
 const IMAGE = process.env['WHOOSH_AGENT_IMAGE'] ?? '';
 const WORKING_IMAGE = `${IMAGE}-working`;
+const BROKEN_IMAGE = `${IMAGE}-exits`;
 const ROLE = 'wave-tester';
 
 let stack: DeployedStack;
 beforeAll(async () => {
   stack = await deployedStack();
   await dockerCommand(stack.docker, ['tag', IMAGE, WORKING_IMAGE]);
+  await buildBrokenImage();
 });
 afterAll(async () => {
   await dockerCommand(stack.docker, ['tag', WORKING_IMAGE, IMAGE]);
-  await dockerCommand(stack.docker, ['rmi', WORKING_IMAGE]);
   await scaleDown(stack, ROLE);
+  // Docker may still have an ended container of the broken image.
+  await dockerCommand(stack.docker, ['rmi', '--force', WORKING_IMAGE, BROKEN_IMAGE]);
   await stack[Symbol.asyncDispose]();
 });
 
-/** Replaces the image of agents, as an upgrade with a mistake does. */
 async function buildBrokenImage(): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'whoosh-broken-'));
   await writeFile(join(folder, 'Dockerfile'), `FROM ${WORKING_IMAGE}\nENTRYPOINT ["false"]\n`);
-  await dockerCommand(stack.docker, ['build', '--quiet', '--tag', IMAGE, folder]);
+  await dockerCommand(stack.docker, ['build', '--quiet', '--tag', BROKEN_IMAGE, folder]);
   await rm(folder, { recursive: true });
 }
 
 test('a broken image before wave 2 of 4 stops the roll-out: wave 2 is removed, and wave 1 is untouched', async () => {
   const path = '/api/v1/scaling/operations';
-  const request = { role: ROLE, agents: 7, wave_size: 2, stagger_beats: 30 };
+  const request = { role: ROLE, agents: 7, wave_size: 2, stagger_beats: 20 };
   const { id } = await stack.rest.post<scaling.ScalingOperationView>('/api/v1/scaling/scale-up', request);
   let operation: scaling.ScalingOperationView | undefined;
   const becomes = async (isReached: (view: scaling.ScalingOperationView) => boolean) => {
@@ -48,7 +50,8 @@ test('a broken image before wave 2 of 4 stops the roll-out: wave 2 is removed, a
   await becomes(({ waves }) => waves[0]?.status === 'passed');
   const first = await scaledContainers(stack);
   expect(first).toHaveLength(1);
-  await buildBrokenImage();
+  // An upgrade with a mistake replaces the image of agents.
+  await dockerCommand(stack.docker, ['tag', BROKEN_IMAGE, IMAGE]);
 
   await becomes(({ status }) => status !== 'running');
   expect(operation).toMatchObject({

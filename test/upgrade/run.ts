@@ -9,16 +9,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { dockerProgram } from '@whoosh/launcher';
 import { freePort, repositoryRoot } from '@whoosh/servers';
 import { until } from '@whoosh/testkit';
 import { collectEvents } from '../chaos/suite/collect-record.ts';
 import { judgeEvents } from '../chaos/suite/suite-rules.ts';
 import { addRepository, openTask, pullRequestReady } from '../main-workflow/main-workflow.ts';
-import { baseImages } from '../swarm/base-images.ts';
 import { deployedStack } from '../swarm/deployed-stack.ts';
-import { startEngine } from '../swarm/engine.ts';
-import { runWithResources } from '../swarm/run-with-resources.ts';
+import { prepareEngine } from '../containers/prepare-engine.ts';
+import { runWithResources } from '../containers/run-with-resources.ts';
 import { type StackClients } from '../swarm/stack-clients.ts';
 import { underLoad } from '../swarm/under-load.ts';
 import { assertMergedWorkIsKept, assertWorkIsKept, complete, doEarlierWork } from './earlier-work.ts';
@@ -32,9 +30,7 @@ const RETURN_TIMEOUT_MS = 400_000;
 const print = (line: string) => console.log(line);
 
 async function main(resources: AsyncDisposableStack): Promise<number> {
-  const docker = await dockerProgram();
-  if (!process.env['DOCKER_HOST']) process.env['DOCKER_HOST'] = resources.use(await startEngine(docker)).host;
-  const base = await baseImages(docker, print);
+  const { base } = await prepareEngine(resources, print);
   const port = await freePort();
 
   const directory = await mkdtemp(join(tmpdir(), 'whoosh-upgrade-'));

@@ -29,6 +29,8 @@ const outside = `${stack}_whoosh`;
 const resources = new AsyncDisposableStack();
 /** Containers by the name of their service. */
 const containers = new Map<string, string>();
+/** Docker needs seconds to remove a service, so all are removed at once. */
+const removals: (() => Promise<void>)[] = [];
 let agent = '';
 let serverAddress = '';
 /** A server of this test outside of all overlay networks. */
@@ -52,6 +54,7 @@ beforeAll(async () => {
   const host = bridge.IPAM.Config[0]?.Gateway ?? '';
   const natsPort = resources.use(await startTcpProxy(nats.port, host)).port;
   onMachine = [host, natsPort];
+  resources.defer(async () => void (await Promise.all(removals.map((remove) => remove()))));
 
   // A database and a website, which the agent must not reach by itself.
   await start(
@@ -108,7 +111,7 @@ beforeAll(async () => {
   const spec = newSpec({ image: IMAGE, agentId: AGENT_ID });
   await runtime.deploy(spec);
   const ref = await untilRunning(runtime, spec);
-  resources.defer(() => runtime.remove(ref));
+  removals.push(() => runtime.remove(ref));
   agent = await containerOf(ref);
   // A real install would end at once without its work. The proxy knows only the name of its service.
   await start(
@@ -256,7 +259,7 @@ async function start(
       },
     }),
   );
-  resources.defer(async () => {
+  removals.push(async () => {
     await docker.request((engine) => engine.getService(service).remove());
     await until(async () => (await listContainers(service)).length === 0, SLOW);
   });

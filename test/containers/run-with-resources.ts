@@ -2,7 +2,7 @@ import { NoEngine } from './engine.ts';
 
 const INTERRUPTED = 130;
 /** Tells a script that nothing was tested. */
-const NO_ENGINE = 69;
+export const NO_ENGINE = 69;
 
 /** Runs `main`, which returns an exit code. Removes its resources at the end, and after Ctrl-C. Then ends this process. */
 export async function runWithResources(
@@ -18,14 +18,15 @@ export async function runWithResources(
       void remove().finally(() => process.exit(INTERRUPTED));
     });
   }
-  const code = await main(resources).catch(report);
-  const removed = await remove().then(() => 0, report);
+  const code = await main(resources).catch(reportError);
+  const removed = await remove().then(() => 0, reportError);
   process.exit(Math.max(code, removed));
 }
 
-function report(cause: unknown): number {
+/** Prints the error, and returns its exit code. */
+export function reportError(cause: unknown): number {
   // When removing fails after another error, this one has both.
-  if (cause instanceof SuppressedError) report(cause.suppressed);
+  if (cause instanceof SuppressedError) reportError(cause.suppressed);
   console.error(cause instanceof SuppressedError ? cause.error : cause);
   return cause instanceof NoEngine ? NO_ENGINE : 1;
 }
