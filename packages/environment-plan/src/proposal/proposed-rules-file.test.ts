@@ -61,6 +61,8 @@ test.each([
   'install: make deps\n',
   'secrets: [TOKEN]\n',
   'env:\n',
+  'agent:\u00A0codex\nenv:\n\u00A0\u00A0A:\u00A0b\n',
+  'tools: [“jq”]\n---\n',
   '{"agent": "codex"}',
 ])('the proposal of the steps of CI for %j means the same, and names its sources', (source) => {
   const more = { services: { db: { image: 'postgres:16', ports: ['5433:5432'] } }, env: { STAGE: 'test' } };

@@ -1,5 +1,6 @@
-import { Document, isMap, isScalar, isSeq, parseDocument } from 'yaml';
+import { Document, isMap, isScalar, isSeq } from 'yaml';
 import { cleanFile, truncateAfter } from '@whoosh/stdx';
+import { parseYaml } from '@whoosh/yaml-files';
 import { type Check, type EnvironmentPlan, type LeftOut, type Tool } from '../plan/plan.ts';
 import { serviceEntries } from './service-entries.ts';
 import { LEFT_OUT_REASONS } from '../plan/left-out.ts';
@@ -20,7 +21,7 @@ export function proposedRulesFile(
   const text = cleanFile(source ?? '');
   const file = readRulesFile(text);
   if (typeof file === 'string') return undefined;
-  const document: Document = parseDocument(text);
+  const document: Document = parseYaml(text).document;
   const before = JSON.stringify(document);
   if (plan.workflows) completeKeys(document, file, plan);
   const isEdited = JSON.stringify(document) !== before;

@@ -7,6 +7,7 @@ const AFTER = '# Our rules\nreview: risky # saves money\nchecks: [new]\nsetup: m
 test.each([
   ['a first file', undefined, 'checks: [new]\nenv: {A: b}', []],
   ['another environment', BEFORE, AFTER, []],
+  ['text from a web page', 'checks:\u00A0[old] # our\u00A0suite\n', 'checks: [new]\n', []],
   ['new secrets', BEFORE, `${AFTER}secrets: [TOKEN]`, ['`secrets`']],
   ['new rights', undefined, 'merge: approved\npaths: {allowed: [x]}', ['`paths`', '`merge`']],
   ['a replaced file', BEFORE, 'checks: [new]', ['`review`', '# Our rules', '# saves money']],

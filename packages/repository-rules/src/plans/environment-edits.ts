@@ -1,5 +1,6 @@
 import { canonicalJson } from '@whoosh/stdx';
-import { isMap, isScalar, parseDocument, visit } from 'yaml';
+import { parseYaml } from '@whoosh/yaml-files';
+import { isMap, isScalar, visit } from 'yaml';
 import { readRulesFile } from '../file/read-rules-file.ts';
 import { ENVIRONMENT_KEYS } from './steps.ts';
 
@@ -11,6 +12,8 @@ export function findForbiddenEdits(before: string | undefined, after: string | u
   if (typeof file === 'string') return [`The file is invalid: ${file}.`];
   if (typeof old === 'string') return [`The file that it replaces is invalid: ${old}.`];
   const keys = Object.keys({ ...old, ...file }) as (keyof typeof file)[];
+  // Both sides must have the same spaces.
+  const { text } = parseYaml(after ?? '');
   return [
     ...keys
       .filter(
@@ -18,14 +21,14 @@ export function findForbiddenEdits(before: string | undefined, after: string | u
       )
       .map((key) => `Only a person may add, change or remove \`${key}\`.`),
     ...lastingComments(before ?? '')
-      .filter((line) => !after?.includes(`#${line}`))
+      .filter((line) => !text.includes(`#${line}`))
       .map((line) => `This comment must stay: #${line}`),
   ];
 }
 
 /** A comment within a value of the environment can go with the command that it explains. */
 function lastingComments(source: string): string[] {
-  const document = parseDocument(source);
+  const { document } = parseYaml(source);
   for (const pair of isMap(document.contents) ? document.contents.items : [])
     if (isScalar(pair.key) && ALLOWED.has(pair.key.value)) pair.value = null;
   const comments = [document.commentBefore, document.comment];
