@@ -4,6 +4,12 @@ import { describeMissingBase, findJob, variablesOfJob } from './ci-job.ts';
 test.each([
   [{ GITHUB_BASE_REF: 'release/2', GITHUB_WORKSPACE: '/job' }, 'release/2', 'fetch-depth'],
   [{ CI_COMMIT_TARGET_BRANCH: 'next', CI_WORKSPACE: '/job' }, 'next', 'fetch-target-branch'],
+  [
+    { DRONE_TARGET_BRANCH: 'v2', DRONE_BUILD_EVENT: 'pull_request', DRONE_WORKSPACE: '/job' },
+    'v2',
+    '`depth`',
+  ],
+  [{ DRONE_TARGET_BRANCH: 'v2', DRONE_BUILD_EVENT: 'push', DRONE_WORKSPACE: '/job' }, undefined, '`depth`'],
   [{ GITHUB_BASE_REF: '', GITHUB_WORKSPACE: '/job' }, undefined, 'fetch-depth'],
 ])('the variables %j name the target', (env, target, setting) => {
   const job = findJob(env, (folder) => folder === '/job');

@@ -23,6 +23,11 @@ const SYSTEMS = [
     folder: 'CI_WORKSPACE',
     fullClone: 'give the clone step the settings `partial: false` and `fetch-target-branch: true`',
   },
+  {
+    target: 'DRONE_TARGET_BRANCH',
+    folder: 'DRONE_WORKSPACE',
+    fullClone: 'remove `depth` from the `clone` section of the pipeline',
+  },
 ] as const;
 
 /** These describe the process of WHOOSH. Each command gets its own. */
@@ -40,10 +45,12 @@ const JOB_FILE = /^(?:GITHUB|GITEA|FORGEJO)_(?:STEP_SUMMARY|OUTPUT|ENV|PATH|STAT
  */
 export function findJob(env: Env, hasCheckout: (folder: string) => boolean): CiJob | undefined {
   const system = SYSTEMS.find(({ target }) => env[target]) ?? SYSTEMS[0];
+  // Drone also calls the branch of a push its target.
+  const isPull = system.target !== 'DRONE_TARGET_BRANCH' || env['DRONE_BUILD_EVENT'] === 'pull_request';
   const folder = env[system.folder];
   if (folder && !hasCheckout(folder)) return undefined;
   return {
-    target: env[system.target] || undefined,
+    target: (isPull && env[system.target]) || undefined,
     fullClone: system.fullClone,
     summaryFile: env['GITHUB_STEP_SUMMARY'] || undefined,
     eventFile: env['GITHUB_EVENT_PATH'] || undefined,
