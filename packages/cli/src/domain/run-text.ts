@@ -21,6 +21,8 @@ export function verdictText({ status, reason, report }: environments.RunView): s
   if (status !== 'passed') return `${failure} ${reason ?? ''}`.trim();
   const checks = report?.checks ?? [];
   if (checks.length === 0) return 'No step has failed, but nothing was tested: the repository has no checks.';
+  const unrun = checks.filter((check) => check.status === 'could_not_run').map(({ name }) => name);
+  if (unrun.length > 0) return `No step or check has failed, but these could not run: ${unrun.join(', ')}.`;
   return checks.every((check) => check.has_no_tests)
     ? 'No step or check has failed, but no test has run.'
     : 'All steps and checks have passed.';

@@ -64,6 +64,8 @@ function verdict(checks: readonly work.CheckResult[], hasPassed: boolean): strin
   if (!hasPassed)
     return '**The run has failed.** Correct the cause before you merge: a failed step of this file stops every task, while a step that WHOOSH has only detected does not.';
   if (checks.length === 0) return '**No step has failed, but nothing was tested:** there are no checks.';
+  if (checks.some(({ status }) => status === 'could_not_run'))
+    return '**No step or check has failed, but not every check could run.**';
   return checks.every((check) => check.has_no_tests)
     ? '**No step or check has failed, but no test has run.**'
     : '**All steps and checks have passed.**';
