@@ -12,6 +12,9 @@ const OF_BUILD_TOOLS = patterns(
   "command 'NAME' failed: No such file",
   'Error: NAME executable not found',
   'Error: spawn(?:Sync)? NAME ENOENT',
+  'Cannot run program "NAME".*error=2,',
+  // Python has the same words for a missing file, so only the traceback through `subprocess` shows a program.
+  String.raw`(?:child_exception_type|_execute_child).*(?:\n.*){1,3}?No such file or directory: 'NAME'`,
 );
 const OF_SHELLS = patterns(
   String.raw`: NAME: (?:command )?not found$`,

@@ -31,3 +31,22 @@ test('a kill names its signal and memory, but 137 failed tests are no kill', () 
 test('another missing package is another obstacle', () => {
   expect(sharedObstacle(find("No module named 'a'"), find("No module named 'b'"))).toBeUndefined();
 });
+
+test.each([
+  ['make: bison: No such file or directory', 'make: *** [Makefile:2: test] Error 127'],
+  ['/bin/sh: 1: bison: not found', 'make[1]: *** [Makefile:2: test] Error 127'],
+  [
+    '    raise child_exception_type(errno_num, err_msg, err_filename)',
+    "FileNotFoundError: [Errno 2] No such file or directory: 'bison'",
+  ],
+  ['java.io.IOException: Cannot run program "bison": error=2, No such file or directory', ''],
+])('the lines %j and %j name the missing program', (...lines) => {
+  expect(findObstacle(2, lines, 0)).toMatchObject({
+    cause: 'program',
+    text: 'It needs the program `bison`, which is not installed.',
+  });
+});
+
+test('a file that Python cannot open is no program', () => {
+  expect(find("FileNotFoundError: [Errno 2] No such file or directory: 'VERSION'")?.cause).toBe('setting');
+});

@@ -2,6 +2,7 @@
  * Finds signs that the environment has made a check fail. A change can cause each of them too, so an obstacle excuses a failure only when the
  * base commit has the same one.
  */
+import { findMissingProgram } from '@whoosh/ecosystems';
 import { messagePattern } from '@whoosh/ecosystems/languages';
 import { hasRunnerMessage, runnerMessages } from '@whoosh/ecosystems/runners';
 import { NO_DOCKER } from '@whoosh/ecosystems/servers';
@@ -91,7 +92,11 @@ export function findObstacle(
     const usual = signal === 'SIGKILL' || signal === 'SIGABRT' ? ' The usual cause is a lack of memory.' : '';
     return { cause: 'killed', signs: [signal], count: 1, text: `The signal ${signal} has ended it.${usual}` };
   }
+  const program = findMissingProgram(exitCode, lines.join('\n'));
   for (const [cause, ...patterns] of PATTERNS) {
+    const name = cause === 'program' && program && RegExp.escape(program);
+    if (name)
+      patterns.push(new RegExp(`${name}(?=.*(?:not found|No such file))|(?<=No such file.*')${name}(?=')`));
     const shown = lines.filter((line) => patterns.some((pattern) => pattern.test(line)));
     // A runner also prints the source code around an error.
     const clearest = shown.find((line) => /(?:error|exception)\w*(?: \[\w+\])?:/i.test(line)) ?? shown[0];
@@ -99,7 +104,8 @@ export function findObstacle(
     const signs = new Set(
       shown.flatMap((line) => patterns.flatMap((pattern) => pattern.exec(line)?.[0] ?? [])),
     );
-    return { cause, signs: [...signs].slice(0, SIGNS_MAX), count: shown.length, text: quoteError(clearest) };
+    const text = name ? `It needs the program \`${program}\`, which is not installed.` : quoteError(clearest);
+    return { cause, signs: [...signs].slice(0, SIGNS_MAX), count: shown.length, text };
   }
   if (exitCode !== 126 && exitCode !== 127) return undefined;
   return {
