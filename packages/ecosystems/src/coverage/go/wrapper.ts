@@ -28,6 +28,9 @@ case "$1 $2" in
      exec go "$@" ;;
 esac
 shift
+# For a package without tests, a downloaded toolchain asks the go of the PATH for covdata, and an older one has none for it.
+root=$(go env GOROOT 2>/dev/null)
+case $root in */toolchain@*) PATH=$root/bin:$PATH ;; esac
 profile= covers= chooses= previous=
 for word in $GOFLAGS "$@"; do
   case $previous in -coverprofile | --coverprofile) profile=$word ;; esac
