@@ -6,7 +6,6 @@ import { type LeftOut } from '../plan/plan.ts';
 import { parentFolder } from '../repository/repository-folder.ts';
 import { type Container, findContainers, readVariables } from './ci/read/containers.ts';
 import { findMissing, type Texts } from './ci/read/expressions.ts';
-import { roleOfTitle } from './ci/read/titles.ts';
 import { type TranslatedJob } from './ci/translate/job-facts.ts';
 import { type Server, serverOf, serverOfUrl } from './ci/translate/servers.ts';
 
@@ -33,12 +32,7 @@ export interface Stack {
 
 export function stackOfJob({ job, servers, leftOut }: TranslatedJob): Stack {
   const ofSteps = job.steps
-    // The tests of a pipeline can be reserved for pushes to the default branch.
-    .filter((step) =>
-      step.skip === 'condition'
-        ? step.image !== undefined && roleOfTitle(step.name) === 'tests'
-        : step.skip !== 'publishes',
-    )
+    .filter(({ skip }) => skip !== 'condition' && skip !== 'publishes')
     .flatMap(({ name, run, env }) =>
       /test|spec/i.test(name + run) || SERVER_KINDS.some(({ words }) => words.test(JSON.stringify(env)))
         ? Object.entries(env)

@@ -53,7 +53,10 @@ test.each([
 });
 
 test.each([
-  [{ image: 'python', commands: ['pytest api'], when: { evaluate: 'A == "1"' } }, ['tests']],
+  [
+    { image: 'python', commands: ['pytest api'], when: { evaluate: 'CI_PREV_PIPELINE_STATUS == "success"' } },
+    ['tests'],
+  ],
   [{ image: 'woodpeckerci/plugin-prettier' }, ['lint']],
   [{ image: 'python:3.9', commands: ['pytest'] }, ['variant']],
   [{ image: 'plugins/slack' }, []],

@@ -76,7 +76,7 @@ test.each([
   [{ branch: 'main' }, true],
   [{ event: 'pull_request', branch: '${CI_REPO_DEFAULT_BRANCH}' }, true],
   [{ status: ['success', 'failure'] }, true],
-  [{ event: 'push', branch: 'main' }, false],
+  [{ event: 'push', branch: 'main' }, true],
   [{ event: { exclude: ['push', 'pull_request'] } }, false],
   [{ branch: { include: ['release/*'] } }, false],
   [{ status: 'failure' }, false],
@@ -85,6 +85,7 @@ test.each([
   [{ platform: 'linux/arm*' }, false],
   [{ matrix: { A: 1 } }, false],
   [{ evaluate: 'A == "1"' }, false],
+  [{ evaluate: 'SKIP != "true"' }, true],
 ])('whether a step runs with %j: %s', (when, isRun) => {
   expect(of([{ ...TESTS, when }]).plan !== undefined).toBe(isRun);
 });
@@ -129,3 +130,85 @@ test('the files of any other CI are named', () => {
     { file: '.drone.yml', reason: 'repeated' },
   ]);
 });
+
+test.each([
+  ['CI_PIPELINE_EVENT == "cron"', 'condition'],
+  ['CI_PIPELINE_EVENT in ["cron", "manual"] or NIGHTLY == "true"', 'condition'],
+  ["CI_COMMIT_MESSAGE contains '[slow]'", 'condition'],
+  ['CI_COMMIT_BRANCH startsWith "release/"', 'condition'],
+  ['CI_PREV_PIPELINE_STATUS == "success"', 'expression'],
+  ['CI_COMMIT_AUTHOR != "renovate"', undefined],
+  ['CI_PIPELINE_EVENT != "cron" && CI_REPO == "acme/shop"', undefined],
+  ['CI_PIPELINE_EVENT not in ["tag"] and not (CI_COMMIT_MESSAGE contains "it\'s a draft")', undefined],
+  ['CI_PIPELINE_EVENT == "push" && CI_COMMIT_BRANCH == CI_REPO_DEFAULT_BRANCH', undefined],
+])('a pipeline with `evaluate: %s` is left out for the reason %s', (evaluate, reason) => {
+  const translation = of([TESTS], { when: [{ evaluate }] });
+  expect(runs(translation)).toEqual(reason ? undefined : ['pytest']);
+  expect(translation.leftOut.map((it) => [it.reason, it.role])).toEqual(
+    reason ? [[reason, reason === 'expression' ? 'tests' : undefined]] : [],
+  );
+});
+
+test.each([{}, { event: 'push' }, { event: 'push', branch: 'master' }])(
+  'with %j, the steps for the default branch count up to its tests',
+  (when) => {
+    const onMaster = (name: string, commands: string[]) => ({
+      name,
+      image: 'python',
+      commands,
+      when: { event: 'push', branch: 'master' },
+    });
+    const translation = of(
+      [onMaster('data', ['mkdir data']), onMaster('unit', ['pytest']), onMaster('last', ['./ship'])],
+      { when },
+    );
+    expect([translation.plan?.setup?.run, runs(translation)]).toEqual(['mkdir data', ['pytest']]);
+    expect(reasons(translation)).toEqual({ 'step last': 'condition' });
+  },
+);
+
+test('the tests of a pipeline for the default branch do not run beside its tests for a change', () => {
+  const slow = {
+    name: 'slow',
+    image: 'python',
+    commands: ['pytest slow'],
+    when: { event: 'push', branch: 'main' },
+  };
+  expect(runs(of([TESTS, slow]))).toEqual(['pytest']);
+});
+
+test.each([
+  [{ base: '/go', path: 'src/shop' }, '/go/src/shop'],
+  [{ base: '/app', path: '.' }, '/app'],
+  [{ path: '/srv/shop' }, '/srv/shop'],
+  [undefined, '/woodpecker/src/git.example.com/acme/shop'],
+  [undefined, '/drone/src'],
+])('with the workspace %j, %s is the checkout', (workspace, root) => {
+  const environment = { DATA: `${root}/data`, URL: `http://localhost${root}` };
+  const { plan } = of([{ ...TESTS, environment, directory: `${root}/api` }], { workspace });
+  expect(plan?.env).toMatchObject({ ...environment, DATA: '{checkout}/data' });
+  expect(plan?.checks[0]?.run).toBe('cd api && pytest');
+});
+
+test.each(['steps', 'services'])(
+  'an application among the %s starts in the setup, and its name leads to localhost',
+  (key) => {
+    const app = {
+      name: 'app',
+      image: 'python',
+      detach: true,
+      commands: ['mkdir data', 'python serve.py # stays'],
+    };
+    const tests = { ...TESTS, environment: { URL: 'http://app:8000/app', API_HOST: 'app', NAME: 'app' } };
+    const { plan, leftOut } = key === 'steps' ? of([app, tests]) : of([tests], { services: [app] });
+    expect(plan?.setup?.lines?.map(({ text }) => text)).toEqual([
+      'mkdir data',
+      '{ python serve.py & }',
+      expect.stringContaining('/dev/tcp/localhost/8000'),
+    ]);
+    expect([plan?.env, leftOut]).toEqual([
+      { URL: 'http://localhost:8000/app', API_HOST: 'localhost', NAME: 'app' },
+      [],
+    ]);
+  },
+);
