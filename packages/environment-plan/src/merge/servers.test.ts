@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { nextRepairs } from '../repair/next-repairs.ts';
 import { NPM_PROJECT, planOf, planWith } from '../testing/plan-of.ts';
 import { job, workflow } from '../testing/translate.ts';
 
@@ -59,6 +60,7 @@ test.each([
     posttest: 'docker-compose down',
   },
   { test: './test.sh' },
+  { test: 'docker compose up -d --wait && vitest run' },
 ])('the scripts %j become a server and their inner command, with and without CI', (scripts) => {
   const files = {
     ...COMPOSE,
@@ -102,4 +104,32 @@ test('the start scripts of an image begin the setup, or are named', () => {
   });
   expect(setup?.lines?.[0]?.text).toBe("{ psql --quiet < 'init/a b.sql' || true; }");
   expect(leftOut).toMatchObject([{ text: 'the start script init/c.sql.gz' }]);
+});
+
+test.each([
+  'docker compose up -d && npm run inner || (docker compose logs; exit 1)',
+  'docker compose up -d; npm run inner || rc=1; docker compose down; exit $rc',
+  '(npm run up && npm run inner); status=$?; npm run down; exit $status',
+  'run-s up inner down',
+])('the script `%s` leads to its inner script, at the latest as a candidate', (script) => {
+  const scripts = {
+    test: script,
+    inner: 'vitest run',
+    up: 'docker compose up -d',
+    down: 'docker compose down',
+  };
+  const project = { ...COMPOSE, 'package.json': { scripts } };
+  for (const files of [project, { ...project, ...workflow({ test: job(['npm test']) }) }]) {
+    const offered = nextRepairs(planWith(files), {
+      stage: 'checks',
+      name: 'npm test',
+      output: 'docker: not found',
+    });
+    const plan = planWith(files, {
+      repairs: offered.flatMap(({ id, kind }) => (kind === 'bare_runner' ? id : [])),
+    });
+    expect(plan).toMatchObject({ services: SERVICES, checks: [{ name: 'npm run inner' }] });
+    expect(plan.checks[0]?.run).not.toMatch(/docker|run (?:up|down)/);
+    expect(plan.leftOut.filter(({ role }) => role === 'tests')).toEqual([]);
+  }
 });

@@ -3,7 +3,7 @@ import { quote } from '@whoosh/ecosystems';
 import { chooseServer } from '@whoosh/ecosystems/servers';
 import { findContainers } from '../facts/ci/read/containers.ts';
 import { describeLine } from '../shell/lines.ts';
-import { CONTAINER_COMMAND, roleOf } from '../facts/ci/translate/roles.ts';
+import { containerCommands, roleOf } from '../facts/ci/translate/roles.ts';
 import { portOf, type Server } from '../facts/ci/translate/servers.ts';
 import { withoutContainerWrapper } from '../facts/ci/translate/container-wrapper.ts';
 import { type Facts } from '../facts/facts.ts';
@@ -70,10 +70,7 @@ export function withServersOfScripts(start: Draft, { view: { folderAt } }: Facts
     const scope = { ...wrapper, root: folderAt(''), leave: (part: LeftOut) => unread.push(part) };
     const read = inner.map((line) => {
       const reached = reachLine(line, folderAt);
-      return {
-        line: { ...line, role: roleOf(reached) },
-        commands: reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare)),
-      };
+      return { line: { ...line, role: roleOf(reached) }, commands: containerCommands(reached) };
     });
     const containers = read
       .flatMap(({ commands }) => commands)

@@ -14,11 +14,8 @@ import { type Check, type Command, type EnvironmentPlan, type Install, type Step
 import { renderLines } from '../shell/render.ts';
 import { listSources, TEXT_CHARACTERS_MAX } from './sources.ts';
 
-export function renderPlan(
-  file: RulesFile,
-  { jobs, view }: Facts,
-  draft: Draft,
-): Omit<EnvironmentPlan, 'repairs'> {
+export function renderPlan(file: RulesFile, facts: Facts, draft: Draft): Omit<EnvironmentPlan, 'repairs'> {
+  const { jobs } = facts;
   const tools = planTools(file.tools, draft.tools);
   const servers = Object.keys(file.services).length > 0 ? [] : draft.servers;
   const services = planServices({
@@ -54,7 +51,7 @@ export function renderPlan(
       ...draft.notes.versions,
     ],
     leftOut: distinct(
-      stillLeftOut(draft, view).map((it) => ({
+      stillLeftOut(draft, facts).map((it) => ({
         ...it,
         text: describeLine({ text: withoutMarks(it.text), folder: '' }, TEXT_CHARACTERS_MAX),
       })),

@@ -1,7 +1,14 @@
 /** Offers the commands inside of a script or target, for a wrapper that fails before it reaches its runner. */
-import { installsAndTests, runnerCommand } from '@whoosh/ecosystems';
+import { installsAndTests } from '@whoosh/ecosystems';
 import { describeLine } from '../shell/lines.ts';
-import { isBuild, roleOf } from '../facts/ci/translate/roles.ts';
+import { withoutContainerManagement } from '../facts/ci/translate/container-wrapper.ts';
+import {
+  checksNothing,
+  containerCommands,
+  isBuild,
+  roleOf,
+  startsRunner,
+} from '../facts/ci/translate/roles.ts';
 import { NAME_CHARACTERS_MAX } from '../merge/checks.ts';
 import { type Draft, type DraftCheck, replaceCheck } from '../merge/draft.ts';
 import { type LeftOut } from '../plan/plan.ts';
@@ -9,8 +16,6 @@ import { asScriptLine } from '../shell/render.ts';
 import { type ReachedCommand, reachLine } from '../shell/reach.ts';
 import { unwrapLine } from '../shell/unwrap.ts';
 import { type ChoiceContext } from './choices.ts';
-
-const CHECKS_NOTHING = /^(?:echo|printf|mkdir|rm|cp|touch|sleep|\S+ install)(?: |$)/;
 
 export function chooseRunners(start: Draft, context: ChoiceContext): Draft {
   return start.checks.reduce(
@@ -27,15 +32,19 @@ function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: Choic
   const { folderAt } = facts.view;
   const wrapper = check.lines.at(-1);
   if (wrapper === undefined) return draft;
-  const inner = unwrapLine(
-    asScriptLine(wrapper),
-    folderAt,
-    (it) => startsRunner(it) && !installsAndTests(it[0]?.bare ?? ''),
-  );
+  const needsDocker = (reached: readonly ReachedCommand[]): boolean => containerCommands(reached).length > 0;
+  const isForServers = draft.servers.length > 0 && needsDocker(reachLine(wrapper, folderAt));
+  const inner = isForServers
+    ? unwrapLine(asScriptLine(wrapper), folderAt, needsDocker, withoutContainerManagement)
+    : unwrapLine(
+        asScriptLine(wrapper),
+        folderAt,
+        (it) => startsRunner(it) && !installsAndTests(it[0]?.bare ?? ''),
+      );
   const read = (inner?.lines ?? []).map((line) => ({ line, reached: reachLine(line, folderAt) }));
   const at = read.findIndex(({ reached }) => roleOf(reached) === 'tests');
   const [runner, { text, folder, file }] = [read[at]?.line, wrapper];
-  if (runner === undefined || at === 0) return draft;
+  if (runner === undefined || (at === 0 && !isForServers)) return draft;
   const repair = { kind: 'bare_runner', from: text, to: runner.text, file } as const;
   if (!choices.applies(`${folder} ${text}`, repair, { stages: ['checks'], line: { text, folder } }))
     return draft;
@@ -43,11 +52,7 @@ function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: Choic
   const before = read.slice(0, at);
   const own = before.filter(({ reached }) => roleOf(reached) === 'lint' || isBuild(reached));
   const tried = before.filter(({ reached }) => roleOf(reached) !== 'lint' || isBuild(reached));
-  const lost = before.filter(
-    (it) =>
-      !own.includes(it) &&
-      !it.reached.every(({ bare, isFollowed }) => isFollowed || CHECKS_NOTHING.test(bare)),
-  );
+  const lost = before.filter((it) => !own.includes(it) && !it.reached.every(checksNothing));
   const lines = [
     ...check.lines.slice(0, -1),
     ...tried.map(({ line }) => ({ ...line, text: `{ ( ${line.text} ) || true; }`, role: 'setup' as const })),
@@ -71,8 +76,4 @@ function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: Choic
       ...lost.map(({ line }): LeftOut => ({ text: line.text, file, reason: 'repaired', role: 'tests' })),
     ],
   };
-}
-
-function startsRunner(reached: readonly ReachedCommand[]): boolean {
-  return reached.some(({ bare }) => runnerCommand(bare) !== undefined);
 }

@@ -16,7 +16,8 @@ const CHANGES_SHELL = /^(?:|cd|export|unset|\.|source|set)$/;
 /** The lines stop at the first failure, so nothing has to carry an exit code past a cleanup. */
 const CLEANUP = /^(?:trap |\w+=\$\?$|exit (?:0|"?\$\S+)$|set [-+][eux]+$)/;
 /** Such a script needs its own file or its arguments, or judges failures by itself. */
-const NEEDS_WRAPPER = /\$\{?(?:[\d#]|BASH_SOURCE)|(?:\|\||then|else)\s+\w+=|\b(?:pushd|exec|wait)\s/;
+const NEEDS_WRAPPER =
+  /\$\{?(?:[\d#]|BASH_SOURCE)|(?:\|\||then|else)\s+\w+=|(?:^|[;&|({]|\bthen|\bdo)\s*(?:pushd|exec|wait)\s/m;
 
 type Shell = Pick<StepLine, 'text' | 'folder' | 'env' | 'prelude' | 'startedBy' | 'needsErrexit'>;
 
@@ -35,18 +36,20 @@ export function unwrapLine<Line extends Shell>(
   wrapper: Line,
   folderAt: (name: string) => Folder,
   shouldEnter: (reached: readonly ReachedCommand[]) => boolean,
+  edit = (script: string): string => script,
 ): Unwrapped<Line> | undefined {
   const [lines, others]: [Line[], string[]] = [[], []];
   const visit = (line: Line, depth: number): void => {
     const reached = depth < DEPTH_MAX && lines.length <= LINES_MAX ? reachLine(line, folderAt) : [];
     const inner = reached[0] && shouldEnter(reached) ? readWrapper(line, reached[0], folderAt) : undefined;
-    if (inner === undefined || inner.scripts.some((it) => NEEDS_WRAPPER.test(it) || !splitStatements(it))) {
+    const scripts = inner?.scripts.map(edit) ?? [];
+    if (inner === undefined || scripts.some((it) => NEEDS_WRAPPER.test(it) || !splitStatements(it))) {
       lines.push(line);
       return;
     }
     others.push(...(inner.others ?? []));
     const prelude = [...line.prelude, ...(inner.prelude ?? []).filter((it) => it !== line.prelude.at(-1))];
-    for (const script of inner.scripts)
+    for (const script of scripts)
       for (const each of readLines(script, {
         ...line,
         prelude,

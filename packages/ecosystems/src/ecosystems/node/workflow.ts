@@ -80,6 +80,8 @@ function scripts([program = '', ...words]: readonly string[], folder: Folder): s
 }
 
 function unwrap([program = '', ...words]: readonly string[], folder: Folder): InnerScripts | undefined {
+  if (/^(?:run-s|npm-run-all2?)$/.test(program) && words.every((it) => /^\w[\w:-]*$/.test(it)))
+    return { scripts: words.map((it) => `npm run ${it}`) };
   const [name = '', ...rest] = /^run(?:-script)?$/.test(words[0] ?? '') ? words.slice(1) : words;
   const manifest = folder.json('package.json');
   const [before, script, after] = ['pre', '', 'post'].map((it) => textAt(manifest, 'scripts', it + name));

@@ -4,19 +4,13 @@ import { readPipelines } from '../read/pipelines.ts';
 import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
 import { foreignFolders } from '../translate/job.ts';
 import { isDeployJob } from '../translate/publishing.ts';
+import { startsRunner } from '../translate/roles.ts';
 import { type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../../repository/ci-files.ts';
 import { isWithin } from '../../../repository/repository-folder.ts';
 import { fitExtra, withOwnFiles } from './extra-jobs.ts';
-import {
-  type Entry,
-  isForDocumentation,
-  type Matrix,
-  startsRunner,
-  testsCode,
-  translateMatrix,
-} from './matrix-entries.ts';
+import { type Entry, isForDocumentation, type Matrix, testsCode, translateMatrix } from './matrix-entries.ts';
 import { withOwnServers } from './own-servers.ts';
 import { identify, repeats, repeatsInOtherVersion, withoutVersions } from './same-checks.ts';
 import { type ChosenJob, sortLines } from './sort-lines.ts';
@@ -182,7 +176,7 @@ function whyUnused(
   const foreign = foreignFolders(job);
   if (folders(chosen).some((it) => foreign.some((other) => isWithin(it ?? '', other)))) return 'download';
   // A job that may lack something is worth a try only when no other job tests its folder. The name of a script does not outweigh a runner.
-  const hasRunner = ({ checks }: ChosenJob): boolean => checks.some(({ line }) => startsRunner(line));
+  const hasRunner = ({ checks }: ChosenJob): boolean => checks.some(({ line }) => startsRunner(line.reached));
   const rivals = gap === 'docker' && hasRunner(chosen) ? earlier.filter(hasRunner) : earlier;
   if (gap && rivals.flatMap(folders).some((it) => folders(chosen).includes(it))) return gap;
   return earlier.length === JOBS_USED_MAX ? 'limit' : undefined;

@@ -2,17 +2,24 @@
 import { installsAndTests, rewritesSources } from '@whoosh/ecosystems';
 import { CHECK_WORD, roleOfTitle } from '../read/titles.ts';
 import { demandsCleanTree } from '../translate/format-checks.ts';
-import { type JobLine, type RepositoryView } from '../translate/job-facts.ts';
+import {
+  hasTestLine,
+  type JobLine,
+  type RepositoryView,
+  type TranslatedJob,
+} from '../translate/job-facts.ts';
 import { isBuild, isUtility } from '../translate/roles.ts';
+import { type LeftOut } from '../../../plan/plan.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
 import { type ReachedCommand } from '../../../shell/reach.ts';
 
 /** The checkout serves further checks. */
 const CLEANS_UP = /^(?:rm|mv|p?kill|trap|wait|sed -i|git (?!diff|status|grep|ls-files|--no-pager))/;
 const ASSERTS = /(?:^|\| *)(?:! )?(?:test|\[\[?|grep|diff|cmp|jq -e|curl|wget) |\bexit [1-9]/;
+const WRITTEN = /(?<=(?:> *| -o | --output\S*[ =]|tee )"?)(?!\/dev\/)[\w./-]+|^\w+(?==)/g;
 const GENERATES = /\b(?:generate|codegen|tidy|combine)\b/;
 /** Such a command only converts the results of the tests. A report of coverage can have a threshold in its settings. */
-const CONVERTS = /^(?!\S+ report).*(?:cover(?:age)?\b|lcov|junit)/;
+export const CONVERTS = /^(?!\S+ report).*(?:cover(?:age)?\b|lcov|junit)/;
 const TAKES_LONG = /bench|fuzz|\bperf|mutat|link-?check|audit| --release/i;
 const MAY_SEND =
   /https?\b|fetch|socket|request|curl|\bnet\b|spawn|exec|subprocess|system\(|upload|publish|deploy|token|sdk/i;
@@ -47,6 +54,16 @@ export function kindOfLateLine(line: JobLine, view: RepositoryView): LateKind {
   if (CONVERTS.test(text) && !asserts) return 'idle';
   const isLocal = reached.every((it) => it.isFollowed || isUtility(it.bare) || isOfflineScript(it, view));
   return isLocal || CHECK_WORD.test(title) || looksLikeTests(line) ? check : 'unknown';
+}
+
+/** Such an assertion is about what a job has published, or reads a file or variable that a left-out line writes. */
+export function assertsOnLeftOut(line: JobLine, job: TranslatedJob, dropped: readonly LeftOut[]): boolean {
+  if (!isPlainUtility(line) || line.reached[0]?.isFollowed || demandsCleanTree(line)) return false;
+  const words = line.text.split(/[^\w./-]+/);
+  return [...job.leftOut, ...dropped].some(
+    ({ text, reason }) =>
+      (reason === 'publishes' && !hasTestLine(job)) || text.match(WRITTEN)?.some((it) => words.includes(it)),
+  );
 }
 
 export function looksLikeTests(line: JobLine): boolean {

@@ -1,8 +1,8 @@
 /** A matrix can list suites, folders or modes beside versions and systems. */
-import { runnerCommand } from '@whoosh/ecosystems';
 import { type JobVariants } from '../read/jobs.ts';
-import { type JobLine, type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
+import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
 import { translateJob } from '../translate/job.ts';
+import { startsRunner } from '../translate/roles.ts';
 
 const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:(?:mk)?docs?|documentation)(?![a-z])/i;
 
@@ -45,10 +45,6 @@ export function isForDocumentation({ job }: TranslatedJob): boolean {
 /** In a job for the documentation, a script such as `test-links` is no test of the code. */
 export function testsCode(entry: TranslatedJob): boolean {
   return entry.lines.some(
-    (line) => line.role === 'tests' && (!isForDocumentation(entry) || startsRunner(line)),
+    (line) => line.role === 'tests' && (!isForDocumentation(entry) || startsRunner(line.reached)),
   );
-}
-
-export function startsRunner({ reached }: JobLine): boolean {
-  return reached.some(({ bare }) => runnerCommand(bare) !== undefined);
 }

@@ -1,10 +1,9 @@
 /** Tells whether a check only repeats another one. */
-import { buildsProject, LINT_RULES } from '@whoosh/ecosystems';
-
+import { runnerCommand } from '@whoosh/ecosystems';
 import { isVersionText } from '../read/matrix.ts';
 import { type JobLine } from '../translate/job-facts.ts';
-import { testSignature } from '../translate/roles.ts';
-import { isInstall } from './late-lines.ts';
+import { checksNothing, testSignature } from '../translate/roles.ts';
+import { CONVERTS, isInstall } from './late-lines.ts';
 
 /** These variables decide only about output, caches and versions. */
 const WITHOUT_EFFECT = /COV|COLOR|CACHE|REPORT|JUNIT|VERSION|UNBUFFERED|^CI$/i;
@@ -13,8 +12,10 @@ const STRICTER_OPTION = /-race\b|(?:fail-under|[tT]hreshold|check-coverage)\S*/g
 export interface Identity {
   readonly signature: string;
   readonly variables: ReadonlySet<string>;
-  /** What else can make it fail: earlier lines of its job, options, and the other commands of its script. */
+  /** What else can make it fail: earlier lines of its job, and options. */
   readonly traits: ReadonlySet<string>;
+  /** The commands that its script runs beside the tests. */
+  readonly others: ReadonlySet<string>;
 }
 
 /** @param earlier the lines of its job before it */
@@ -34,30 +35,42 @@ export function identify(
     ...earlier
       .filter((it) => it.role === 'setup' && !isInstall(it) && !/^mkdir |cov/.test(it.text))
       .map((it) => withoutVersions(it.text)),
-    ...reached.flatMap(({ bare }) => (buildsProject(bare) || LINT_RULES.isLintCommand(bare) ? bare : [])),
     ...reached.flatMap(({ words }) => words.join(' ').match(STRICTER_OPTION) ?? []),
   ];
+  const others = reached.filter(
+    (it) => !checksNothing(it) && !runnerCommand(it.bare) && !CONVERTS.test(it.bare),
+  );
   return {
     signature: reached.length === 0 ? text : testSignature(reached),
     variables: new Set(role === 'tests' ? [...new Map(variables)].map((it) => it.join('=')) : []),
     traits: new Set(role === 'tests' ? traits : []),
+    others: new Set(role === 'tests' ? others.map(({ bare }) => withoutVersions(bare)) : []),
   };
 }
 
-/** Whether `other` runs the same command, with at least the same variables. */
+/** Whether `other` runs the same command, with at least the same variables and further commands. */
 export function hasSameCommand(one: Identity, other: Identity): boolean {
-  return one.signature === other.signature && one.variables.isSubsetOf(other.variables);
+  return (
+    one.signature === other.signature &&
+    one.variables.isSubsetOf(other.variables) &&
+    one.others.isSubsetOf(other.others)
+  );
 }
 
 export function repeats(one: Identity, earlier: Identity): boolean {
   return (
-    hasSameCommand(one, earlier) && hasSameCommand(earlier, one) && one.traits.isSubsetOf(earlier.traits)
+    hasSameCommand(one, earlier) &&
+    earlier.variables.isSubsetOf(one.variables) &&
+    one.traits.isSubsetOf(earlier.traits)
   );
 }
 
 /** The variables and the setup of another version belong to that version. */
 export function repeatsInOtherVersion(one: Identity, earlier: Identity): boolean {
-  return withoutVersions(one.signature) === withoutVersions(earlier.signature);
+  return (
+    withoutVersions(one.signature) === withoutVersions(earlier.signature) &&
+    one.others.isSubsetOf(earlier.others)
+  );
 }
 
 export function withoutVersions(text: string): string {

@@ -13,7 +13,7 @@ import { asWritten } from '../../../shell/lines.ts';
 import { isBuild } from '../translate/roles.ts';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
-import { isInstall, isPlainUtility, kindOfLateLine, looksLikeTests } from './late-lines.ts';
+import { assertsOnLeftOut, isInstall, isPlainUtility, kindOfLateLine, looksLikeTests } from './late-lines.ts';
 import { identify, type Identity, repeats } from './same-checks.ts';
 
 const CHECKS_OF_JOB_MAX = 12;
@@ -96,6 +96,7 @@ export function sortLines(
   const late = sortLateLines(
     pending.map((it) => (needsTool && !looksLikeTests(it) ? { ...it, mayLackSomething: true } : it)),
     (identity) => known.some((it) => isRepeat(identity, it)),
+    translated,
     view,
   );
   return {
@@ -129,6 +130,7 @@ function findFirstCheck(
 function sortLateLines(
   lines: readonly JobLine[],
   isKnown: (identity: Identity) => boolean,
+  job: TranslatedJob,
   view: RepositoryView,
 ): { checks: JobCheck[]; dropped: LeftOut[] } {
   const [checks, dropped]: [JobCheck[], LeftOut[]] = [[], []];
@@ -139,7 +141,8 @@ function sortLateLines(
     if (kind === 'preparation') before.push(line);
     else if (kind === 'idle') dropped.push({ text, file, reason: 'after_tests' });
     else if (isKnown(identity)) dropped.push({ text, file, reason: 'repeated' });
-    else if (kind === 'unknown') dropped.push(nameLine(line, 'unknown', view));
+    else if (kind === 'unknown' || assertsOnLeftOut(line, job, dropped))
+      dropped.push(nameLine(line, 'unknown', view));
     else if (checks.length === LATE_CHECKS_MAX) dropped.push(nameLine(line, 'limit', view));
     else {
       checks.push({

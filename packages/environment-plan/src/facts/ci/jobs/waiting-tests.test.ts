@@ -126,3 +126,64 @@ test('tests in the checkout of another repository wait for CI, and nothing of th
   expect(waiting(files)).toMatchObject([{ reason: 'download' }]);
   expect(JSON.stringify([planWith(files).setup, planWith(files).checks])).not.toMatch(/adapter|mocha/);
 });
+
+test.each([
+  ['sh verify.sh && vitest run', 2],
+  ['vitest run && node compare.js', 2],
+  ['mkdir -p out && vitest run --coverage && npx lcov-summary out', 1],
+])('the target `%s` and the plain tests make %i checks', (recipe, count) => {
+  const files = { ...NPM_PROJECT, Makefile: `test-all:\n\t${recipe}\n`, 'verify.sh': 'test -f schema.txt' };
+  const strategy = { matrix: { node: [22, 20] } };
+  for (const jobs of [
+    { unit: job(['npm test', 'make test-all']) },
+    { unit: UNIT, all: job(['npm ci', 'make test-all']) },
+    { unit: job(['npm test', { run: 'make test-all', if: 'matrix.node == 20' }], { strategy }) },
+  ])
+    expect(planWith({ ...files, ...workflow(jobs) }).checks).toHaveLength(count);
+});
+
+const PART = '${{ matrix.part }}';
+test.each([
+  [{ run: 'npm test --if-present', 'working-directory': `web/${PART}` }, 0],
+  [`cd web/${PART} && npm test`, 0],
+  [`npm test --workspace ${PART}`, 0],
+  [`npm --prefix web/${PART} test`, 0],
+  [`go test -race ./${PART}/...`, 0],
+  [`pytest tests/${PART}`, 0],
+  [{ run: 'npm run test:api', 'working-directory': `web/${PART}` }, 1],
+  [`npm run test:${PART}`, 1],
+  [`pytest -m ${PART}`, 1],
+  [`go test -tags live ./${PART}/...`, 1],
+  [`cargo test -p ${PART}`, 1],
+])('with a computed matrix, %j leaves %i parts waiting beside the detected checks', (step, count) => {
+  const strategy = { matrix: { part: '${{ fromJSON(needs.list.outputs.parts) }}' } };
+  const files = {
+    ...PYTHON,
+    'go.mod': 'module shop',
+    'package.json': { workspaces: ['web/*'] },
+    'web/cart/package.json': { name: 'cart', scripts: { test: 'vitest run', 'test:api': 'mocha' } },
+    ...workflow({ list: job([CHECKOUT]), test: job([CHECKOUT, step], { needs: 'list', strategy }) }),
+  };
+  expect(waiting(files)).toHaveLength(count);
+  expect(planWith(files).checks.map(({ lines }) => lines?.[0]?.origin)).not.toContain('ci');
+});
+
+test.each([
+  [
+    [
+      'jq .payload "${{ steps.attest.outputs.path }}" > /tmp/a.json',
+      'test "$(jq -r .type /tmp/a.json)" = slsa',
+    ],
+    0,
+  ],
+  [['cosign tree shop --output-file tree.txt', 'grep -q slsa tree.txt'], 0],
+  [['SUM="${{ steps.build.outputs.sum }}"\n[ "$SUM" = "$(cat SUM.txt)" ]'], 0],
+  [['test -s provenance.json', 'docker push shop'], 0],
+  [['test "$(jq -r .name package.json)" = shop', 'echo "${{ steps.a.outputs.b }}" > other.txt'], 1],
+])('the steps %j make %i checks, because an assertion about a left-out part is none', (steps, count) => {
+  const { checks } = planWith({
+    ...NPM_PROJECT,
+    ...workflow({ unit: UNIT, image: job([CHECKOUT, ...steps]) }),
+  });
+  expect(checks.filter(({ isExtra }) => isExtra)).toHaveLength(count);
+});

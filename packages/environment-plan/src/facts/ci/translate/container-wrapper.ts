@@ -1,9 +1,9 @@
-import { type Folder } from '@whoosh/ecosystems';
-import { type ReachedCommand, reachLine } from '../../../shell/reach.ts';
+import { type Folder, simpleCommands } from '@whoosh/ecosystems';
+import { reachLine } from '../../../shell/reach.ts';
 import { unwrapLine } from '../../../shell/unwrap.ts';
 import { findContainers } from '../read/containers.ts';
 import { type Line } from '../../../shell/lines.ts';
-import { CONTAINER_COMMAND, roleOf } from './roles.ts';
+import { containerCommands, roleOf } from './roles.ts';
 import { serverOf } from './servers.ts';
 
 /** Such a command only starts, awaits or stops containers. */
@@ -15,8 +15,6 @@ export function withoutContainerWrapper<Wrapper extends Line>(
   wrapper: Wrapper,
   folderAt: (name: string) => Folder,
 ): readonly Wrapper[] | undefined {
-  const containerCommands = (reached: readonly ReachedCommand[]) =>
-    reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
   const lines =
     unwrapLine(wrapper, folderAt, (reached) => containerCommands(reached).length > 0)?.lines ?? [];
   const { own = [], ofDocker = [] } = Object.groupBy(
@@ -33,4 +31,12 @@ export function withoutContainerWrapper<Wrapper extends Line>(
       findContainers(words, { ...scope, folder }).some((it) => serverOf(it, '', false)),
     );
   return isReplaceable ? lines : undefined;
+}
+
+/** Returns the other commands of a script in a row. Its conditions and loops are lost, so only a run can show that they are enough. */
+export function withoutContainerManagement(script: string): string {
+  const manages = (it: string): boolean => /\b(?:docker|podman)\b/.test(it) && MANAGES_CONTAINERS.test(it);
+  return simpleCommands(script)
+    .filter((it) => !manages(it) && !/^(?:exit|break|wait|sleep|\[|test )|\$\?/.test(it))
+    .join('\n');
 }

@@ -7,7 +7,7 @@ import { type Container, findContainers } from '../read/containers.ts';
 import { checkedBy, testsInContainer } from './checked.ts';
 import { type JobDraft, leave } from './job-facts.ts';
 import { type Line } from '../../../shell/lines.ts';
-import { CONTAINER_COMMAND } from './roles.ts';
+import { containerCommands } from './roles.ts';
 import { portOf, serverOf, serverOfService } from './servers.ts';
 import { costOf, findTool, listSystemPackages } from './tools.ts';
 
@@ -93,12 +93,10 @@ export function addPrograms(draft: JobDraft, line: Line, reached: readonly Reach
 
 /** Servers take the place of the containers that a command starts. */
 export function addContainerCommand(draft: JobDraft, line: Line, reached: readonly ReachedCommand[]): void {
-  const commands = reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
+  const commands = containerCommands(reached);
   const unread: LeftOut[] = [];
   const scope = { ...line, root: draft.view.folderAt(''), leave: (part: LeftOut) => unread.push(part) };
-  const containers = commands.flatMap(({ words, folder }) =>
-    findContainers(words.slice(words.findIndex((it) => /^(?:docker|podman)/.test(it))), { ...scope, folder }),
-  );
+  const containers = commands.flatMap(({ words, folder }) => findContainers(words, { ...scope, folder }));
   addContainers(draft, containers);
   draft.leftOut.push(...unread);
   const checked = checkedBy(reached, draft.view);

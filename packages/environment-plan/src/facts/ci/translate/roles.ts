@@ -57,7 +57,7 @@ export type Role = 'tests' | 'lint' | 'setup';
 export function roleOf(reached: readonly ReachedCommand[]): Role {
   const names = reached.flatMap(({ bare }) => (skipsTests(bare) ? [] : taskNames(bare)));
   if (taskNames(reached[0]?.bare ?? '').some((name) => BENCHMARK_NAME.test(name))) return 'setup';
-  if (reached.some(({ bare }) => runnerCommand(bare) !== undefined)) return 'tests';
+  if (startsRunner(reached)) return 'tests';
   const ends = reached.filter(({ bare, isFollowed }) => !isFollowed && !WITHOUT_EFFECT.test(bare));
   const lints = ({ bare }: ReachedCommand): boolean => LINT_RULES.isLintCommand(bare);
   const builds = names.some((name) => /build|compile/.test(name));
@@ -67,6 +67,22 @@ export function roleOf(reached: readonly ReachedCommand[]): Role {
 
 export function isUtility(bare: string): boolean {
   return UTILITY.test(bare);
+}
+
+/** The commands inside of a followed script count by themselves. */
+export function checksNothing({ bare, isFollowed }: ReachedCommand): boolean {
+  return (
+    isFollowed ||
+    /^(?:echo|printf|mkdir|rm|cp|touch|sleep|cd|set|export|tee|true|\S+ install)(?: |$)/.test(bare)
+  );
+}
+
+export function containerCommands(reached: readonly ReachedCommand[]): ReachedCommand[] {
+  return reached.filter(({ bare }) => CONTAINER_COMMAND.test(bare));
+}
+
+export function startsRunner(reached: readonly ReachedCommand[]): boolean {
+  return reached.some(({ bare }) => runnerCommand(bare) !== undefined);
 }
 
 export function isBuild(reached: readonly ReachedCommand[]): boolean {

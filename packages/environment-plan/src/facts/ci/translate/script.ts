@@ -87,6 +87,8 @@ function addNext(script: Script, written: Statement): void {
   const isCheck = next.form !== 'function' && (roleOf(reached) !== 'setup' || isBuild(reached));
   const lack = findLack(script, next) ?? (obstacle === 'publishes' && !isCheck ? obstacle : undefined);
   const named = { text: next.text, file: step.file };
+  // The later statements must not run in the wrong folder.
+  if (lack !== undefined && /^(?:cd|pushd) /.test(next.text)) shell.absorb(next);
   if (lack !== undefined)
     return leave(draft, named, obstacle === 'not_needed' ? obstacle : lack, checkedBy(reached, draft.view));
   if (next.form === 'command' && /^exit\b/.test(next.text)) {
@@ -141,9 +143,10 @@ function canJoin(script: Script, statement: Statement): boolean {
   return reason === undefined;
 }
 
-function findLack({ step, lacking }: Script, { text }: Statement): LeftOutReason | undefined {
+function findLack({ shell, lacking }: Script, statement: Statement): LeftOutReason | undefined {
+  const { text, prelude } = shell.line(statement);
   const used = [...text.matchAll(/\$\{?(\w+)\b(?!:?-)/g)].map(([, name = '']) => lacking.get(name));
-  const missing = findMissing(text + step.folder) ?? used.find((it) => it && it !== 'machine');
+  const missing = findMissing(text + prelude.join()) ?? used.find((it) => it && it !== 'machine');
   const [, name = '', value = ''] = /^export (\w+)=["']?(\S*)$/.exec(text) ?? [];
   if (isMachineVariable(name, value)) return 'machine';
   return missing ?? (CACHE_FOLDER.test(text) ? 'not_needed' : undefined);
