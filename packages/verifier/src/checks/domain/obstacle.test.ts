@@ -43,7 +43,7 @@ test.each([
 ])('the lines %j and %j name the missing program', (...lines) => {
   expect(findObstacle(2, lines, 0)).toMatchObject({
     cause: 'program',
-    text: 'It needs the program `bison`, which is not installed.',
+    text: expect.stringMatching(/^`bison` is not installed\. It prints .*bison/) as string,
   });
 });
 

@@ -104,7 +104,8 @@ export function findObstacle(
     const signs = new Set(
       shown.flatMap((line) => patterns.flatMap((pattern) => pattern.exec(line)?.[0] ?? [])),
     );
-    const text = name ? `It needs the program \`${program}\`, which is not installed.` : quoteError(clearest);
+    const named = name && shown.find((line) => line.includes(program));
+    const text = named ? `\`${program}\` is not installed. ${quoteError(named)}` : quoteError(clearest);
     return { cause, signs: [...signs].slice(0, SIGNS_MAX), count: shown.length, text };
   }
   if (exitCode !== 126 && exitCode !== 127) return undefined;
