@@ -77,21 +77,14 @@ export function findStacks(root: Folder, folders: readonly string[]): Stack[] {
 
 /** A server with a published port is there for programs outside of the containers, such as the tests. */
 function readCompose(root: Folder, file: string): Stack {
-  const leftOut: LeftOut[] = [];
   const words = ['docker', 'compose', '-f', file, '-f', file.replace(/\.ya?ml$/, '.override$&'), 'up'];
-  const containers = findContainers(words, {
-    root,
-    file,
-    folder: '',
-    env: {},
-    leave: (part) => leftOut.push(part),
-  });
+  const { containers, unread } = findContainers([{ words, folder: '' }], { file, env: {} }, root);
   const { known = [], others = [] } = Object.groupBy(containers, (it) =>
     serverOf(it, '', false) ? 'known' : 'others',
   );
   const application = others.find(({ image }) => image === '');
   return {
-    ...stackOfContainers(known, file, leftOut),
+    ...stackOfContainers(known, file, unread),
     env: usable(Object.entries(application?.env ?? {})),
     isLikely: FOR_TESTS.test(file) || known.some(({ ports }) => ports.length > 0),
   };

@@ -66,15 +66,12 @@ export function withServersOfScripts(start: Draft, { view: { folderAt } }: Facts
     const inner =
       wrapper?.origin === 'manifest' ? withoutContainerWrapper(asScriptLine(wrapper), folderAt) : undefined;
     if (wrapper === undefined || inner === undefined) return draft;
-    const unread: LeftOut[] = [];
-    const scope = { ...wrapper, root: folderAt(''), leave: (part: LeftOut) => unread.push(part) };
     const read = inner.map((line) => {
       const reached = reachLine(line, folderAt);
       return { line: { ...line, role: roleOf(reached) }, commands: containerCommands(reached) };
     });
-    const containers = read
-      .flatMap(({ commands }) => commands)
-      .flatMap(({ words, folder }) => findContainers(words, { ...scope, folder }));
+    const all = read.flatMap(({ commands }) => commands);
+    const { containers, unread } = findContainers(all, wrapper, folderAt(''));
     const { servers, leftOut } = stackOfContainers(containers, wrapper.file, unread);
     const lines = read.flatMap(({ line, commands }) =>
       commands.length > 0 || /^sleep \S+$/.test(line.text) ? [] : line,

@@ -1,18 +1,13 @@
 import { type ServerSettings } from '@whoosh/ecosystems/servers';
 import { type LeftOutReason } from './left-out.ts';
 
-/** One command of a derived step. */
-export interface StepLine {
+/** One statement, with all that it needs of its step. */
+export interface Line {
   readonly text: string;
+  readonly file: string;
   /** Undefined when it is outside of the repository, or known only at run time. */
   readonly folder: string | undefined;
-  readonly role: 'install' | 'setup' | 'tests' | 'lint';
-  /** A `script` is one that a detected command or the image of a server starts. */
-  readonly origin: 'manifest' | 'script' | 'ci';
-  readonly file: string;
-  /** Names its project or job. A failure ends only the lines of the same group. */
-  readonly group: string;
-  /** Its variables beyond those of the plan. */
+  /** In a plan, these are its variables beyond the common ones. */
   readonly env: Readonly<Record<string, string>>;
   /** The earlier statements that have changed its shell, such as `cd web`. */
   readonly prelude: readonly string[];
@@ -20,6 +15,15 @@ export interface StepLine {
   readonly needsErrexit?: boolean;
   /** The wrapper in whose place it runs. */
   readonly startedBy?: string;
+}
+
+/** One command of a derived step. */
+export interface StepLine extends Line {
+  readonly role: 'install' | 'setup' | 'tests' | 'lint';
+  /** A `script` is one that a detected command or the image of a server starts. */
+  readonly origin: 'manifest' | 'script' | 'ci';
+  /** Names its project or job. A failure ends only the lines of the same group. */
+  readonly group: string;
 }
 
 /** A step is guessed when WHOOSH has detected it in the files, and `.whoosh.yaml` does not set it. */

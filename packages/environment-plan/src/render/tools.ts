@@ -18,14 +18,9 @@ export function planTools(
   readonly sources: readonly StepSource[];
 } {
   if (declared?.length === 0) return { tools: [], recognised: [], sources: [] };
-  const own = (declared ?? []).map((tool): Tool => {
-    if (typeof tool === 'string') return { spec: tool, isGuessed: false };
-    return {
-      spec: tool.package,
-      isGuessed: false,
-      ...(tool.unless === undefined ? {} : { probe: tool.unless }),
-    };
-  });
+  const own = (declared ?? [])
+    .map((it) => (typeof it === 'string' ? { package: it, unless: undefined } : it))
+    .map(({ package: spec, unless: probe }): Tool => ({ spec, isGuessed: false, ...(probe && { probe }) }));
   const needs: DraftTool[] = [
     ...wanted,
     ...wanted.flatMap(({ spec, file, isOptional }) =>
@@ -40,20 +35,13 @@ export function planTools(
   const chosen = needs.filter(
     (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
   );
-  const guessed = chosen.map(
-    ({
-      reason: _reason,
-      accepts: _accepts,
-      file: _file,
-      equals: _equals,
-      isOfCi: _isOfCi,
-      ...tool
-    }): Tool => ({
-      ...tool,
-      ...(sharedLibraries([tool.spec]).length > 0 && { probe: joinProbes(needs, tool.spec) }),
-      isGuessed: true,
-    }),
-  );
+  const guessed = chosen.map(({ spec, probe, homeVariable, isOptional }): Tool => ({
+    spec,
+    ...(probe && { probe: sharedLibraries([spec]).length > 0 ? joinProbes(needs, spec) : probe }),
+    ...(homeVariable && { homeVariable }),
+    ...(isOptional && { isOptional }),
+    isGuessed: true,
+  }));
   // People would take the version in `spec` for the one that ran, although the machine's can be another.
   const listed = chosen.map(
     ({ spec, accepts = spec, reason }) => `\`${accepts}\`${reason === undefined ? '' : ` (${reason})`}`,

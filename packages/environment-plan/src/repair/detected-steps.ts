@@ -5,7 +5,7 @@ import { testSignature } from '../facts/ci/translate/roles.ts';
 import { type Facts } from '../facts/facts.ts';
 import { type FoundProject } from '../facts/manifests/find-projects.ts';
 import { identify } from '../facts/ci/jobs/same-checks.ts';
-import { type ChosenJob, type JobCheck } from '../facts/ci/jobs/sort-lines.ts';
+import { type ChosenJob, type JobCheck, mapLines } from '../facts/ci/jobs/sort-lines.ts';
 import { testedProject } from '../merge/match-projects.ts';
 import { type LeftOut } from '../plan/plan.ts';
 import { reachLine } from '../shell/reach.ts';
@@ -119,9 +119,4 @@ export function withoutInstall(job: ChosenJob, extension: string | undefined): C
 
 export function besideDetectedInstall(job: ChosenJob, extension: string | undefined): ChosenJob {
   return mapLines(job, (line) => (line.installs === extension ? { ...line, installs: undefined } : line));
-}
-
-function mapLines(job: ChosenJob, change: (line: JobLine) => JobLine): ChosenJob {
-  const checks = job.checks.map((it) => ({ ...it, line: change(it.line), before: it.before.map(change) }));
-  return { ...job, install: job.install.map(change), setup: job.setup.map(change), checks };
 }

@@ -1,25 +1,7 @@
 /** Writes the statements of workflows as lines for `sh -c` in the root of the checkout. */
 import { quote } from '@whoosh/ecosystems';
 import { firstUnits, oneLine, truncate } from '@whoosh/stdx';
-
-type Texts = Readonly<Record<string, string>>;
-
-/** One statement, with all that it needs of its step. */
-export interface Line {
-  readonly text: string;
-  readonly file: string;
-  /** Undefined when it is outside of the repository, or known only at run time. */
-  readonly folder: string | undefined;
-  readonly env: Texts;
-  /** The earlier statements that have changed its shell, such as `cd web`. */
-  readonly prelude: readonly string[];
-  /** Whether a failure inside of it counts only with `set -e`. */
-  readonly needsErrexit?: boolean;
-  /** The wrapper in whose place it runs. */
-  readonly startedBy?: string;
-  /** A detected check has this, when it runs in place of the tests of a job. */
-  readonly detected?: { readonly name: string; readonly reports: readonly string[] };
-}
+import { type Line } from '../plan/plan.ts';
 
 /** Matches what only bash understands, such as `[[`, `<(…)`, `{a,b}` and `${NAME/a/b}`. */
 const BASH =
@@ -27,16 +9,11 @@ const BASH =
 /** The folders of CI, which a value may name although the shell does not expand it otherwise. */
 export const CI_FOLDER = /\$\{(GITHUB_WORKSPACE|RUNNER_TEMP)\}/g;
 
-/**
- * Joins lines with `&&`. Neighbours share one shell while each only adds to the prelude of the one before it.
- *
- * @param common the variables that all commands get from the environment plan
- */
-export function joinLines(lines: readonly Line[], common: Texts): string {
+/** Joins lines with `&&`. Neighbours share one shell while each only adds to the prelude of the one before it. */
+export function joinLines(lines: readonly Line[]): string {
   const shells: { prelude: readonly string[]; texts: string[]; needsErrexit: boolean }[] = [];
   for (const line of lines) {
-    const own = Object.entries(line.env).filter(([name, value]) => common[name] !== value);
-    const prelude = [...own.map(exportLine), ...line.prelude];
+    const prelude = [...Object.entries(line.env).map(exportLine), ...line.prelude];
     const { needsErrexit = false } = line;
     const last = shells.at(-1);
     if (last?.prelude.every((text, index) => prelude[index] === text)) {

@@ -46,8 +46,7 @@ function renderGroups(lines: readonly StepLine[]): string[] {
   const groups = [...Map.groupBy(lines, ({ group }) => group).values()];
   return groups.map((group) => {
     const { origin, folder } = group[0] ?? {};
-    if (origin !== 'manifest')
-      return groups.length === 1 ? joinLines(group, {}) : `( ${joinLines(group, {})} )`;
+    if (origin !== 'manifest') return groups.length === 1 ? joinLines(group) : `( ${joinLines(group)} )`;
     const line = group.map(({ text }) => text).join(' && ');
     return folder ? `(cd ${quote(folder)} && ${line})` : line;
   });

@@ -6,7 +6,7 @@ import {
   installsAndTests,
   splitStatements,
 } from '@whoosh/ecosystems';
-import { type StepLine } from '../plan/plan.ts';
+import { type Line } from '../plan/plan.ts';
 import { pathInRepository } from '../repository/paths.ts';
 import { type ReachedCommand, reachLine, shellScript } from './reach.ts';
 
@@ -19,10 +19,8 @@ const CLEANUP = /^(?:trap |\w+=\$\?$|exit (?:0|"?\$\S+)$|set [-+][eux]+$)/;
 const NEEDS_WRAPPER =
   /\$\{?(?:[\d#]|BASH_SOURCE)|(?:\|\||then|else)\s+\w+=|(?:^|[;&|({]|\bthen|\bdo)\s*(?:pushd|exec|wait)\s/m;
 
-type Shell = Pick<StepLine, 'text' | 'folder' | 'env' | 'prelude' | 'startedBy' | 'needsErrexit'>;
-
-export interface Unwrapped<Line> {
-  readonly lines: readonly Line[];
+export interface Unwrapped<Wrapper> {
+  readonly lines: readonly Wrapper[];
   /** The commands for what the wrapper checks besides. */
   readonly others: readonly string[];
 }
@@ -32,14 +30,14 @@ export interface Unwrapped<Line> {
  *
  * @param shouldEnter decides for the line, and for each wrapper inside of it
  */
-export function unwrapLine<Line extends Shell>(
-  wrapper: Line,
+export function unwrapLine<Wrapper extends Line>(
+  wrapper: Wrapper,
   folderAt: (name: string) => Folder,
   shouldEnter: (reached: readonly ReachedCommand[]) => boolean,
   edit = (script: string): string => script,
-): Unwrapped<Line> | undefined {
-  const [lines, others]: [Line[], string[]] = [[], []];
-  const visit = (line: Line, depth: number): void => {
+): Unwrapped<Wrapper> | undefined {
+  const [lines, others]: [Wrapper[], string[]] = [[], []];
+  const visit = (line: Wrapper, depth: number): void => {
     const reached = depth < DEPTH_MAX && lines.length <= LINES_MAX ? reachLine(line, folderAt) : [];
     const inner = reached[0] && shouldEnter(reached) ? readWrapper(line, reached[0], folderAt) : undefined;
     const scripts = inner?.scripts.map(edit) ?? [];
@@ -62,7 +60,7 @@ export function unwrapLine<Line extends Shell>(
 }
 
 function readWrapper(
-  { text, folder, env }: Shell,
+  { text, folder, env }: Line,
   { words, bare }: ReachedCommand,
   folderAt: (name: string) => Folder,
 ): InnerScripts | undefined {
@@ -83,7 +81,7 @@ function readWrapper(
     : inner;
 }
 
-function* readLines<Line extends Shell>(script: string, start: Line): Generator<Line> {
+function* readLines<Wrapper extends Line>(script: string, start: Wrapper): Generator<Wrapper> {
   let { folder, prelude } = start;
   for (const { text, form, commands, hasBlock = false } of splitStatements(script) ?? []) {
     const [program = '', target = '~'] = commands[0] ?? [];

@@ -5,7 +5,7 @@ import { isBuild } from '../translate/roles.ts';
 import { portOf, type Server } from '../translate/servers.ts';
 import { type LeftOut } from '../../../plan/plan.ts';
 import { isInstall, isPlainUtility } from './late-lines.ts';
-import { type ChosenJob, type SortedJob } from './sort-lines.ts';
+import { type ChosenJob, mapLines, type SortedJob } from './sort-lines.ts';
 
 /** Returns undefined when the job needs a port that is taken, and does not name it in its tests' variables or commands. */
 export function withOwnServers(
@@ -72,10 +72,6 @@ function move(job: ChosenJob, server: Server, taken: readonly Server[]): ChosenJ
   const namesPort = ({ text, prelude, env }: JobLine): boolean =>
     [text, ...prelude, ...Object.values(env)].some((it) => edit(it) !== it);
   if (!job.checks.some(({ line }) => namesPort(line))) return undefined;
-  return {
-    ...job,
-    servers: job.servers.map((it) => (it === server ? { ...it, entry: { ...entry, port } } : it)),
-    setup: job.setup.map(editLine),
-    checks: job.checks.map((it) => ({ ...it, line: editLine(it.line), before: it.before.map(editLine) })),
-  };
+  const servers = job.servers.map((it) => (it === server ? { ...it, entry: { ...entry, port } } : it));
+  return { ...mapLines(job, editLine), install: job.install, servers };
 }

@@ -58,11 +58,8 @@ export function hasSameCommand(one: Identity, other: Identity): boolean {
 }
 
 export function repeats(one: Identity, earlier: Identity): boolean {
-  return (
-    hasSameCommand(one, earlier) &&
-    earlier.variables.isSubsetOf(one.variables) &&
-    one.traits.isSubsetOf(earlier.traits)
-  );
+  const hasSameVariables = one.variables.size === earlier.variables.size;
+  return hasSameCommand(one, earlier) && hasSameVariables && one.traits.isSubsetOf(earlier.traits);
 }
 
 /** The variables and the setup of another version belong to that version. */

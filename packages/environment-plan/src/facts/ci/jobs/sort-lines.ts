@@ -166,6 +166,11 @@ function sortLateLines(
   };
 }
 
+export function mapLines(job: ChosenJob, change: (line: JobLine) => JobLine): ChosenJob {
+  const checks = job.checks.map((it) => ({ ...it, line: change(it.line), before: it.before.map(change) }));
+  return { ...job, install: job.install.map(change), setup: job.setup.map(change), checks };
+}
+
 /** Names a line with which CI checks something. */
 export function nameLine(line: JobLine, reason: LeftOutReason, view: RepositoryView): LeftOut {
   const { text, file, reached } = line;

@@ -1,7 +1,8 @@
 /** Reads the containers that a command of Docker or Compose would start. */
 import { type Folder, keysAt, textsAt, valueAt } from '@whoosh/ecosystems';
-import { type LeftOut } from '../../../plan/plan.ts';
+import { type LeftOut, type Line } from '../../../plan/plan.ts';
 import { readYaml } from '../../../repository/read-yaml.ts';
+import { type ReachedCommand } from '../../../shell/reach.ts';
 import { type Texts } from './expressions.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
 
@@ -17,19 +18,25 @@ export interface Container {
   readonly initFiles?: readonly string[];
 }
 
-export interface CommandScope {
+interface Scope extends Pick<Line, 'file' | 'folder' | 'env'> {
   readonly root: Folder;
-  readonly file: string;
-  readonly folder: string | undefined;
-  readonly env: Texts;
-  readonly leave: (part: LeftOut) => void;
+  readonly unread: LeftOut[];
 }
 
 const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 /** These options of `docker run` take no value. */
 const SWITCH = /^(?:-[ditP]+|--(?:rm|detach|init|privileged|tty|interactive|quiet))$/;
 
-export function findContainers(written: readonly string[], scope: CommandScope): Container[] {
+export function findContainers(
+  commands: readonly Pick<ReachedCommand, 'words' | 'folder'>[],
+  { file, env }: Pick<Line, 'file' | 'env'>,
+  root: Folder,
+): { containers: Container[]; unread: LeftOut[] } {
+  const unread: LeftOut[] = [];
+  return { containers: commands.flatMap((it) => read(it.words, { ...it, file, env, root, unread })), unread };
+}
+
+function read(written: readonly string[], scope: Scope): Container[] {
   const words = written
     .slice(written.findIndex((word) => /^(?:docker|podman)/.test(word)))
     .flatMap((word) => /^(--[\w-]+)=(.*)/.exec(word)?.slice(1) ?? word)
@@ -52,7 +59,7 @@ export function findContainers(written: readonly string[], scope: CommandScope):
   ];
 }
 
-function readCompose(words: readonly string[], { root, folder, env, leave }: CommandScope): Container[] {
+function readCompose(words: readonly string[], { root, folder, env, unread }: Scope): Container[] {
   const resolve = (from: string | undefined, paths: readonly string[]): string[] =>
     paths.flatMap((it) => pathInRepository(from, it) ?? []);
   const given = resolve(folder, [
@@ -78,13 +85,10 @@ function readCompose(words: readonly string[], { root, folder, env, leave }: Com
     ...env,
   };
   const documents = files.map((it) => {
-    const {
-      documents: [document],
-      problem,
-    } = readYaml(root.text(it));
-    if (problem !== undefined) leave({ file: it, text: problem, reason: 'invalid' });
-    if (valueAt(document, 'include')) leave({ file: it, text: 'include', reason: 'unreadable' });
-    return valueAt(document, 'services');
+    const { documents: found, problem } = readYaml(root.text(it));
+    if (problem !== undefined) unread.push({ file: it, text: problem, reason: 'invalid' });
+    if (valueAt(found[0], 'include')) unread.push({ file: it, text: 'include', reason: 'unreadable' });
+    return valueAt(found[0], 'services');
   });
   const at = (name: string, key: string): unknown[] =>
     documents.flatMap((it) => valueAt(it, name, key) ?? []);
@@ -107,7 +111,7 @@ function readCompose(words: readonly string[], { root, folder, env, leave }: Com
         );
   return [...started].map((name) => {
     if (at(name, 'extends').length > 0)
-      leave({ file, text: `extends of service ${name}`, reason: 'unreadable' });
+      unread.push({ file, text: `extends of service ${name}`, reason: 'unreadable' });
     const mounted = resolve(
       project,
       textsAt(at(name, 'volumes')).flatMap(

@@ -93,15 +93,11 @@ function readPipeline(
   const isElsewhere =
     OTHER_SYSTEM.test(platform) || !/^(?:|docker|kubernetes|exec)$/.test(text(pipeline, 'type'));
   const ordered = inOrder([...containers.filter((it) => !all.includes(it)), ...all]);
-  const planned = planRun(
-    when,
-    ordered.map(({ name: title, written }) => ({
-      when: valueAt(written, 'when'),
-      isTest: [title, ...lines(written, 'commands')].some((it) => roleOfTitle(it) === 'tests'),
-    })),
-    matrix,
-    isAfterMerge,
-  );
+  const conditions = ordered.map(({ name: title, written }) => ({
+    when: valueAt(written, 'when'),
+    isTest: [title, ...lines(written, 'commands')].some((it) => roleOfTitle(it) === 'tests'),
+  }));
+  const planned = planRun(when, conditions, matrix, isAfterMerge);
   if (planned.skip === 'condition' || textsAt(pipeline, 'runs_on').join() === 'failure') return 'condition';
   const whySkipped = (step: Named): LeftOutReason | undefined => planned.steps[ordered.indexOf(step)];
   const servers = containers.filter((it) => !applications.includes(it));
@@ -132,11 +128,7 @@ function readPipeline(
         shell: 'sh',
         image: text(written, 'image'),
         folder: text(written, 'directory'),
-        env: withoutVolumes(
-          readEnvironment(written, fill),
-          written,
-          textAt(pipeline, 'workspace', 'base') ?? '/woodpecker',
-        ),
+        env: withoutVolumes(readEnvironment(written, fill), written, pipeline),
         mayFail: text(written, 'failure') === 'ignore',
         skip: whySkipped(step) ?? (run === '' ? 'plugin' : undefined),
       };
@@ -220,10 +212,10 @@ function readEnvironment(owner: unknown, fill: Fill): Texts {
 }
 
 /** The volumes of a step and the base of the workspace do not exist here, so its variables get the temporary folder in their place. */
-function withoutVolumes(env: Texts, step: unknown, base: string): Texts {
-  const volumes = flatten([valueAt(step, 'volumes') ?? [], `:${base}`]).flatMap(
-    (it) => (textAt(it, 'path') ?? textAt(it)?.split(':')[1])?.replace(/\/$/, '') || [],
-  );
+function withoutVolumes(env: Texts, step: unknown, pipeline: unknown): Texts {
+  const volumes = flatten(valueAt(step, 'volumes'))
+    .flatMap((it) => (textAt(it, 'path') ?? textAt(it)?.split(':')[1])?.replace(/\/$/, '') || [])
+    .concat(textAt(pipeline, 'workspace', 'base') ?? '/woodpecker');
   const move = (name: string, value: string): string => {
     const volume = volumes.find((it) => `${value}/`.startsWith(`${it}/`));
     return volume === undefined || isMachineVariable(name, value)

@@ -2,7 +2,7 @@ import { type Folder, simpleCommands } from '@whoosh/ecosystems';
 import { reachLine } from '../../../shell/reach.ts';
 import { unwrapLine } from '../../../shell/unwrap.ts';
 import { findContainers } from '../read/containers.ts';
-import { type Line } from '../../../shell/lines.ts';
+import { type Line } from '../../../plan/plan.ts';
 import { containerCommands, roleOf } from './roles.ts';
 import { serverOf } from './servers.ts';
 
@@ -22,14 +22,11 @@ export function withoutContainerWrapper<Wrapper extends Line>(
     (reached) => (containerCommands(reached).length > 0 ? 'ofDocker' : 'own'),
   );
   const commands = ofDocker.flatMap(containerCommands);
-  const scope = { ...wrapper, root: folderAt(''), leave: () => undefined };
   const isReplaceable =
     own.length > 0 &&
     commands.every(({ bare }) => MANAGES_CONTAINERS.test(bare)) &&
     ofDocker.every((reached) => roleOf(reached) !== 'tests') &&
-    commands.some(({ words, folder }) =>
-      findContainers(words, { ...scope, folder }).some((it) => serverOf(it, '', false)),
-    );
+    findContainers(commands, wrapper, folderAt('')).containers.some((it) => serverOf(it, '', false));
   return isReplaceable ? lines : undefined;
 }
 

@@ -4,7 +4,7 @@ import { splitStatements, substitutionsOf } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
 import { reachCommands, type ReachedCommand, reachLine } from '../../../shell/reach.ts';
 import { type JobDraft } from './job-facts.ts';
-import { type Line } from '../../../shell/lines.ts';
+import { type Line } from '../../../plan/plan.ts';
 import { publishes } from './publishing.ts';
 import { findObstacle, roleOf } from './roles.ts';
 

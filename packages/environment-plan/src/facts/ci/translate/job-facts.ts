@@ -1,11 +1,10 @@
 /** What one job of a CI says about the repository. */
 import { type Folder, type ToolNeed } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/left-out.ts';
-import { type LeftOut } from '../../../plan/plan.ts';
+import { type LeftOut, type Line } from '../../../plan/plan.ts';
 import { type ReachedCommand } from '../../../shell/reach.ts';
 import { type Texts } from '../read/expressions.ts';
 import { type Job } from '../read/jobs.ts';
-import { type Line } from '../../../shell/lines.ts';
 import { type Role } from './roles.ts';
 import { type Server } from './servers.ts';
 
@@ -17,6 +16,8 @@ export interface RepositoryView {
 export interface JobLine extends Line {
   readonly role: Role | 'install';
   readonly reached: readonly ReachedCommand[];
+  /** A detected check has this, when it runs in place of the tests of a job. */
+  readonly detected?: { readonly name: string; readonly reports: readonly string[] };
   /** The name of its step. */
   readonly title?: string;
   /** The line makes the guessed install of the project with this extension needless. */

@@ -1,12 +1,11 @@
 /** Collects what a job expects of its machine: programs, system packages and servers. */
 import { type Statement, toolOfImage, type ToolWish } from '@whoosh/ecosystems';
 import { PROVIDE_PORT_PROBE, systemPackage, usualProgram } from '@whoosh/ecosystems/servers';
-import { type LeftOut } from '../../../plan/plan.ts';
+import { type Line } from '../../../plan/plan.ts';
 import { type ReachedCommand } from '../../../shell/reach.ts';
 import { type Container, findContainers } from '../read/containers.ts';
 import { checkedBy, testsInContainer } from './checked.ts';
 import { type JobDraft, leave } from './job-facts.ts';
-import { type Line } from '../../../shell/lines.ts';
 import { containerCommands } from './roles.ts';
 import { portOf, serverOf, serverOfService } from './servers.ts';
 import { costOf, findTool, listSystemPackages } from './tools.ts';
@@ -94,9 +93,7 @@ export function addPrograms(draft: JobDraft, line: Line, reached: readonly Reach
 /** Servers take the place of the containers that a command starts. */
 export function addContainerCommand(draft: JobDraft, line: Line, reached: readonly ReachedCommand[]): void {
   const commands = containerCommands(reached);
-  const unread: LeftOut[] = [];
-  const scope = { ...line, root: draft.view.folderAt(''), leave: (part: LeftOut) => unread.push(part) };
-  const containers = commands.flatMap(({ words, folder }) => findContainers(words, { ...scope, folder }));
+  const { containers, unread } = findContainers(commands, line, draft.view.folderAt(''));
   addContainers(draft, containers);
   draft.leftOut.push(...unread);
   const checked = checkedBy(reached, draft.view);

@@ -22,7 +22,7 @@ import { withoutContainerWrapper } from './container-wrapper.ts';
 import { countFormatters, demandsCleanTree } from './format-checks.ts';
 import { inspect } from './inspect.ts';
 import { type JobDraft, type JobLine, leave } from './job-facts.ts';
-import { type Line } from '../../../shell/lines.ts';
+import { type Line } from '../../../plan/plan.ts';
 import { addContainerCommand, addPrograms, addSystemPackages, addTools } from './machine.ts';
 
 import { publishes } from './publishing.ts';

@@ -3,7 +3,8 @@ import { type Texts } from '../read/expressions.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
 import { type Step } from '../read/steps.ts';
 import { plainVariable, WRITES_VARIABLES } from '../read/written-variables.ts';
-import { exportLine, type Line } from '../../../shell/lines.ts';
+import { exportLine } from '../../../shell/lines.ts';
+import { type Line } from '../../../plan/plan.ts';
 
 const FOR_LATER_STEPS = /^(.*?) *(?:>>|\| *tee -a) *"?\$\{?(?:GITHUB|GITEA|FORGEJO)_(ENV|PATH)\}?"?$/s;
 const CHANGES_SHELL = /^(?:export|unset|\.|source|eval|shopt|ulimit|umask)$/;
