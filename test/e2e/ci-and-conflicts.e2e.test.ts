@@ -2,16 +2,16 @@
 import { GiteaPerson, registerRunner, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runWhoosh } from '../main-workflow/command-line.ts';
-import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+import { type SharedWhoosh, shareWhoosh } from '../main-workflow/shared-whoosh.ts';
+import { FOR_TASKS, UserRepository } from '../main-workflow/user-repository.ts';
 
 const WAIT = { timeoutMs: 120_000, everyMs: 300 };
 
-let whoosh: RunningWhoosh;
+let whoosh: SharedWhoosh;
 let developer: { url: string; owner: GiteaPerson };
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
+  whoosh = await shareWhoosh(FOR_TASKS);
   const { gitea: url, tokens } = whoosh.run.file();
   developer = { url, owner: new GiteaPerson(url, { authorization: `token ${tokens.gitea}` }) };
 });
@@ -95,5 +95,5 @@ test.concurrent('a draft that is not checked becomes ready with its proof when a
     return !pull.draft && pull;
   }, WAIT);
   expect([ready.head.sha, ready.body]).toEqual([head.sha, expect.stringMatching(/passes now:.*costs 3/)]);
-  expect(await listed()).not.toContain('not set up');
+  expect(await listed()).not.toMatch(/dev\/broken.*not set up/);
 });

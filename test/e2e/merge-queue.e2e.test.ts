@@ -3,8 +3,8 @@ import { type mergeQueue, type repositories } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { runCommand } from '../main-workflow/run-command.ts';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+import { shareWhoosh } from '../main-workflow/shared-whoosh.ts';
+import { FOR_TASKS, UserRepository } from '../main-workflow/user-repository.ts';
 
 const WAIT = { timeoutMs: 200_000, everyMs: 500 };
 const FILES = {
@@ -27,7 +27,7 @@ interface Pull {
 }
 
 test('three approved pull requests, two of which fail together, are all merged after one repair, and the base is never red', async () => {
-  await using whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
+  await using whoosh = await shareWhoosh(FOR_TASKS);
   const repository = await (await UserRepository.create(whoosh, 'queue', FILES)).watch();
   const issues: number[] = [];
   for (const script of ORDERS) issues.push(await repository.order(script));
@@ -62,6 +62,7 @@ test('three approved pull requests, two of which fail together, are all merged a
   await approve(number);
   await untilEnded('merged merged merged');
 
+  // No other test of this WHOOSH has a merge queue.
   const metrics = await (await fetch(`${whoosh.run.file().admin['monitor']}/metrics`)).text();
   expect(metrics).toMatch(/^whoosh_monitor_merge_queue_steps_total\{.*state="merged".*\} 3$/m);
   expect(metrics).toMatch(/^whoosh_monitor_deliveries_total\{.*event="pull_request_approved"/m);

@@ -1,14 +1,11 @@
 /** A brief whose steps conflict. A script takes the place of the model. */
 import { expect, test } from 'vitest';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { SCRIPTED_AGENT, ScriptedProject } from '../projects/scripted-project.ts';
+import { shareWhoosh } from '../main-workflow/shared-whoosh.ts';
+import { FOR_PROJECTS, ScriptedProject } from '../projects/scripted-project.ts';
 import { A, B } from '../projects/two-steps.ts';
 
 test('a project resolves a conflict of parallel steps and closes a gap, and its result takes a request for changes and a conflict', async () => {
-  await using whoosh = await startWhoosh({
-    inOneProcess: true,
-    env: SCRIPTED_AGENT,
-  });
+  await using whoosh = await shareWhoosh(FOR_PROJECTS);
   const project = await ScriptedProject.create(whoosh, 'parallel');
   // In the turn for the conflict, the same command removes the markers and keeps both lines.
   const add = (id: string) =>

@@ -1,11 +1,11 @@
 /** A brief ends as a verified project. A script takes the place of the model. */
 import { expect, test } from 'vitest';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { criteriaOf, SCRIPTED_AGENT, ScriptedProject } from '../projects/scripted-project.ts';
+import { shareWhoosh } from '../main-workflow/shared-whoosh.ts';
+import { criteriaOf, FOR_PROJECTS, ScriptedProject } from '../projects/scripted-project.ts';
 import { A, B, CRITERIA } from '../projects/two-steps.ts';
 
-test('a project gets the change that a review of its plan requests, and is done after its steps and its trial', async () => {
-  await using whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPTED_AGENT });
+test.concurrent('a project gets the change that a review of its plan requests, and is done after its steps and its trial', async () => {
+  await using whoosh = await shareWhoosh(FOR_PROJECTS);
   const project = await ScriptedProject.create(whoosh, 'revised');
   await project.open({ criteria: { C1: CRITERIA.C1 }, steps: [A], objects: true });
   const plan = (await project.inStage('plan_in_review')).plan!.number;
@@ -60,8 +60,8 @@ test('a project gets the change that a review of its plan requests, and is done 
   expect((await project.said(project.issue, /brief_done/)).at(-1)).toContain('C2.sh');
 }, 900_000);
 
-test('two steps and a request for changes need four acts of a person, and few comments', async () => {
-  await using whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPTED_AGENT });
+test.concurrent('two steps and a request for changes need four acts of a person, and few comments', async () => {
+  await using whoosh = await shareWhoosh(FOR_PROJECTS);
   const project = await ScriptedProject.create(whoosh, 'quiet');
   const migrates = { ...A, sh: `${A.sh}; mkdir -p migrations; echo 'create table a ();' > migrations/1.sql` };
   await project.open(

@@ -1,8 +1,8 @@
 /** Ordinary repositories in a whole WHOOSH, with real tools and a script as the agent. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '@whoosh/testkit';
-import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+import { type SharedWhoosh, shareWhoosh } from '../main-workflow/shared-whoosh.ts';
+import { FOR_TASKS, UserRepository } from '../main-workflow/user-repository.ts';
 
 const PNG =
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';
@@ -10,10 +10,10 @@ const testOf = (name: string, input: number) =>
   `import assert from 'node:assert';\nimport test from 'node:test';\nimport { abs } from './abs.mjs';\ntest('${name}', () => {\n  assert.equal(abs(${input}), ${Math.abs(input)});\n});\n`;
 const write = (path: string, text: string) => `cat > ${path} <<'END'\n${text}END\n`;
 
-let whoosh: RunningWhoosh;
+let whoosh: SharedWhoosh;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ inOneProcess: true, hasMachineNode: true, env: SCRIPT_AGENT });
+  whoosh = await shareWhoosh(FOR_TASKS);
 });
 afterAll(() => whoosh?.[Symbol.asyncDispose]());
 

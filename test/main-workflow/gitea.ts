@@ -46,16 +46,16 @@ export const totalOf = (order: { lines?: { price: number }[] }) =>
 
 export class Gitea {
   readonly #base: string;
-  readonly #token: string;
+  readonly token: string;
 
   constructor(base: string, token: string) {
     this.#base = base;
-    this.#token = token;
+    this.token = token;
   }
 
   /** With the developer's login. */
   cloneUrl(repository: string): string {
-    return `${this.#base.replace('://', `://dev:${this.#token}@`)}/${repository}.git`;
+    return `${this.#base.replace('://', `://dev:${this.token}@`)}/${repository}.git`;
   }
 
   async open(
@@ -90,7 +90,7 @@ export class Gitea {
   async send<Data>(method: string, path: string, body?: object): Promise<Data> {
     const response = await fetch(`${this.#base}/api/v1${path}`, {
       method,
-      headers: { authorization: `token ${this.#token}`, 'content-type': 'application/json' },
+      headers: { authorization: `token ${this.token}`, 'content-type': 'application/json' },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });

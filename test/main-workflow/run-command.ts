@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot } from '@whoosh/servers/paths';
 import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
-import { type RunningWhoosh } from './running-whoosh.ts';
+import { type SharedWhoosh } from './shared-whoosh.ts';
 
 /** Runs the command `whoosh` with the token of this role. */
 export function runCommand(
-  { run, directory }: RunningWhoosh,
+  { run, directory }: Pick<SharedWhoosh, 'run' | 'directory'>,
   args: readonly string[],
   role: 'admin' | 'user' = 'admin',
 ): Promise<{ readonly code: number; readonly out: string }> {

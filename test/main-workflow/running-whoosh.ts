@@ -52,7 +52,7 @@ export interface WhooshOptions {
   readonly hasGiteaProxy?: boolean;
   /**
    * All services share one process, and a beat lasts two seconds, as with `whoosh up`. That needs less processor time, and no
-   * single service can be killed. In a test without `directory` and `prepare`, the database is a copy of the run's template.
+   * single service can be killed. In a test without `directory`, `prepare` and a database of its own, it gets a copy of the run's template.
    */
   readonly inOneProcess?: boolean;
   /** Whether Gitea has the quick git hooks and tokens of testkit. Default: yes, except in benchmarks that measure. */
@@ -103,7 +103,7 @@ export async function startWhoosh({
   await using resources = new AsyncDisposableStack();
   if (existing === undefined) resources.defer(() => removeRun(directory));
   await prepare?.(directory);
-  const isNew = existing === undefined && prepare === undefined;
+  const isNew = existing === undefined && prepare === undefined && !('WHOOSH_DATABASE_URL' in env);
   const copy = isNew && inOneProcess && IS_TEST ? resources.use(await cloneDatabase()) : undefined;
   const settings = readDevSettings({
     ...process.env,

@@ -24,6 +24,18 @@ export const SCRIPT_AGENT = {
   WHOOSH_AGENT_COMMAND: `'${join(import.meta.dirname, 'script-agent.sh')}' {prompt_file}`,
 };
 
+/** The agents that three files need at once. */
+const SHARED_AGENTS_MAX = 12;
+
+/** For `shareWhoosh`: the same settings, with enough agents that no test waits for those of another one. */
+export function sharedAgent({ WHOOSH_AGENT_COMMAND: command, ...others }: Record<string, string>) {
+  const agents = [{ id: 'script', command, agents_max: SHARED_AGENTS_MAX }];
+  return { ...others, WHOOSH_AGENT: 'script', WHOOSH_AGENTS: JSON.stringify({ agents }) };
+}
+
+/** For `shareWhoosh`. */
+export const FOR_TASKS = { env: sharedAgent(SCRIPT_AGENT), hasMachineNode: true };
+
 export class UserRepository {
   readonly fullName: string;
   readonly url: string;

@@ -3,8 +3,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { briefs, tasks } from '@whoosh/contracts';
 import { bundledProgram, GiteaRefusal, until } from '@whoosh/testkit';
-import { type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
-import { UserRepository } from '../main-workflow/user-repository.ts';
+import { sharedAgent, UserRepository, type WhooshWithFolder } from '../main-workflow/user-repository.ts';
 import { type Script, type Turn } from './script.ts';
 
 const WAIT_MS = Number(process.env['PROJECT_WAIT_MS'] ?? 400_000);
@@ -18,6 +17,9 @@ export const SCRIPTED_AGENT = {
   WHOOSH_AGENT_COMMAND: `'${process.execPath}' '${await bundledProgram(join(import.meta.dirname, 'scripted-agent.ts'))}' {prompt_file}`,
 };
 
+/** For `shareWhoosh`. */
+export const FOR_PROJECTS = { env: sharedAgent(SCRIPTED_AGENT) };
+
 export interface Pull {
   readonly number: number;
   readonly body: string;
@@ -29,18 +31,18 @@ export interface Pull {
 
 export class ScriptedProject {
   readonly repository: UserRepository;
-  readonly #whoosh: RunningWhoosh;
+  readonly #whoosh: WhooshWithFolder;
   readonly #scriptFile: string;
   /** The number of the brief's issue. */
   issue = 0;
 
-  private constructor(whoosh: RunningWhoosh, repository: UserRepository, name: string) {
+  private constructor(whoosh: WhooshWithFolder, repository: UserRepository, name: string) {
     this.#whoosh = whoosh;
     this.repository = repository;
     this.#scriptFile = join(whoosh.directory, `${name}.json`);
   }
 
-  static async create(whoosh: RunningWhoosh, name: string): Promise<ScriptedProject> {
+  static async create(whoosh: WhooshWithFolder, name: string): Promise<ScriptedProject> {
     const repository = await UserRepository.create(whoosh, name, { 'README.md': `# ${name}\n` });
     return new ScriptedProject(whoosh, await repository.watch(), name);
   }
