@@ -121,7 +121,7 @@ dev: ## Format, check, test, build
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory build
 
-ci: ## What the continuous integration runs: the tests, the page, and each further part that fits into 89 minutes
+ci: ## What the continuous integration runs: make test, each part that the change can affect, and the others that fit into 89 minutes
 	@.ci/run
 
 ci-all: ## All parts of the continuous integration, without a time limit

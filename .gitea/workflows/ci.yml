@@ -22,11 +22,11 @@ jobs:
     if: github.event_name == 'pull_request'
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    # A change whose only test needs a server has no proof here, so this job only informs the reviewer.
-    continue-on-error: true
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
       - run: node packages/devkit/bootstrap.mjs
+      # A change whose only test needs a server has no proof here, so this step only informs the reviewer.
       - run: packages/launcher/whoosh.mjs prove --in-job
+        continue-on-error: true

@@ -1,37 +1,44 @@
 import { expect, test } from 'vitest';
 import { simulateCi } from './simulate-ci.ts';
 
-const ALWAYS = ['test', 'test-slow', 'test-page'];
-const PARTS = 10;
-const BEFORE_ROWS = [...ALWAYS, 'test-operations'];
+const PARTS = 9;
 const LIMIT_SECONDS = 89 * 60;
-const COMMITS = ['1', '2', '3', '4', '5', '6', '7', '8'];
+const MISSED = /^The change can affect parts that have not run.*make -k (.*)\n/;
 
-test('without a base, a fast host runs all parts, in an order that depends only on the commit', async () => {
-  const orders = () =>
-    Promise.all(COMMITS.map(async (commit) => (await simulateCi({ commit, slowness: () => 0.7 })).started));
-  const first = await orders();
-  expect(await orders()).toEqual(first);
-  for (const started of first) expect(started).toHaveLength(PARTS);
-  expect(new Set(first.map((started) => started[BEFORE_ROWS.length])).size).toBeGreaterThan(2);
+test('all parts fit on the usual host, and without a selection each counts as affected', async () => {
+  const { code, started, summary } = await simulateCi({});
+  expect([code, started[0], started.length]).toEqual([0, 'test', PARTS]);
+  expect(summary).toContain('each part counts as affected');
+  expect(summary).not.toMatch(/unaffected|not run/i);
 });
 
-test.each([1.15, 1.3, 1.45, 1.55, 1.7])(
-  'a host that needs %s times as long, and then slows down, ends in time and names what it has left out',
+test.each([1.3, 1.7, 2.2, 3])(
+  'a host that needs %s times as long, and then slows down, ends in time and first names what it has left out',
   async (factor) => {
-    const slowness = (part: string) => factor * (ALWAYS.includes(part) ? 1 : 1.4);
-    for (const commit of COMMITS) {
-      const { code, started, seconds, summary } = await simulateCi({ commit, slowness });
-      expect([code, started.slice(0, ALWAYS.length)]).toEqual([0, ALWAYS]);
-      expect(seconds).toBeLessThan(LIMIT_SECONDS);
-      expect(summary.match(/make test-.*: NOT RUN/g)).toHaveLength(PARTS - started.length);
-    }
+    const { code, started, seconds, summary } = await simulateCi({
+      slowness: (part) => factor * (part === 'test' ? 1 : 1.4),
+    });
+    expect([code, seconds < LIMIT_SECONDS]).toEqual([0, true]);
+    const missed = MISSED.exec(summary)?.[1]?.split(' ') ?? [];
+    expect(new Set([...started, ...missed]).size).toBe(PARTS);
+    expect(summary.match(/NOT RUN/g)).toHaveLength(PARTS - started.length);
+  },
+);
+
+test.each(['test-containers', 'test-operations', 'test-bench'])(
+  'on a slow host, the affected part %s runs first, and unaffected ones fill the time',
+  async (part) => {
+    const { code, started, summary } = await simulateCi({ slowness: () => 2, affected: [part] });
+    expect([code, started.slice(0, 2)]).toEqual([0, ['test', part]]);
+    expect(summary).toMatch(/: ok.*, unaffected\)/);
+    expect(summary).toMatch(/NOT RUN.*\(unaffected\)/);
+    expect(summary).not.toMatch(MISSED);
   },
 );
 
 test('a short part runs although a long one before it does not fit', async () => {
-  for (const commit of COMMITS)
-    expect((await simulateCi({ commit, slowness: () => 1.4 })).started).toEqual([...BEFORE_ROWS, 'test-k8s']);
+  const { started } = await simulateCi({ slowness: () => 4 });
+  expect([started.includes('test-slow'), started.includes('test-page')]).toEqual([false, true]);
 });
 
 test.each([
@@ -39,10 +46,7 @@ test.each([
   ['test-bench', 1],
   ['test-k8s', 69],
 ])('when %s ends with code %i, the other parts run and the run fails', async (part, exitCode) => {
-  const { code, started, summary } = await simulateCi({
-    exitCodes: { [part]: exitCode },
-    slowness: () => 0.7,
-  });
+  const { code, started, summary } = await simulateCi({ exitCodes: { [part]: exitCode } });
   expect([code, started.length]).toEqual([1, PARTS]);
   expect(summary).toContain(`make ${part}: FAILED`);
 });
@@ -56,37 +60,15 @@ test('a part that hangs fails the run at the limit', async () => {
 });
 
 test('--all runs every part on any host, and an unknown option runs none', async () => {
-  const { code, started } = await simulateCi({ args: ['--all'], slowness: () => 3 });
+  const { code, started } = await simulateCi({ args: ['--all'], slowness: () => 3, affected: ['test-k8s'] });
   expect([code, started.length]).toEqual([0, PARTS]);
   expect(await simulateCi({ args: ['--al'] })).toMatchObject({ code: 2, started: [] });
 });
 
-test('where only one long part of a row fits, it is the one whose files have changed', async () => {
-  const slowness = () => 1.16;
-  const changed = ['docs/tutorials/first-pull-request.md', 'deploy/prometheus/alerts.yml'];
-  for (const commit of COMMITS) {
-    const { code, started, summary } = await simulateCi({ commit, slowness, changed });
-    expect([code, started[BEFORE_ROWS.length]]).toEqual([0, 'test-observability']);
-    expect(summary).toMatch(/test-install: ok.*changed files: 1/);
-    expect(summary).toMatch(/test-bench: NOT RUN.*changed files: 0/);
-  }
-});
-
 test('the summary lists the flaky files of all parts, and they do not fail the run', async () => {
   const flaky = { test: 'b.test.ts', 'test-k8s': 'FAILED.test.ts', 'test-install': 'c.test.ts' };
-  const { code, summary } = await simulateCi({ flaky, slowness: () => 0.5 });
+  const { code, summary } = await simulateCi({ flaky });
   expect(code).toBe(0);
   expect(summary.match(/(?<=FLAKY ).*/g)?.toSorted()).toEqual(Object.values(flaky).toSorted());
   expect((await simulateCi({})).summary).not.toContain('repeated');
-});
-
-test.each([
-  ['packages/launcher/src/compose/settings.ts', 'test-compose', 'test-swarm'],
-  ['services/docker-proxy/src/main.ts', 'test-swarm', 'test-compose'],
-])('where only one Docker Engine fits, a change of %s gives it to %s', async (file, chosen, other) => {
-  for (const commit of COMMITS) {
-    const { code, summary } = await simulateCi({ commit, changed: [file] });
-    expect(code).toBe(0);
-    expect(summary).toMatch(new RegExp(`${chosen}.*: ok[^]*${other}.*: NOT RUN`));
-  }
 });

@@ -1,6 +1,6 @@
 /** Checks the layers. A planted violation of each rule proves that the checks find it. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -111,20 +111,28 @@ describe('a planted violation is caught', () => {
     expect(result).toEqual({ status: 1, text: expect.stringContaining(says) });
   });
 
-  test('a declared dependency on a forbidden layer', () => {
-    const manifest = join(copy, 'packages/stdx/package.json');
-    const before = execFileSync('git', ['show', 'HEAD:packages/stdx/package.json'], {
-      cwd: copy,
-      encoding: 'utf8',
-    });
-    const changed = JSON.parse(before) as { dependencies?: Record<string, string> };
-    changed.dependencies = { ...changed.dependencies, '@whoosh/lifecycle': '*' };
+  test.each([
+    ['stdx', 'hlc-ts', false],
+    ['stdx', '@whoosh/docker-proxy', true],
+    ['yaml-files', '@whoosh/lifecycle', true],
+    ['testkit', '@whoosh/devkit', true],
+    ['db', '@whoosh/launcher', true],
+    ['outbox', '@whoosh/devkit', true],
+    ['servers', '@whoosh/cli', true],
+    ['servers', '@whoosh/forge', true],
+    ['servers', '@whoosh/verifier', true],
+  ])('a test of %s imports %s; forbidden even when declared: %s', (folder, name, isForbidden) => {
+    const manifest = join(copy, `packages/${folder}/package.json`);
+    const before = readFileSync(manifest, 'utf8');
+    const check = () =>
+      planted(`packages/${folder}/test/planted.test.ts`, `import '${name}';\n`, () => boundaries(copy));
+    const undeclared = check();
+    const changed = JSON.parse(before) as { devDependencies?: Record<string, string> };
+    changed.devDependencies = { ...changed.devDependencies, [name]: '*' };
     writeFileSync(manifest, JSON.stringify(changed));
-    const result = planted('packages/stdx/src/planted.ts', "import '@whoosh/lifecycle/config';\n", () =>
-      boundaries(copy),
-    );
+    const declared = check();
     writeFileSync(manifest, before);
-    expect(result.status).not.toBe(0);
+    expect([undeclared.status !== 0, declared.status !== 0]).toEqual([true, isForbidden]);
   });
 
   test.each([

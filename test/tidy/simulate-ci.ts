@@ -1,28 +1,25 @@
 /** Runs `.ci/run` without its parts: a function replaces `timeout`, and moves the clock of bash instead. */
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { ROOT } from './repository.ts';
 
-const SECONDS: Readonly<Record<string, number>> = {
-  test: 830,
-  'test-slow': 1_715,
-  'test-operations': 600,
-  'test-page': 285,
-  'test-swarm': 1000,
-  'test-compose': 900,
-  'test-observability': 350,
-  'test-k8s': 150,
-  'test-install': 620,
-  'test-bench': 700,
-};
+const SCRIPT = readFileSync(join(ROOT, '.ci/run'), 'utf8');
+/** The usual time of each part. */
+const SECONDS = [
+  ['test', Number(/^TEST_SECONDS=(\d+)/m.exec(SCRIPT)?.[1])] as const,
+  ...SCRIPT.matchAll(/'(\d+) (test-[\w-]+)'/g).map(
+    ([, seconds, part = '']) => [part, Number(seconds)] as const,
+  ),
+];
 
 interface Host {
   readonly args?: readonly string[];
-  readonly commit?: string;
   /** How many times longer than usual a part takes. */
   readonly slowness?: (part: string) => number;
   readonly exitCodes?: Readonly<Record<string, number>>;
-  /** The changed files. Without them, the clone has no base. */
-  readonly changed?: readonly string[];
+  /** The parts that the change can affect. Without them, the selection fails. */
+  readonly affected?: readonly string[];
   /** The file of a part that passes only when it is repeated. */
   readonly flaky?: Readonly<Record<string, string>>;
 }
@@ -36,29 +33,21 @@ interface SimulatedRun {
 
 export function simulateCi({
   args = [],
-  commit = 'a',
   slowness = () => 1,
   exitCodes = {},
-  changed,
+  affected,
   flaky = {},
 }: Host): Promise<SimulatedRun> {
-  const cases = Object.entries(SECONDS).map(
+  const cases = SECONDS.map(
     ([part, seconds]) =>
       `${part}) took=${Math.round(seconds * slowness(part))} code=${exitCodes[part] ?? 0} flaky=${flaky[part] ?? ''} ;;`,
   );
+  const counts = SECONDS.map(([part]) => `'${part} ${affected?.includes(part) ? 10 : 0}'`);
   // After `unset`, SECONDS is an ordinary variable, which the real time does not change.
   const script = `unset SECONDS; SECONDS=0
-    git() {
-      case $1 in
-        rev-parse) echo ${commit} ;;
-        merge-base) ${changed ? 'echo base' : 'return 128'} ;;
-        diff) printf '%s\\n' ${changed?.join(' ') ?? ''} ;;
-        *) command git "$@" ;;
-      esac
-    }
     timeout() {
       local took code flaky
-      case \${4%% *} in ${cases.join(' ')} esac
+      case $4 in affected) ${affected ? `printf '%s\\n' ${counts.join(' ')}; return` : 'return 1'} ;; ${cases.join(' ')} esac
       if (($2 > 0 && took > $2)); then took=$2 code=124; fi
       if [ -n "$flaky" ]; then bash -c 'echo "$0" >>"$TEST_FLAKY_FILE"' "$flaky"; fi
       echo "ran $4 until $((SECONDS += took))"

@@ -1,8 +1,9 @@
 /** Asks make what each target runs, and vitest which files that means. */
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join, matchesGlob, relative } from 'node:path';
+import { join, matchesGlob } from 'node:path';
 import { promisify } from 'node:util';
+import { listTestFiles, PARTS, type TestFile } from '@whoosh/devkit/selection';
 import { CRASH_TESTS, MAIN_TESTS, OPERATIONS_TESTS } from '@whoosh/devkit/suites';
 import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
@@ -18,37 +19,25 @@ const TEST_FILES = trackedFiles().filter(
 );
 const ROLLING_UPDATES = 'test/swarm/updates.swarm.test.ts';
 
-const listed = new Map<string, Promise<{ file: string; projectName: string }[]>>();
+const listed = new Map<string, Promise<TestFile[]>>();
+const listFiles = (suite: string) => listed.getOrInsertComputed(suite, () => listTestFiles(ROOT, suite));
 
-function listFiles(suite: string) {
-  return listed.getOrInsertComputed(suite, async () => {
-    const options = { cwd: ROOT, env: { ...process.env, TEST_SUITE: suite } };
-    const { stdout } = await run(
-      join(ROOT, 'node_modules/.bin/vitest'),
-      ['list', '--filesOnly', '--json'],
-      options,
-    );
-    return JSON.parse(stdout) as { file: string; projectName: string }[];
-  });
-}
-
-/** @param command such as `test-swarm TEST_SUITE=quick` */
-async function filesRunBy(command: string): Promise<string[]> {
-  const [target = '', ...variables] = command.split(' ');
+async function filesRunBy(target: string): Promise<string[]> {
   const { stdout } = await run('make', ['--dry-run', target], {
     cwd: ROOT,
     env: { PATH: process.env['PATH'] },
   });
-  const program = /test\/\S+\/run\.ts/.exec(stdout)?.[0];
+  // The containers run the program of the swarm, and in CI they leave out its rolling updates.
+  const isContainers = target === 'test-containers';
+  const program =
+    isContainers || target === 'test-swarm' ? 'test/swarm/run.ts' : /test\/\S+\/run\.ts/.exec(stdout)?.[0];
   const projects = program
     ? /runTests\('(\w+)'/.exec(read(program))?.slice(1)
     : /check\.ts (.*)/.exec(stdout)?.[1]?.split(' ');
   const exported = read('Makefile').matchAll(/^([\w -]+): export (TEST_SUITE) = (\w+)$/gm);
   const own = exported.find(([, targets]) => targets?.split(' ').includes(target))?.[3];
-  const files = await listFiles(/TEST_SUITE=(\w+)/.exec(variables.join())?.[1] ?? own ?? '');
-  return files
-    .filter(({ projectName }) => projects?.includes(projectName))
-    .map(({ file }) => relative(ROOT, file));
+  const files = await listFiles(isContainers ? 'quick' : (own ?? ''));
+  return files.filter(({ project }) => projects?.includes(project)).map(({ path }) => path);
 }
 
 test('CI runs each test file once, except for the rolling updates, which make test-swarm runs', async () => {
@@ -56,6 +45,16 @@ test('CI runs each test file once, except for the rolling updates, which make te
   const inCi = (await Promise.all(commands.map(filesRunBy))).flat();
   expect(inCi.toSorted()).toEqual(TEST_FILES.filter((file) => file !== ROLLING_UPDATES).toSorted());
   expect(await filesRunBy('test-swarm')).toContain(ROLLING_UPDATES);
+});
+
+test('the selection knows each further part of CI, with its files', async () => {
+  const [, ...further] = (await simulateCi({ args: ['--all'] })).started;
+  expect(Object.keys(PARTS).toSorted()).toEqual(further.toSorted());
+  for (const [name, { suite = '', projects, files }] of Object.entries(PARTS)) {
+    const known = (await listFiles(suite)).filter(({ project }) => projects.includes(project));
+    expect(known.map(({ path }) => path)).toEqual(expect.arrayContaining(await filesRunBy(name)));
+    expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+  }
 });
 
 test('each pattern of a suite names a file, and make test has integration tests of every service that has some', async () => {

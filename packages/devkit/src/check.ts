@@ -4,17 +4,17 @@
  * With a single project, `TESTS` selects files. `--changed=BASE` selects those that the change since this branch can affect.
  */
 import { parseArgs } from 'node:util';
-import { findChangedTests } from './checks/changed-tests.ts';
+import { natsServerBinary, repositoryRoot } from '@whoosh/servers';
 import { checkSteps, type StepResult } from './checks/check-steps.ts';
 import { provideGitLfs } from './checks/git-lfs.ts';
 import { runStep } from './checks/run-step.ts';
 import { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';
-import { natsServerBinary } from '@whoosh/servers';
+import { chooseChangedTests } from './selection/changed-tests.ts';
+import { WITHOUT_SERVERS } from './selection/checkout.ts';
 
 const INTERRUPTED = 130;
 /** The type checker and the linter are Go programs. With more memory, they need less processor time. */
 const FEWER_COLLECTIONS = { GOGC: '400' };
-const WITHOUT_SERVERS = new Set(['unit', 'tidy']);
 
 const stop = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => stop.abort());
@@ -24,12 +24,9 @@ const { values, positionals: names } = parseArgs({
   options: { changed: { type: 'string' } },
   allowPositionals: true,
 });
-const changed = values.changed === undefined ? undefined : findChangedTests(values.changed);
-if (changed) console.log(`Tests that the change can affect: ${changed.folders.join(' ') || 'all'}`);
-const files = changed?.folders ?? (names.length === 1 ? selectedFiles() : []);
-const projects = names.filter(
-  (name) => name !== 'checks' && (changed?.needsServers !== false || WITHOUT_SERVERS.has(name)),
-);
+const chosen =
+  values.changed === undefined ? undefined : await chooseChangedTests(repositoryRoot, values.changed, names);
+const projects = names.filter((name) => chosen?.some(({ project }) => project === name) ?? name !== 'checks');
 const results = await Promise.all([names.includes('checks') ? runChecks() : [], runProjects()]);
 process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 
@@ -37,13 +34,16 @@ process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 async function runProjects(): Promise<StepResult[]> {
   const withServers = projects.filter((name) => !WITHOUT_SERVERS.has(name));
   const plain = projects.filter((name) => WITHOUT_SERVERS.has(name));
-  const done = await Promise.all(
-    plain.map((name) => runTests(name, { signal, files: changed && name === 'tidy' ? [] : files })),
-  );
+  const done = await Promise.all(plain.map((name) => runTests(name, { signal, files: filesOf([name]) })));
   if (withServers.length === 0 || signal.aborted) return done;
   process.env['NATS_SERVER_BIN'] = await natsServerBinary();
   if (withServers.some((name) => name !== 'agents')) await provideGitLfs(console.log);
-  return [...done, await runTests(withServers.join('+'), { signal, files })];
+  return [...done, await runTests(withServers.join('+'), { signal, files: filesOf(withServers) })];
+}
+
+function filesOf(wanted: readonly string[]): string[] {
+  const files = chosen?.filter(({ project }) => wanted.includes(project)).map(({ path }) => path);
+  return files ?? (names.length === 1 ? selectedFiles() : []);
 }
 
 /** They run beside the tests and take the time that these leave, so that no test waits for a processor. */

@@ -105,7 +105,7 @@ async function inHost(base: Record<string, string>, files: Files, author: 'agent
   return summary(result()!, runs, gateway.transcript);
 }
 
-async function inCheckout(base: Record<string, string>, files: Files) {
+async function proveInCheckout(base: Record<string, string>, files: Files) {
   await using gateway = await TestGateway.start({ title: TITLE, body: '' }, base);
   gateway.commit('theirs', files);
   using root = mkdtempDisposableSync(join(tmpdir(), 'whoosh-parity-'));
@@ -166,7 +166,7 @@ test.each<[string, Record<string, string>, Files, string]>([
   ['a fix that needs a repaired workflow', WORKFLOW, FIX, 'success success success'],
 ])('%s is verified in one way', async (_, more, files, states) => {
   const base = { ...SHOP, ...more };
-  const local = await inCheckout(base, files);
+  const local = await proveInCheckout(base, files);
   expect(local.rows.flatMap(({ state }) => (state === 'info' ? [] : state)).join(' ')).toBe(states);
   expect(local.plan.size).toBeGreaterThan(1);
   expect(await inHost(base, files, 'agent', local.plan.size)).toEqual(local);
