@@ -1,5 +1,7 @@
 /** The checks with real checkouts, workspaces and test runs. */
 import { readdirSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { freePort } from '@whoosh/testkit';
@@ -157,7 +159,7 @@ test('reads only the reports that the check has written', async () => {
   );
   expect((await check({ message: 'two' })).results).toEqual([
     expect.objectContaining({ status: 'failed_before', known_failures: ['written'] }),
-    expect.objectContaining({ status: 'failed', output: 'two', base_output: 'one' }),
+    expect.objectContaining({ status: 'could_not_run', output: 'two', base_output: 'one' }),
   ]);
 });
 
@@ -175,7 +177,7 @@ test('a chain that stops early and a missing program could not run, and are not 
 test.each([
   { isGuessed: false, base: 'true', results: ['setup: failed', 'good: could_not_run', 'bad: could_not_run'] },
   { isGuessed: false, base: 'false', results: ['good: could_not_run', 'bad: could_not_run'] },
-  { isGuessed: true, base: 'true', results: ['setup: failed', 'good: passed', 'bad: failed'] },
+  { isGuessed: true, base: 'true', results: ['setup: failed', 'good: passed', 'bad: could_not_run'] },
   { isGuessed: true, base: 'false', results: ['good: passed', 'bad: could_not_run'] },
 ])('a failed setup (recognised: $isGuessed, on the base: $base) gives $results', async (row) => {
   const setup = { run: 'sh setup.sh', isGuessed: row.isGuessed };
@@ -183,6 +185,21 @@ test.each([
   const { results } = await check({ 'setup.sh': 'echo no package; false' });
   expect(results.map(({ name, status }) => `${name}: ${status}`)).toEqual(row.results);
   expect(JSON.stringify(results)).toContain('no package');
+});
+
+test('a failure that a lost server has caused is repeated, and is no flakiness', async () => {
+  await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-server-`);
+  const listen = `require('fs').writeFileSync(process.env.HOME + '/pid', String(process.pid)); require('net').createServer().listen({port})`;
+  const services = [{ name: 'db', run: `exec ${NODE} -e "${listen}"`, ready: 'port' }];
+  const endsServer = `kill -9 $(cat ~/pid); sleep 1; false`;
+  const { check } = await open(
+    { test: `if mkdir ${folder.path}/once; then ${endsServer}; fi` },
+    {},
+    { services },
+  );
+  const { results, run } = await check({});
+  expect(results).toEqual([expect.not.objectContaining({ note: expect.anything() })]);
+  expect([results[0]?.status, run?.flaky?.size]).toEqual(['passed', 0]);
 });
 
 test("does not test the author's server when the setup uses a fixed port", async () => {

@@ -71,7 +71,8 @@ export async function runCheck(
     reports,
   };
   const outcome = outcomeOf(finished);
-  return { ...outcome, ...(await measuring?.finish(outcome)), text: textOf(finished) };
+  const { hasLostServer } = result;
+  return { ...outcome, ...(await measuring?.finish(outcome)), hasLostServer, text: textOf(finished) };
 }
 
 /** Runs the `prepare` of a check. Returns undefined when it passes, and otherwise the run that stands for the check. */

@@ -83,7 +83,8 @@ export class StoredResults {
           .map(textOf)
           .find(({ length }) => length <= work.BASE_RESULT_CHARACTERS_MAX);
         const alone = checkResult(check, outcome, [], { outcome, missing: [] });
-        if (result === undefined || alone.status === 'could_not_run' || outcome.obstacle) continue;
+        if (!result || alone.status === 'could_not_run' || outcome.obstacle || outcome.hasLostServer)
+          continue;
         await store.write(await this.#key(commit, check), result);
       }
     } catch (error) {

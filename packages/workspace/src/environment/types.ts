@@ -28,6 +28,8 @@ export interface CommandResult {
   readonly wholeOutput: string;
   /** Whether `wholeOutput` has lost its middle. */
   readonly isCut?: boolean;
+  /** Whether it has failed, and a service of the workspace has ended. */
+  readonly hasLostServer?: boolean;
 }
 
 /** Dispose kills all its processes. */

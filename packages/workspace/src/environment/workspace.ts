@@ -156,7 +156,8 @@ export class PreparedWorkspace implements Workspace {
     const { tooled, services } = this.#parts;
     return showCommand({ ...tooled.display, label }, described, async () => {
       const result = await execute();
-      return result.exitCode === 0 ? result : withNotes(result, await services.describeEnded(tooled));
+      const ended = result.exitCode === 0 ? [] : await services.describeEnded(tooled);
+      return ended.length === 0 ? result : { ...withNotes(result, ended), hasLostServer: true };
     });
   }
 }

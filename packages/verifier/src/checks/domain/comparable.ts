@@ -12,6 +12,12 @@ const ERROR_LINE =
 export const LOW_COVERAGE = /coverage.*(?:threshold|not reached)|threshold.*not met/;
 /** Compilers and linters write a finding as `file.ext:3:1: text` or `file.ext:3: error`. */
 const FINDING_LINE = /^\S+\.\w+(?::\d+:\d+:? (?!warning|note)|:\d+: error)/;
+/** Examples: `README.md:3 MD013` and `[ERROR] A.java:[3,5] text`. Beside a report of tests, such lines are their logs and stack frames. */
+const LOOSE_FINDING_LINE = /^(?:\[ERROR\] )?\S+\.[a-z]\w*:(?:\d+:?|\[\d+,\d+\]) (?!warning|note|in )\S/;
+/** rustc and Ruff write the place below the text. */
+const PLACE_BELOW = /^\s*--> \S+:\d+/;
+/** The key of an error begins so when it has a place in a file. */
+export const FINDING_KEY = 'finding ';
 const ERRORS = [ERROR_LINE, LOW_COVERAGE, messagePattern('errorLine'), ...runnerMessages('errorLine')];
 
 function digest(text: string): string {
@@ -28,14 +34,17 @@ export function comparableDigest(text: string): string {
 }
 
 /** The lines that report an error, by their digests. Numbers do not count, because a change moves the code. */
-export function findErrors(lines: readonly string[]): Map<string, string> {
+export function findErrors(lines: readonly string[], hasTests: boolean): Map<string, string> {
   const numbered = numbering();
   const errors = new Map<string, string>();
-  for (const line of lines) {
-    const isFinding = FINDING_LINE.test(line) || messagePattern('findingLine').test(line);
-    if (!isFinding && !ERRORS.some((pattern) => pattern.test(line))) continue;
+  const findings = [FINDING_LINE, messagePattern('findingLine'), ...(hasTests ? [] : [LOOSE_FINDING_LINE])];
+  for (const [index, first] of lines.entries()) {
+    const place = first.startsWith('warning') ? undefined : PLACE_BELOW.exec(lines[index + 1] ?? '')?.[0];
+    const isFinding = place !== undefined || findings.some((pattern) => pattern.test(first));
+    if (!isFinding && !ERRORS.some((pattern) => pattern.test(first))) continue;
+    const line = first + (place ?? '');
     const text = stableLine(line).replaceAll(/\d+/g, '0');
-    errors.set(digest(isFinding ? numbered(text) : text), line.trim());
+    errors.set(isFinding ? FINDING_KEY + digest(numbered(text)) : digest(text), line.trim());
   }
   return errors;
 }

@@ -67,6 +67,8 @@ export const Outcome = z.object({
   isUnprepared: z.boolean().optional(),
   /** Whether only the tests have run that fail with the change. Such an outcome is never stored. */
   isPartial: z.boolean().optional(),
+  /** Whether a server that WHOOSH had started for the check has ended. */
+  hasLostServer: z.boolean().optional(),
   obstacle: Obstacle.optional(),
   /** For each file that was to be measured. `unloaded`: a collector would have seen it, and nothing has loaded it. `unseen`: nobody can tell. */
   coverage: z.record(z.string(), z.union([Lines, z.enum(['unloaded', 'unseen'])])).optional(),
@@ -124,7 +126,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const messages =
     inFiles?.failures.flatMap(({ message, detail }) => splitLines(message ?? detail ?? '')) ?? [];
   const gap = findGap(check, lines, reports);
-  const errors = !hasFailed ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines)];
+  const errors = !hasFailed ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines, reports.length > 0)];
   return {
     exitCode,
     output: (isVerbose ? shown : withoutMark(check.output))

@@ -2,6 +2,7 @@
  * The `testdata/checks/` of each runner has its real output. In `base`, the test "reads rows" fails. `same` adds a test that passes, `new` breaks
  * the test "adds", and `broken` adds a crash or an error outside of a test.
  */
+import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { runnerRequest } from '@whoosh/ecosystems/runners';
 import { describe, expect, test } from 'vitest';
 import { readRecordedOutput } from '../../../test/recorded-output.ts';
@@ -68,8 +69,9 @@ describe.each([
     expect(withBase('new')).toMatchObject({ status: 'failed', new_failures: [added], known_failures: known });
   });
 
-  test('with a crash beside the known failure has failed', () => {
-    expect(withBase('broken').status).toBe('failed');
+  test('with a crash beside the known failure has failed if that costs a test, and else is not checked', () => {
+    const losesNoTest = /^(?:node|ctest|go$)/.test(runner);
+    expect(withBase('broken').status).toBe(losesNoTest ? 'could_not_run' : 'failed');
   });
 });
 
@@ -91,7 +93,9 @@ describe.each([
   test('proves nothing when it is cut off or unreadable', () => {
     const { report = '' } = recorded(runner);
     expect(compare({ output: '', reports: [report.slice(0, -30)] }, silent('base')).status).toBe('failed');
-    expect(compare({ output: '', reports: [report, undefined] }, silent('base')).status).toBe('failed');
+    expect(compare({ output: '', reports: [report, undefined] }, silent('base')).status).toBe(
+      'could_not_run',
+    );
   });
 });
 
@@ -120,7 +124,7 @@ describe('a known failure does not hide', () => {
     const failing = (values: string) => ({
       output: recorded('node26-spec').output.replaceAll('no server', values),
     });
-    expect(compare(failing('3 !== 4'), failing('1 !== 2')).new_failures).toEqual(['b.test.mjs']);
+    expect(compare(failing('3 !== 4'), failing('1 !== 2')).status).toBe('could_not_run');
   });
 
   test('a package that no longer compiles', () => {
@@ -128,11 +132,11 @@ describe('a known failure does not hide', () => {
   });
 
   test('what a cut output has lost', () => {
-    expect(compare({ ...base, isCut: true }, base).status).toBe('failed');
+    expect(compare({ ...base, isCut: true }, base).status).toBe('could_not_run');
   });
 
   test('a crash after the last test', () => {
-    expect(compare({ ...base, exitCode: 139 }, base).status).toBe('failed');
+    expect(compare({ ...base, exitCode: 139 }, base).status).toBe('could_not_run');
   });
 });
 
@@ -191,18 +195,41 @@ describe('without a report', () => {
     ['a.py: bad\nb.py: bad', 'a.py: bad'],
     ['a.py: bad\na.py: bad', 'a.py: bad'],
     ['at test.js:12:15', 'at test.js:14:15'],
-  ])('"%s" is not "%s"', (head, base) => {
-    expect(compare({ output: head }, { output: base })).toMatchObject({
-      status: 'failed',
-      output: head,
-      base_output: base,
-    });
+    ['Built ant\nerror: Failed to build bee', 'Built cat\nerror: Failed to build dog'],
+    ['b.c:9:1: error: old', 'b.c:3:1: error: old'],
+    ['warning: unused\n --> src/a.rs:3:5', 'error: no linker'],
+  ])('%j instead of %j blames nobody', (head, base) => {
+    const result = compare({ output: head }, { output: base });
+    expect(result).toMatchObject({ status: 'could_not_run', output: head, base_output: base });
+    expect(isSetupProblem(result)).toBe(true);
+  });
+
+  test.each([
+    'b.c:3:1: error: new',
+    'README.md:3 MD013 Line length',
+    'notes.txt:3: teh ==> the',
+    '[ERROR] /src/Cart.java:[3,5] cannot find symbol',
+    'F401 `os` imported but unused\n --> cart.py:1:8',
+    'error[E0308]: mismatched types\n  --> src/cart.rs:3:5',
+  ])('the new finding %j blames the change', (finding) => {
+    const output = 'a.c:1:1: error: old\n';
+    expect(compare({ output: output + finding }, { output }).status).toBe('failed');
   });
 });
 
-test('a missing program or the time limit only with the change has failed', () => {
-  for (const exitCode of [127, null])
-    expect(compare({ exitCode, output: '' }, { output: '' }).status).toBe('failed');
+test('a known failure whose message varies still passes, and a further error is not checked', () => {
+  const run = (...errors: string[]) => ({
+    output: ['TAP version 13', 'ok 1 - adds', 'not ok 2 - asks', ...errors, '1..2'].join('\n'),
+  });
+  const base = run('# Error: ant has no answer');
+  expect(compare(run('# Error: bee has no answer'), base).status).toBe('failed_before');
+  const further = compare(run('# Error: ant has no answer', '# TypeError: late'), base);
+  expect(further).toMatchObject({ status: 'could_not_run', cause: 'incomplete' });
+});
+
+test.each([127, null])('the exit code %s blames the change only where tests pass on the base', (exitCode) => {
+  expect(compare({ exitCode, output: '' }, { output: '' }).status).toBe('could_not_run');
+  expect(compare({ exitCode, output: '' }, recorded('jest')).status).toBe('failed');
 });
 
 test('after a failed recognised step, an equal failure is known, and a new one has failed', () => {

@@ -1,6 +1,6 @@
 /**
- * Decides whether one check is passed, failed by the change, or not checked. A failure is `failed_before` only when the runner has come to its
- * end, other tests pass, and nothing suggests that the change has added to it.
+ * Decides whether one check is passed, failed by the change, or not checked. Blame needs evidence, and so does a pass: a check that fails on
+ * both sides without either is not checked.
  */
 import { type work } from '@whoosh/contracts';
 import { type CheckCause } from '@whoosh/contracts/check-verdicts';
@@ -8,10 +8,11 @@ import { hasRunnerMessage } from '@whoosh/ecosystems/runners';
 import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { endOfOutput } from '@whoosh/workspace/domain';
+import { FINDING_KEY } from './comparable.ts';
 import { isPass, hasNoTests, passesNearlyAll } from './judge-run.ts';
 import { quoteError, sharedObstacle } from './obstacle.ts';
 import { countTests, type Outcome, type Tests } from './outcome.ts';
-import { SOURCES } from './report-queries.ts';
+import { hasFailure, SOURCES } from './report-queries.ts';
 import { isStaticCheck } from './static-checks.ts';
 
 export interface Base {
@@ -56,18 +57,10 @@ export function checkResult(
   const result = { name: check.name, exit_code: head.exitCode, output: head.output, ...(tests && { tests }) };
   if (hasCheckPassed(check, head)) return { ...result, ...judgePass(head, before) };
   if (hasNoTests(head)) return { ...result, ...judgeEmptyRun(head, before) };
-  const verdict = judgeDocker(judgeFailure(check, head, missing, base), head, before);
-  // Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's.
-  const isExcused =
-    check.isLinter &&
-    verdict.status === 'failed' &&
-    head.exitCode &&
-    before?.exitCode &&
-    findNewErrors(head, before).length === 0;
   return {
     ...result,
     ...(before !== undefined && !isPass(before) && { base_output: before.output }),
-    ...(isExcused ? notChecked(head, missing) : verdict),
+    ...judgeDocker(judgeFailure(check, head, missing, base), head, before),
   };
 }
 
@@ -123,10 +116,7 @@ export function ignoredFailureNotices({ name }: Check, outcome: Outcome): string
   return [`The check \`${name}\` has the exit code 0, but it reports ${what} ${first.name}`];
 }
 
-/**
- * A failure is the change's unless the base excuses it. An obstacle that both sides share makes the check `could_not_run`. Otherwise each new
- * failed test, each new line of error and each lost test blames the change, and only a failure without any difference is `failed_before`.
- */
+/** Where the base fails too, only a test that newly fails or no longer runs, or a new finding in a file, blames the change. */
 function judgeFailure(
   check: Check,
   head: Outcome,
@@ -149,23 +139,25 @@ function judgeFailure(
       ...lists,
     };
   }
-  if (missing.length > 0 && onBase.length === 0) return { ...failed(missing.join(' ')), ...lists };
   const { new_failures: added, ...known } = lists;
+  if (missing.length > 0 && onBase.length === 0 && !added)
+    return { ...notChecked(head, missing), cause: 'broken_step', ...known };
   if (isObstructed(check, head, base)) return { ...notChecked(head, missing), ...known };
   if (added !== undefined) return { status: 'failed', ...lists };
   // Tests that pass show that the checkout is usable without what both sides lack.
   if (missing.length > 0 && !passesNearlyAll(head)) return notChecked(head, missing);
-  if (onBase.length > missing.length)
-    return failed(
-      ['It also fails on the base commit, but in an incomplete environment.', ...onBase].join(' '),
-    );
-  const difference = findDifference(head, base);
-  if (difference !== undefined)
-    return { ...failed(`It also fails on the base commit, but ${difference}`), ...known };
+  const evidence = findEvidence(head, base);
+  if (evidence !== undefined)
+    return { ...failed(`It also fails on the base commit, but ${evidence}`), ...known };
+  if (onBase.length > missing.length) return notChecked(head, onBase);
   const tests = countTests(head);
-  const isKnown = tests === undefined ? isStaticCheck(check) : tests.passed > 0;
   const hasEnded = head.gap === undefined && head.obstacle?.cause !== 'killed';
-  return { ...(isKnown && hasEnded ? { status: 'failed_before' } : notChecked(head, missing)), ...known };
+  if (!hasEnded || !(tests === undefined ? isStaticCheck(check) : tests.passed > 0))
+    return { ...notChecked(head, missing), ...known };
+  const doubt = findDoubt(head, base);
+  if (doubt === undefined) return { status: 'failed_before', ...known };
+  const note = `It also fails on the base commit, but ${doubt}`;
+  return { status: 'could_not_run', cause: tests ? 'incomplete' : 'nothing_passes', note, ...known };
 }
 
 /** Whether the same problem outside of the change makes both sides fail. Then a new test fails too, however right it is. */
@@ -217,8 +209,10 @@ function notChecked(
   return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
 }
 
-function findNewErrors(head: Outcome, base: Outcome): string[] {
-  return Object.entries(head.errors).flatMap(([key, line]) => (Object.hasOwn(base.errors, key) ? [] : line));
+function findNewErrors(head: Outcome, base: Outcome, kind = ''): string[] {
+  return Object.entries(head.errors).flatMap(([key, line]) =>
+    key.startsWith(kind) && !Object.hasOwn(base.errors, key) ? line : [],
+  );
 }
 
 function failed(note: string): Verdict {
@@ -234,7 +228,9 @@ function compareTests(head: Outcome, base: Outcome): Pick<Verdict, 'new_failures
       isPass(base) ||
       hasNoTests(base) ||
       (base[source]?.isComplete === true && !base.isCut && base.gap === undefined);
-    return { known, added: isCertain ? others : [] };
+    const isNew = (name: string) =>
+      isCertain ? !hasFailure(base[source], name) : base[source]?.names?.includes(name);
+    return { known, added: others.filter(isNew) };
   }).toReversed();
   const { known = [], added = [] } =
     compared.find((each) => each.added.length > 0) ?? compared.find((each) => each.known.length > 0) ?? {};
@@ -255,30 +251,29 @@ export function splitFailures(
   return { known: known.map(({ name }) => name), others: others.map(({ name }) => name) };
 }
 
-/** Returns the end of a sentence, or undefined when both fail in the same way. */
-function findDifference(head: Outcome, base: Outcome): string | undefined {
-  if (head.gap === 'time') return base.gap === 'time' ? undefined : 'only the change reaches the time limit.';
+/** Returns the end of a sentence about a new finding or about lost tests. */
+function findEvidence(head: Outcome, base: Outcome): string | undefined {
+  const [finding] = findNewErrors(head, base, FINDING_KEY);
+  if (finding !== undefined) return `without this error: ${finding}`;
+  // Two runs that stop early can stop at different tests, and a cut output has lost some.
+  if (head.isCut || (head.gap === 'rest' && base.gap === 'rest')) return undefined;
+  const [now = 0, before = 0] = [head, base].map((outcome) => countTests(outcome)?.passed);
+  return now < before ? `${before} tests pass there, and ${now} with the change.` : undefined;
+}
+
+/** Returns the end of a sentence about a difference that can hide a defect. The message of a known failure can vary. */
+function findDoubt(head: Outcome, base: Outcome): string | undefined {
   const [error] = findNewErrors(head, base);
-  if (error !== undefined) return `without this error: ${error}`;
-  if (head.gap !== base.gap) return 'at another point.';
-  for (const source of SOURCES) {
-    const [now, before] = [head[source], base[source]];
-    const [other] = splitFailures(now, before).others;
-    if (other !== undefined) return `its output does not show this failure: ${other}`;
-    if ((now?.passed ?? 0) < (before?.passed ?? 0))
-      return `${before?.passed} tests pass there, and ${now?.passed ?? 0} with the change.`;
-  }
-  // Such a check is not `failed_before` in any case, and the author cannot repair it.
-  if (head.gap === 'program' || head.gap === 'tests') return undefined;
-  const count = (outcome: Outcome) =>
-    SOURCES.reduce((sum, source) => sum + (outcome[source]?.failures.length ?? 0), 0);
+  if (Object.keys(head.errors).length > Object.keys(base.errors).length)
+    return `without this error: ${error}`;
+  if (base.gap !== undefined) return 'at another point.';
+  const [other] = SOURCES.flatMap((source) => splitFailures(head[source], base[source]).others);
+  if (other !== undefined) return `its output does not show this failure: ${other}`;
+  const [now = 0, before = 0] = [head, base].map((outcome) => countTests(outcome)?.failed);
   // The exit code of some runners is their number of failures.
-  if (
-    head.exitCode !== base.exitCode &&
-    (count(head) >= count(base) || (head.exitCode ?? 0) > (base.exitCode ?? 0))
-  )
+  if (head.exitCode !== base.exitCode && (now >= before || (head.exitCode ?? 0) > (base.exitCode ?? 0)))
     return `with the exit code ${base.exitCode}.`;
   const hasFiles = head.inFiles?.isComplete === true && head.inFiles.failures.length > 0;
   if ((head.isCut || base.isCut) && !hasFiles) return 'the output is too long to compare all of it.';
-  return count(head) > 0 || head.outputDigest === base.outputDigest ? undefined : 'with another output.';
+  return now > 0 || head.outputDigest === base.outputDigest ? undefined : 'with another output.';
 }

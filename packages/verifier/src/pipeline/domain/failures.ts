@@ -79,7 +79,8 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
     head.outcomes.set(check, { ...second, coverage });
     head.texts.set(check, second.text);
     const tests = splitFailures(reportOf(before), reportOf(second)).others;
-    if (!isSlowed && !(before.isInstrumented && (yield* failsWhenMeasured(known, first, check, base))))
+    if (isSlowed || before.hasLostServer) continue;
+    if (!(before.isInstrumented && (yield* failsWhenMeasured(known, first, check, base))))
       head.flaky.set(check, tests);
   }
   const judged = judgeRuns(known.checks, head, base);
@@ -107,7 +108,8 @@ function* repeatFailure(known: Known, first: CommitRun, check: Check, base: Side
   } as const;
   const onBase = new Set(failedTests(base.outcomes.get(check)));
   const names = failedTests(first.outcomes.get(check)).filter((name) => !onBase.has(name));
-  if (!fitsCommand(names)) return runOf(yield* need(known, { ...request, start: 'new' }), check);
+  if (!fitsCommand(names) || first.outcomes.get(check)?.hasLostServer)
+    return runOf(yield* need(known, { ...request, start: 'new' }), check);
   const label = `with only the failed tests, ${AGAIN}`;
   const again = (yield* need(known, { ...request, ...alone(names, first), label })).outcomes.get(check);
   if (failedTests(again).some((name) => names.includes(name))) return undefined;

@@ -20,7 +20,7 @@ export function resultsOf(
 ): Result[] {
   return runs.map((run) => {
     const verdict = judgeTestInRun(run, name, source, passingCode);
-    return verdict === 'passed' || verdict === 'failed' ? verdict : 'missing';
+    return verdict === 'passed' || (verdict === 'failed' && !run.hasLostServer) ? verdict : 'missing';
   });
 }
 
