@@ -1,5 +1,6 @@
 /** The rules of the build caches, with a shell line in place of a compiler. `conformance/builds.agent.test.ts` has the real ones. */
 import { appendFileSync, globSync } from 'node:fs';
+import { type RunRecord } from '@whoosh/contracts/verification';
 import { expect, test } from 'vitest';
 import { RunSlots } from '../src/checks/run-slots.ts';
 import { type RunRequest, type VerifierOptions } from '../src/checks/types.ts';
@@ -70,6 +71,16 @@ test('the base runs for the cache only while that lacks its dependencies', async
   expect(await check({ name: 'fix ' })).toBe('main fix');
   expect(await check({ name: 'update ', lock: '2' })).toBe('main update');
   expect(await check({ name: 'next ' })).toBe('main update next');
+});
+
+test('filling a cache asks the compiler for no test, and leaves out the checks of other languages', async () => {
+  const lines = ['mkdir -p "$GOCACHE" && echo "$GOFLAGS" >> "$GOCACHE/log" && cat "$GOCACHE/log"', 'npm -v'];
+  await using origin = await TestRepository.create({ checks: checksOf(lines) }, { 'go.mod': '' });
+  const runs: RunRecord[] = [];
+  const verifier = verifierOf(origin, { onRun: (run) => runs.push(run) });
+  const found = await verifyChange(verifier, { base: origin.main, head: origin.commit({ name: 'fix' }) });
+  expect(found.checks[0]?.output).toMatch(/-test.run=\^\(whoosh_none\)\$\n.*-test.v\s*$/);
+  expect(runs[0]).toMatchObject({ reason: 'empty_build_cache', checks: [origin.plan.checks[0]!.name] });
 });
 
 test('a repeat gets no cache that its first run has lacked', async () => {

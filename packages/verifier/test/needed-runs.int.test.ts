@@ -132,6 +132,31 @@ describe('the runs', () => {
     expect([found.status, found.count(NODE)]).toEqual(['failed', 1]);
   });
 
+  test.each([
+    ['true', 'failed'],
+    ['false', 'could_not_run'],
+  ])(
+    'a second check that fails, and is `%s` on the base, repeats no suite or linter',
+    async (line, status) => {
+      const found = await verify(
+        { 'test.sh': 'echo $$; false' },
+        { 'test.sh': line, Makefile: 'lint:\n\ttrue\n' },
+        { checks: ['make lint', CHECK, 'sh test.sh'] },
+      );
+      expect([found.status, found.count(NODE), found.count('make')]).toEqual([status, 1, 1]);
+    },
+  );
+
+  test('a check that lacks the files of an earlier one on the base does not excuse the change', async () => {
+    const test = `${NODE} -e "fs.readFileSync('out')" && grep -q 0 fee.mjs`;
+    const found = await verify(
+      code(5),
+      { 'test.sh': test },
+      { checks: [`touch out; ${CHECK}`, 'sh test.sh'] },
+    );
+    expect(found.status).toBe('failed');
+  });
+
   test('an install that fails on every commit runs once for each side', async () => {
     await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
     const install = { ...declared(`printf x >> ${folder.path}/runs; false`), key: [] };

@@ -1,6 +1,7 @@
 import assert from 'node:assert';
 import { type planChoices } from '@whoosh/contracts';
 import { causeOf } from '@whoosh/contracts/check-verdicts';
+import { type RunRecord } from '@whoosh/contracts/verification';
 import { readCommitRules } from '@whoosh/workspace';
 import { TestRepository } from '@whoosh/workspace/testing';
 import { expect, onTestFinished, test } from 'vitest';
@@ -32,6 +33,7 @@ async function open(lines: readonly string[], files: Files = {}, released?: plan
   let stored: planChoices.StoredChoice | null = released
     ? { digest: '', choice: released, only_for: null }
     : null;
+  const ran: RunRecord[] = [];
   const verify = async (changed: Files = {}, request: PlanRequest = {}) => {
     const [options, runs] = [origin.options(), new Array<string>()];
     const rules = await readCommitRules(options.repository, origin.main);
@@ -46,7 +48,10 @@ async function open(lines: readonly string[], files: Files = {}, released?: plan
         read: () => Promise.resolve(stored),
         write: (record) => Promise.resolve((stored = record)),
       },
-      onRun: ({ reason }) => runs.push(reason),
+      onRun(run) {
+        runs.push(run.reason);
+        ran.push(run);
+      },
     });
     await pipeline.plan(request);
     const { checks } = await (
@@ -62,6 +67,7 @@ async function open(lines: readonly string[], files: Files = {}, released?: plan
   assert(typeof first !== 'string');
   return {
     verify,
+    ran,
     setup: first.planWith(true).setup?.run ?? '',
     push: (changed: Files = {}) => (origin.main = origin.commit(changed)),
   };
@@ -84,6 +90,24 @@ test('a plan that works costs no run on the base, and a step that the change bre
     runs: [CHANGE, BASE],
     results: ['failed', 'passed'],
   });
+});
+
+test.each([
+  ['the main suite is repaired without a run of the others', 'unit', true],
+  ['a further check gets no repair', 'old', false],
+])('%s', async (_, broken, isTried) => {
+  const scripts = { 'test:unit': 'node --test', 'test:old': 'node --test --conditions=old', lint: 'true' };
+  const { verify, ran } = await open(['npm run lint', 'npm run test:unit', 'npm run test:old'], {
+    'package.json': JSON.stringify({
+      scripts: { ...scripts, [`test:${broken}`]: 'absent-one && node --test' },
+    }),
+    'a.test.js': `require('node:test')('adds', () => {});`,
+    'suite.sh': 'true',
+  });
+  await verify({ 'a.js': '' });
+  const attempts = ran.filter(({ reason }) => reason === ATTEMPT).map(({ checks }) => checks);
+  expect(attempts.length > 0).toBe(isTried);
+  expect(attempts.flat().filter((name) => /lint|old|make/.test(name))).toEqual([]);
 });
 
 test('two lines whose programs are missing are dropped once, also for later commits', async () => {

@@ -283,6 +283,8 @@ export interface HttpMocks {
 export interface BuildCacheFacts {
   /** A repository with a file of such a name has the cache. */
   readonly markers: readonly string[];
+  /** The ending of the sources. The checks of this language fill the cache. */
+  readonly extension: string;
   /** The paths lie in the home folder, or beside each marker. */
   readonly side: 'home' | 'checkout';
   readonly paths: readonly string[];

@@ -35,8 +35,8 @@ export function isBuildCommand(command: string): boolean {
 }
 
 /** Whether the command can leave files that later tests need. */
-export function mayBuild(command: string): boolean {
-  return MAY_BUILD.test(command);
+export function mayBuild(command: string, isLinter = false): boolean {
+  return MAY_BUILD.test(command) || (!isLinter && command.includes('make'));
 }
 
 export function stopsAtFirstFailure(command: string): boolean {

@@ -8,6 +8,7 @@ export {
 } from './commands.ts';
 export { RUNNERS } from './list.ts';
 export {
+  ABSENT_TEST,
   isLinterAsTest,
   isReportedAs,
   nameForChoice,

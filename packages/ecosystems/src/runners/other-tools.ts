@@ -29,8 +29,8 @@ export const OTHER_MESSAGES: Runner['messages'] = {
 
 /** Examples: `cmake -S . -B out` and `npm run build`. */
 export const BUILD_COMMAND = /^cmake | build(?: |$)/i;
-/** Examples: `make lint` and `tsc`, but not `tsc --noEmit`. */
-export const MAY_BUILD = /build|make|compile|\btsc\b(?!.*noEmit)/;
+/** Examples: `make build` and `tsc`, but not `tsc --noEmit`. */
+export const MAY_BUILD = /build|compile|\btsc\b(?!.*noEmit)/;
 
 /** A script or target with `test` in its name, such as `./test.sh` and `npm run test:unit`, but not `npm run test:types`. */
 export const TEST_SCRIPT =

@@ -26,7 +26,7 @@ test.each([
 test.each([
   ['uv run --frozen python -B -m unittest', ' -v -k test_adds'],
   ['.venv/bin/python manage.py test --verbosity 2', ' -k test_adds'],
-  ['~/.cargo/bin/cargo test --no-fail-fast', ''],
+  ['~/.cargo/bin/cargo test --no-fail-fast', ' -- test_adds'],
   ['gradle --continue jacocoTestReport', ''],
   ['echo gradle test', ''],
   ['npm run ctest', ''],

@@ -72,7 +72,7 @@ export interface RunRequest {
   readonly skipsInstallCache?: boolean | undefined;
   /** Keeps the outcomes, so that a change on this commit need not repeat them. */
   readonly isBase?: boolean;
-  /** The checks run on this commit first, when that fills an empty build cache. */
+  /** This commit is compiled first, when that fills an empty build cache. */
   readonly base?: string | undefined;
   /** The label is added to the titles in the transcript. */
   readonly label?: string;

@@ -1,19 +1,21 @@
 import { addAbortListener } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { BUILD_CACHES } from '@whoosh/ecosystems';
+import { ABSENT_TEST } from '@whoosh/ecosystems/runners';
 import { newId } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/environment-plan';
 import { createEnvironment, type Environment, openReusableCheckout } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
 import { CheckoutRuns } from './checkout-runs.ts';
-import { hasPassed } from './domain/judge-run.ts';
-import { isStaticCheck } from './domain/static-checks.ts';
+import { listLikelyChecks } from './domain/likely-check.ts';
 import { buildCollectors } from './measure/fill-builds.ts';
 import { StoredResults } from './stored-results.ts';
 import { type CommitRun, type RunRequest, type VerifierOptions } from './types.ts';
 
 /** A server whose port is taken needs a moment to notice it and to end. */
 const SERVER_START_MS = 1_000;
+const COMPILED = BUILD_CACHES.map(({ extension }) => ({ path: `any${extension}` }));
 
 /** Runs the checks of one environment plan on any commit, and compares nothing. Dispose ends all of its processes. */
 export class Verifier implements AsyncDisposable {
@@ -27,7 +29,7 @@ export class Verifier implements AsyncDisposable {
   /** It can show that a step needs a repair. */
   firstRun: CommitRun | undefined;
   /** Resolves when no run fills the build caches any more. */
-  filling: Promise<unknown> = Promise.resolve();
+  #filling: Promise<unknown> = Promise.resolve();
   readonly #idle = new Map<RunRequest['side'], CheckoutRuns>();
   readonly #filled = new Set<string>();
   readonly #lacked = new Map<string, Set<string>>();
@@ -70,13 +72,18 @@ export class Verifier implements AsyncDisposable {
         run = await this.#runFirst(runs, request);
       }
       const { hasCoverage, defaultBranch } = this.options;
-      if (hasCoverage && !only && commit === defaultBranch?.commit && runs?.checkout.workspace.lacksBuilds)
+      if (
+        hasCoverage &&
+        buildsAll(request) &&
+        commit === defaultBranch?.commit &&
+        runs?.checkout.workspace.lacksBuilds
+      )
         await buildCollectors(runs.checkout.workspace);
       // Only the first run of a checkout can fill a cache, so no file of a change has run before it.
       const isSpent =
         preparedMs !== startMs && run.outcomes.size > 0 && (await runs?.checkout.workspace.saveBuilds());
       if (runs && side && !isSpent) this.#idle.set(side, runs);
-      this.firstRun ??= run;
+      if (!only) this.firstRun ??= run;
       if (isBase) await this.#keep(request, run);
       return run;
     } finally {
@@ -95,13 +102,13 @@ export class Verifier implements AsyncDisposable {
   }
 
   /**
-   * Runs the tests on a commit of the default branch, if its build caches are empty or have expired. Only such a run may fill them.
+   * Compiles the tests of a commit of the default branch, if its build caches are empty or have expired. Only such a run may fill them.
    *
    * @param isBeside whether other work goes on meanwhile. Then the run needs a free slot
    */
   fillBuilds(commit: string, among: readonly Check[], isBeside = false): Promise<unknown> {
     const { slots, cache, defaultBranch, log } = this.options;
-    const checks = among.filter((check) => !isStaticCheck(check));
+    const checks = listLikelyChecks(among, COMPILED);
     const fill = async (): Promise<void> => {
       if (
         !cache.keepsBuilds ||
@@ -119,12 +126,12 @@ export class Verifier implements AsyncDisposable {
         checks,
         among,
         reason: 'empty_build_cache',
-        isBase: true,
+        only: [ABSENT_TEST],
         label,
         signal: slot?.signal,
       });
     };
-    return (this.filling = this.filling
+    return (this.#filling = this.#filling
       .then(fill)
       .catch((err: unknown) => log.info({ err, commit }, 'build cache not filled')));
   }
@@ -147,7 +154,7 @@ export class Verifier implements AsyncDisposable {
     await using _environment = this.options.environment;
     this.options.slots?.idleCheckouts.delete(this.closeCheckouts);
     this.#end.abort();
-    await this.filling;
+    await this.#filling;
     await this.closeCheckouts();
   }
 
@@ -156,18 +163,7 @@ export class Verifier implements AsyncDisposable {
     stop: AbortController,
     onWait: (ms: number) => void,
   ): Promise<CheckoutRuns> {
-    const {
-      commit,
-      checks,
-      among = this.all,
-      only,
-      order,
-      side,
-      base,
-      label,
-      skipsInstallCache,
-      replaceable = [],
-    } = request;
+    const { commit, among = this.all, side, base, label, skipsInstallCache, replaceable = [] } = request;
     if (this.#hasFixedPort) await this.options.author?.()?.stopBackground();
     const options = {
       ...this.options,
@@ -178,7 +174,7 @@ export class Verifier implements AsyncDisposable {
       ...(request.signal && { report: () => undefined }),
     };
     const builds = {
-      checkedCommit: checks.length > 0 && !only && !order ? commit : undefined,
+      checkedCommit: buildsAll(request) && !request.order ? commit : undefined,
       lacked: side === 'change' ? this.#lacked.getOrInsert(commit, new Set()) : undefined,
       fillBuilds: async () => {
         const startMs = performance.now();
@@ -213,14 +209,14 @@ export class Verifier implements AsyncDisposable {
     return this.#hasFixedPort ? undefined : run;
   }
 
-  /** The author's work can cause a failure, and that would excuse the same failure with the change. */
   async #keep(request: RunRequest, run: CommitRun): Promise<void> {
-    const { commit, reason, needsSteps, signal } = request;
-    const isCut = needsSteps !== undefined && run.outcomes.size === 0;
-    if (isCut || (reason === 'empty_build_cache' && (run.outcomes.size === 0 || (signal && !hasPassed(run)))))
-      return;
+    if (request.needsSteps !== undefined && run.outcomes.size === 0) return;
     this.baseRuns.push({ request, run });
     // In an incomplete checkout, the outcomes say nothing about the commit.
-    if (run.missing.length === 0) await this.stored.store(commit, run.outcomes, false);
+    if (run.missing.length === 0) await this.stored.store(request.commit, run.outcomes, false);
   }
+}
+
+function buildsAll({ checks, only, reason }: RunRequest): boolean {
+  return checks.length > 0 && (!only || reason === 'empty_build_cache');
 }

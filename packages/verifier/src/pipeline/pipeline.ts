@@ -1,6 +1,7 @@
-import { type EnvironmentPlan } from '@whoosh/environment-plan';
+import { type Check, type EnvironmentPlan } from '@whoosh/environment-plan';
 import { assert, canonicalJson } from '@whoosh/stdx';
 import { type CommitRules, planOfChange, readCommitRules } from '@whoosh/workspace';
+import { listSideChecks } from '../checks/domain/likely-check.ts';
 import { type CommitRun, type VerifierOptions } from '../checks/types.ts';
 import { Verifier } from '../checks/verifier.ts';
 import { type Tried } from '../repair/domain/failures.ts';
@@ -58,9 +59,10 @@ export class Pipeline implements AsyncDisposable {
   /** Repairs the steps that have failed in this run, if they fail on the base too. Returns whether the plan has changed. */
   async repair(
     sign: Tried | undefined = this.verifier.firstRun,
-    unneeded: readonly string[] = [],
+    unneeded: readonly Check[] = listSideChecks(this.rules.plan.checks, []),
   ): Promise<boolean> {
-    const hasChanged = sign !== undefined && (await this.#repaired.repair(sign, unneeded));
+    const names = unneeded.map(({ name }) => name);
+    const hasChanged = sign !== undefined && (await this.#repaired.repair(sign, names));
     await this.verifierOf(this.rules.plan);
     return hasChanged;
   }
@@ -72,7 +74,7 @@ export class Pipeline implements AsyncDisposable {
       rules: { commit },
     } = this;
     const run =
-      verifier.baseRuns[0]?.run ??
+      verifier.baseRuns.find(({ request }) => request.checks.length === verifier.all.length)?.run ??
       (await verifier.run({ commit, checks: verifier.all, reason: 'checks', isBase: true }));
     return (await this.repair(run)) ? await this.checkBase() : run;
   }

@@ -57,10 +57,7 @@ export class RunLoop {
       );
       if (next.runs.length === 0) return next;
       onAnswers?.(next);
-      // A run that is filling the build cache can be the one that is needed.
-      const { length } = baseRuns;
-      if (next.runs.some(isBaseSuite)) await this.#verifier.filling;
-      if (baseRuns.length === length) await this.#runSome(next.runs, checks);
+      await this.#runSome(next.runs, checks);
     }
   }
 

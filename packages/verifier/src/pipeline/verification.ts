@@ -52,7 +52,7 @@ export type ProofRequest = ((Purpose & { readonly claims?: readonly Claim[] }) |
 interface Repairs {
   readonly verifier: Verifier;
   readonly maySkip: boolean;
-  repair(sign: CommitRun, unneeded: readonly string[]): Promise<boolean>;
+  repair(sign: CommitRun, unneeded: readonly Check[]): Promise<boolean>;
 }
 
 export interface VerifyRequest extends Commits {
@@ -310,14 +310,7 @@ export class Verification {
     const { repairs } = this.request;
     const isBlamed = results.some(({ status }) => status === 'failed');
     const sign = isBlamed ? this.verifier.baseRuns.at(-1)?.run : head;
-    if (
-      !sign ||
-      !(await repairs?.repair(
-        sign,
-        unneeded.map(({ name }) => name),
-      ))
-    )
-      return false;
+    if (!sign || !(await repairs?.repair(sign, unneeded))) return false;
     this.verifier = repairs?.verifier ?? this.verifier;
     this.#outcomes.clear();
     return true;

@@ -3,6 +3,7 @@ import { type planChoices, type upkeep } from '@whoosh/contracts';
 import { type EnvironmentPlan, MANIFESTS_ONLY, planOrigin } from '@whoosh/environment-plan';
 import { type CommitRules } from '@whoosh/workspace';
 import { type Repository } from '@whoosh/workspace/git';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { type CommitRun } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type Attempt, digestOfPlan, isCurrent, readAttempts, workingIds } from './domain/attempts.ts';
@@ -89,17 +90,22 @@ export class RepairedPlan {
    * Returns whether the plan has changed.
    *
    * @param sign a run of the plan on any commit. The base runs only when a failure in it has an untried candidate
-   * @param unneeded the names of the checks that need not run
+   * @param unneeded the names of the checks that neither run nor get a repair
    */
   async repair(sign: Tried, unneeded: readonly string[]): Promise<boolean> {
     const { plan } = this;
     const { length } = this.#attempts;
-    const [next] = listCandidates(this.#judge(plan, sign).failures, this.#attempts);
+    const [next] = listCandidates(this.#judge(plan, sign, unneeded).failures, this.#attempts);
     if (next === undefined || length >= ATTEMPTS_MAX) return false;
     const verifier = await this.#options.verifierOf(plan);
     await verifier.closeCheckouts();
-    const known = verifier.baseRuns.findLast(({ request }) => request.commit === this.#options.rules.commit);
-    await this.#search(known?.run ?? (await this.#run(plan, unneeded, stepOf(next.failure))), [], unneeded);
+    const { name, isCheck } = next.failure;
+    const known = verifier.baseRuns.findLast(
+      ({ request, run }) =>
+        request.commit === this.#options.rules.commit &&
+        (!isCheck || run.outcomes.keys().some((check) => check.name === name)),
+    );
+    await this.#search(known?.run ?? (await this.#runFor(next.failure, plan, unneeded)), [], unneeded);
     if (this.#attempts.length > length) await this.#store();
     return this.plan !== plan;
   }
@@ -126,27 +132,40 @@ export class RepairedPlan {
         earlier,
         run: async (ids, failure) => {
           const plan = this.#planWith(ids);
-          return this.#judge(
-            plan,
-            await this.#run(plan, unneeded, stepOf(failure), 'on the base, with a repair'),
-          );
+          const run = await this.#runFor(failure, plan, unneeded, 'on the base, with a repair');
+          return this.#judge(plan, run, unneeded);
         },
         mayCauseSkips: (repair, { run }) => mayCauseSkips(repository, rules.commit, repair, run),
       },
-      this.#judge(this.plan, first),
+      this.#judge(this.plan, first, unneeded),
     );
     this.#attempts = await search.finish();
     return search.best;
   }
 
-  #judge(plan: EnvironmentPlan, run: Tried): Trial {
-    const failures = findFailures(plan, run);
+  #judge(plan: EnvironmentPlan, run: Tried, unneeded: readonly string[]): Trial {
+    const failures = findFailures(plan, run).filter(
+      ({ name, isCheck }) => !isCheck || !unneeded.includes(name),
+    );
     const isToMend = failures.some((each) => this.#failing === (each.isCheck ? each.name : each.run));
     return {
       plan,
       run,
       failures: isToMend ? failures.map((each) => ({ ...each, candidates: [] })) : failures,
     };
+  }
+
+  /** A failed check runs alone, or what has replaced it. A failed step needs the tests behind it. */
+  #runFor(
+    { name, isCheck }: Failure,
+    plan: EnvironmentPlan,
+    unneeded: readonly string[],
+    label?: string,
+  ): Promise<CommitRun> {
+    const others = this.plan.checks.flatMap((check) =>
+      isCheck && check.name !== name && !isStaticCheck(check) ? check.name : [],
+    );
+    return this.#run(plan, [...unneeded, ...others], isCheck ? [] : [name], label);
   }
 
   /** The verifier keeps the outcomes, so that a change need not repeat them on its base. */
@@ -158,11 +177,11 @@ export class RepairedPlan {
   ): Promise<CommitRun> {
     const { rules, verifierOf } = this.#options;
     const verifier = await verifierOf(plan);
-    const checks = plan.checks.filter(({ name }) => !unneeded.includes(name));
+    const among = plan.checks.filter(({ name }) => !unneeded.includes(name));
     const run = await verifier.run({
       commit: rules.commit,
-      checks,
-      among: checks,
+      checks: among.filter((check) => !isStaticCheck(check)),
+      among,
       needsSteps,
       label,
       reason: 'plan_choice',
@@ -181,8 +200,4 @@ export class RepairedPlan {
   #planWith(repairs: readonly string[]): EnvironmentPlan {
     return this.#options.rules.planWith(this.#options.choices.isIsolated, repairs);
   }
-}
-
-function stepOf({ name, isCheck }: Failure): string[] {
-  return isCheck ? [] : [name];
 }

@@ -7,7 +7,7 @@ import { findChangedCode } from '../coverage/domain/changed-code.ts';
 import { measureChange } from '../coverage/measure-change.ts';
 import { findTestChecks } from '../proof/domain/cause.ts';
 import { chooseNewTests } from '../proof/domain/change/choose-tests.ts';
-import { findLikelyCheck } from '../proof/domain/change/likely-check.ts';
+import { listLikelyChecks } from '../checks/domain/likely-check.ts';
 import { commitEdits, type Commits, readChange } from '../proof/read-change.ts';
 import { ANY_TEST } from './domain/judge-removal.ts';
 import { findParts, findUnrun, type Part } from './domain/parts.ts';
@@ -84,13 +84,9 @@ export async function findUntested(
 
   const choice =
     parts.length > 0 && (suite.testMs ?? 0) > SHORT_SUITE_MS ? chooseNewTests(change) : undefined;
-  const likely =
-    choice &&
-    findLikelyCheck(
-      checks,
-      choice.tests.map(({ path }) => path),
-    );
-  const chosen = likely && new TestSet(verifier, { ...common, checks: [likely], only: choice.names });
+  const [likely = checks[0]] = listLikelyChecks(checks, choice?.tests ?? []);
+  const chosen =
+    choice && likely && new TestSet(verifier, { ...common, checks: [likely], only: choice.names });
   const own = (await chosen?.works()) ? chosen : undefined;
   const verdicts = await judgeAll(parts, {
     stable: new Set(request.stable),

@@ -74,7 +74,7 @@ export async function runTestOfAgent(
       toPatch: (head) => suggest(repository, commits.base, head),
     });
   const found = await run();
-  return found.verdict === 'unknown' && (await pipeline.repair()) ? await run() : found;
+  return found.verdict === 'unknown' && (await pipeline.repair(undefined, [])) ? await run() : found;
 }
 
 /** Whether an executor may end with "cannot_reproduce": only before its first push, and in no step of a project. */

@@ -12,6 +12,7 @@ const INCREMENTAL_KIB_MAX = 1.5 * 1024 ** 2;
  */
 export const buildCache: BuildCacheFacts = {
   markers: ['Cargo.toml'],
+  extension: '.rs',
   side: 'checkout',
   paths: ['target/debug'],
   inputs: /(?:^|\/)(?:\.cargo\/|\.cargo-checksum\.json$|vendor\/)/,

@@ -5,6 +5,7 @@ export const BUILD_CACHE = '.cache/go-build';
 /** Go knows its sources by their contents. */
 export const buildCache: BuildCacheFacts = {
   markers: ['go.mod'],
+  extension: '.go',
   side: 'home',
   paths: [BUILD_CACHE],
   // Go does not look at what cgo includes from other folders.

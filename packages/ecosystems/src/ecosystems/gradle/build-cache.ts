@@ -14,6 +14,7 @@ export const CACHE_SETTINGS: Variables = {
 /** Gradle knows its downloads, compiled build scripts and classes by their contents. What it knows by times is in the checkout. */
 export const buildCache: BuildCacheFacts = {
   markers: ['build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'],
+  extension: '.java',
   side: 'home',
   paths: ['.gradle/caches'],
   // Lombok reads its settings without telling Gradle.

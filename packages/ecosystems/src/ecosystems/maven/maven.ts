@@ -35,6 +35,7 @@ export const maven: Ecosystem = {
   buildCaches: [
     {
       markers: ['pom.xml'],
+      extension: '.java',
       side: 'home',
       paths: ['.m2/repository'],
       // Maven never fetches a version again, also from a folder of the repository.

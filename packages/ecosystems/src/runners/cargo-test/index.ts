@@ -10,7 +10,7 @@ export const cargoTest: Runner = {
   command: /cargo (?:\+\S+ )?test/,
   options({ only }) {
     // Example: `tests::adds`.
-    const paths = wordsOf(only, /^([\w:]+)$/);
+    const paths = wordsOf(only, /^(?:\w+ › )?([\w:]+)$/);
     return [
       // A known failure would keep the later test programs from running.
       { command: CARGO, unless: /fail-fast/, first: '--no-fail-fast' },

@@ -7,8 +7,12 @@ import { type Check } from '@whoosh/environment-plan';
 /** Scripts and checks have such names in any language, as in `run format:check`. */
 const STATIC_WORD = /\b(?:fmt|format\w*|type-?check|types|audit)\b/i;
 
+function isLinting(text: string): boolean {
+  return namesStaticTool(text) || STATIC_WORD.test(text);
+}
+
 function looksStatic(text: string): boolean {
-  return namesStaticTool(text) || STATIC_WORD.test(text) || isBuildCommand(text);
+  return isLinting(text) || isBuildCommand(text);
 }
 
 /**
@@ -24,19 +28,19 @@ export function isStaticCheck({ name, run, isLinter }: Pick<Check, 'name' | 'run
     .every((command) => (isNamedStatic || looksStatic(command)) && !mayRunTests(command));
 }
 
-/** Returns the wanted checks, and the earlier ones that can build something for them. */
+/** Returns the wanted checks, and the earlier ones that build something. A step that reads the results of others needs them all. */
 export function neededFor(all: readonly Check[], wanted: readonly Check[]): Check[] {
-  // The tests of main projects build nothing for a nested project that stands apart from them.
-  const areApart = wanted.every(({ nestedIn, paths }) => nestedIn !== undefined && paths !== undefined);
-  // A linter that fails must not cost further runs of the suite.
-  const hasTests = !wanted.every(isStaticCheck);
-  const isNeeded = (check: Check): boolean =>
-    isStaticCheck(check) ? mayBuild(check.run) : hasTests && (!areApart || check.nestedIn !== undefined);
+  const builds = (check: Check): boolean => isStaticCheck(check) && mayBuild(check.run, isLinting(check.run));
   return all.filter(
     (check, index) =>
       wanted.includes(check) ||
       all
         .slice(index)
-        .some((later) => wanted.includes(later) && (later.needsEarlier === true || isNeeded(check))),
+        .some((later) => wanted.includes(later) && (later.needsEarlier === true || builds(check))),
   );
+}
+
+/** Returns a check after the tests before it, which can leave what it needs. */
+export function withEarlierTests(all: readonly Check[], check: Check): Check[] {
+  return [...all.slice(0, all.indexOf(check)).filter((each) => !isStaticCheck(each)), check];
 }

@@ -8,6 +8,7 @@ import { findObstacle, sharedObstacle } from '../../checks/domain/obstacle.ts';
 import { type Outcome, type Run, runOf } from '../../checks/domain/outcome.ts';
 import { brokenSteps } from '../../checks/domain/preparation.ts';
 import { failedTests, isListed, reportOf, SOURCES } from '../../checks/domain/report-queries.ts';
+import { isStaticCheck, withEarlierTests } from '../../checks/domain/static-checks.ts';
 import { checkResult, needsBase, splitFailures } from '../../checks/domain/verdict.ts';
 import { type CommitRun } from '../../checks/types.ts';
 import { fitsCommand } from '../../proof/domain/change/choose-tests.ts';
@@ -41,6 +42,16 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
       ? yield* baseSuite(known, open, 'unexplained_failure')
       : undefined;
   const base = { missing: [], ...whole, outcomes: new Map([...explained, ...(whole?.outcomes ?? [])]) };
+  for (const check of failing.filter((each) => !isStaticCheck(each))) {
+    const checks = withEarlierTests(known.checks, check);
+    if (checks.length === 1 || !lacksBuild(base.outcomes.get(check), first.outcomes.get(check))) continue;
+    const label = 'without the change, after the earlier checks';
+    const outcome = runOf(
+      yield* need(known, { side: 'base', reason: 'confirmation', checks, start: 'new', label }),
+      check,
+    );
+    if (outcome) base.outcomes.set(check, outcome);
+  }
 
   const head = {
     ...first,
@@ -90,6 +101,15 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
     return tests ? { ...result, note: `${note} ${result.note ?? ''}`.trim() } : result;
   });
   return { ...judged, results, head };
+}
+
+/** On the base, a check has run alone. A failure that only the earlier checks would have prevented must not excuse the change. */
+function lacksBuild(base: Outcome | undefined, head: Outcome | undefined): boolean {
+  if (!base?.exitCode) return false;
+  const isMissing = ['program', 'setting'].includes(base.obstacle?.cause ?? '');
+  return isMissing
+    ? !sharedObstacle(base.obstacle, head?.obstacle)
+    : !reportOf(base) && reportOf(head) !== undefined;
 }
 
 function isBlamed(check: Check, outcome: Outcome, head: Side, base: Side): boolean {

@@ -2,6 +2,7 @@
 import { type Check } from '@whoosh/environment-plan';
 import { hasNoTests } from '../../checks/domain/judge-run.ts';
 import { type Run, runOf } from '../../checks/domain/outcome.ts';
+import { withEarlierTests } from '../../checks/domain/static-checks.ts';
 import { type CommitRun, type Start } from '../../checks/types.ts';
 import { type Change, WHOLE } from '../../proof/domain/change/change.ts';
 import { withoutUnloadable } from '../../proof/domain/change/loadable-tests.ts';
@@ -78,7 +79,7 @@ export interface Repeats {
 
 /**
  * Repeats one check for a proof. Single tests follow each other in the same checkout. When a repeat disagrees, the leftovers of other runs can
- * be the cause. So all repeats run once more without them, and those decide. A request with a `start` gets no such second chance.
+ * be the cause, or the lack of what earlier checks build. So all repeats run once more, and those decide. A request with a `start` gets no such second chance.
  */
 export function* repeatTests(
   known: Known,
@@ -90,14 +91,12 @@ export function* repeatTests(
   const { side, only } = request;
   const reason = request.start ? 'confirmation' : 'proof_repeat';
   const label = only ? `with only the new tests, ${AGAIN[side]}` : AGAIN[side];
+  const checks = request.start === 'new' ? withEarlierTests(known.checks, check) : [check];
   const runs: Run[] = [];
   for (let repeat = 1; repeat < RUNS_OF_A_PROOF; repeat += 1) {
     // A test that needs the leftovers of the suite would pass here, and fail on the base without showing anything.
     const start = request.start ?? (only && (side === 'base' || repeat > 1) ? 'used' : 'reset');
-    const run = runOf(
-      yield* need(known, { ...request, checks: [check], reason, start, repeat, label }),
-      check,
-    );
+    const run = runOf(yield* need(known, { ...request, checks, reason, start, repeat, label }), check);
     if (run === undefined) return { runs: [] };
     runs.push(run);
     if (agrees(run)) continue;

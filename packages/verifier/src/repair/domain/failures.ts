@@ -1,4 +1,5 @@
 /** Finds the derived steps of a run that have failed before their tests could pass. */
+import { findMissingProgram } from '@whoosh/ecosystems';
 import {
   type Check,
   type EnvironmentPlan,
@@ -63,8 +64,11 @@ function describeCheck(plan: EnvironmentPlan, check: Check, outcome: Outcome): F
     Boolean(countTests(outcome)?.passed) ||
     (!isLasting && failedTests(outcome).length > 0);
   const stage = outcome.isUnprepared ? 'install' : 'checks';
+  // Another version of a language brings no program of another name.
+  const program = findMissingProgram(outcome.exitCode, outcome.output)?.replace(/[\d.]+$/, '');
+  const mayHelp = (version: string) => cause !== 'docker' && version.includes(program ?? '');
   const candidates = nextRepairs(plan, { stage, name, output: `${text}\n${outcome.output}` }).filter(
-    ({ from }) => !hasStarted || (from === '' && cause !== ''),
+    ({ kind, from }) => (hasStarted ? from === '' && cause !== '' : kind !== 'version' || mayHelp(from)),
   );
   return hasStarted && candidates.length === 0
     ? undefined

@@ -20,7 +20,9 @@ export function isRepaired(failure: Failure, before: Trial, after: Trial): boole
   );
   if (hasNewFailure || findFailure(after, failure)) return false;
   const gainOf = (name: string): number => countPassed(now.get(name)) - countPassed(earlier.get(name));
-  if (earlier.keys().some((name) => gainOf(name) < 0)) return false;
+  const hasNotRun = (name: string) =>
+    !now.has(name) && after.plan.checks.some((check) => check.name === name);
+  if (earlier.keys().some((name) => gainOf(name) < 0 && !hasNotRun(name))) return false;
   if (failure.isCheck && now.has(failure.name) && gainOf(failure.name) === 0) return false;
   const isConcerned = (name: string): boolean =>
     !failure.isCheck || name === failure.name || !before.plan.checks.some((check) => check.name === name);

@@ -1,0 +1,31 @@
+/** Guesses which checks run the tests of some files, before any report tells. */
+import { bareCommand, findLanguage as findCommandLanguage, simpleCommands } from '@whoosh/ecosystems';
+import { findLanguage } from '@whoosh/ecosystems/languages';
+import { type Check } from '@whoosh/environment-plan';
+import { isStaticCheck } from './static-checks.ts';
+
+type Files = readonly { readonly path: string }[];
+
+/** Returns the checks with a program in the language of the files, or else the first whose language is unknown, such as a script. */
+export function listLikelyChecks(checks: readonly Check[], files: Files): Check[] {
+  const wanted = new Set(files.flatMap(({ path }) => findLanguage(path) ?? []));
+  const languagesOf = ({ run }: Check) =>
+    simpleCommands(run).flatMap((part) => {
+      const { extension } = findCommandLanguage(bareCommand(part)) ?? {};
+      return (extension && findLanguage(`any${extension}`)) || [];
+    });
+  const tests = checks.filter((check) => !isStaticCheck(check));
+  const fitting = tests.filter((check) => languagesOf(check).some((language) => wanted.has(language)));
+  return fitting.length > 0 ? fitting : tests.filter((check) => languagesOf(check).length === 0).slice(0, 1);
+}
+
+/** Returns the checks of tests without the main suites. Each project has one for each language of the files, or else its first. */
+export function listSideChecks(checks: readonly Check[], files: Files): Check[] {
+  const tests = checks.filter((check) => !isStaticCheck(check));
+  const code = new Map(files.map((file) => [findLanguage(file.path), file]));
+  code.delete(undefined);
+  return [...Map.groupBy(tests, ({ nestedIn }) => nestedIn).values()].flatMap((project) => {
+    const main = [...code.values()].flatMap((file) => listLikelyChecks(project, [file]).slice(0, 1));
+    return main.length > 0 ? project.filter((check) => !main.includes(check)) : project.slice(1);
+  });
+}
