@@ -5,7 +5,7 @@ import { type RunRecord } from '@whoosh/contracts/verification';
 import { checksOf, declared, TestRepository } from '@whoosh/workspace/testing';
 import { describe, expect, test } from 'vitest';
 import { RunSlots } from '../src/checks/run-slots.ts';
-import { type Evidence } from '../src/pipeline/verification.ts';
+import { type Evidence, Verification } from '../src/pipeline/verification.ts';
 import { memoryStore, verifierOf, verifyChange } from './open-verifier.ts';
 
 type Files = Record<string, string>;
@@ -29,10 +29,14 @@ async function verify(change: Files, base: Files = {}, { setup = 'true', checks 
     onRun: (run) => records.push(run),
     slots: new RunSlots(origin.cache(), slots, true),
   });
+  let early: object | undefined;
   const found = await verifyChange(verifier, {
     base: origin.main,
     head: origin.commit(change),
     proof: { title: 'Fix it' },
+    onAnswer({ proof, open }) {
+      if (!open.includes('proof')) early ??= { verdict: proof?.verdict, runs: records.length };
+    },
   });
   const count = (name: string) =>
     origin.transcript.filter(({ title, status }) => title.startsWith(name) && status === 'running').length;
@@ -43,12 +47,13 @@ async function verify(change: Files, base: Files = {}, { setup = 'true', checks 
     alone: records.flatMap(({ side, reason, tests }) => (tests ? `${side}: ${reason} ${tests.join()}` : [])),
     setups: count('setup'),
     count,
+    early,
   };
 }
 const ONCE = { whole: ['change: checks'], setups: 2 };
 
 describe('the runs', () => {
-  test('a fix has one suite, one setup and one build on each side, and three runs of its test there', async () => {
+  test('a fix is proven by its test alone before its one suite, with one setup and one build on each side', async () => {
     const found = await verify(
       FIX,
       { Makefile: 'build:\n\ttouch out\n' },
@@ -57,14 +62,27 @@ describe('the runs', () => {
     expect(found).toMatchObject({ ...ONCE, verdict: 'proven' });
     expect(found.alone).toEqual(
       [
-        'change: proof_repeat',
+        'change: proof',
         'change: proof_repeat',
         'base: proof',
         'base: proof_repeat',
         'base: proof_repeat',
       ].map((run) => `${run} charges`),
     );
-    expect(found.count('make build')).toBe(2);
+    expect([found.count('make build'), found.early]).toEqual([2, { verdict: 'proven', runs: 5 }]);
+  });
+
+  test('the proof stays when the suite is killed', async () => {
+    const base = file('a-large', `process.kill(process.ppid, 'SIGKILL')`);
+    expect(await verify(FIX, base)).toMatchObject({ status: 'could_not_run', verdict: 'proven' });
+  });
+
+  test('the test of a change is found in the second check, and the first runs whole once', async () => {
+    const checks = [`${NODE} --test test/other.test.mjs`, CHECK];
+    expect(await verify(FIX, {}, { checks })).toMatchObject({
+      ...ONCE,
+      early: { verdict: 'proven', runs: 6 },
+    });
   });
 
   test('the old form of a changed test runs alone, in the same checkouts', async () => {
@@ -115,9 +133,11 @@ describe('the runs', () => {
   });
 
   test('a suite that cannot start runs once on each side, and gets no proof', async () => {
-    expect(await verify(FIX, {}, { checks: [`no-such-program && ${CHECK}`] })).toMatchObject({
+    const found = await verify(FIX, {}, { checks: [`no-such-program && ${CHECK}`] });
+    expect({ ...found, runs: found.count('no-such') }).toMatchObject({
       whole: ['change: checks', 'base: unexplained_failure'],
-      alone: [],
+      alone: ['change: proof charges'],
+      runs: 2,
       setups: 2,
       verdict: 'unknown',
     });
@@ -224,6 +244,29 @@ describe('tests that behave differently alone', () => {
   });
 });
 
+describe('a test of the change that fails', () => {
+  const charges = (body: string) => ({ ...code(4), ...file('charges', body) });
+  const ordered = (body: string) => ({
+    'test/order.test.mjs': `${HEADER}let seen;\n${testOf('sets', 'seen = 1')}${body}`,
+  });
+  test.each([
+    ['with a wrong value', true, charges('assert.equal(fee, 5)')],
+    ['with an error that the base lacks', true, charges('if (fee) null.cents')],
+    ['for a missing server', false, charges(`assert.fail('connect ECONNREFUSED')`)],
+    ['for a missing variable', false, charges('assert.ok(process.env.SHOP_KEY)')],
+    ['with an unknown error that the base has too', false, charges(`throw new Error('no licence')`)],
+    ['only without the test before it', false, ordered(testOf('uses', 'assert.ok(seen)'))],
+  ])('%s is blamed before the suite: %s', async (_, isBlamed, change) => {
+    await using origin = await TestRepository.create(
+      { checks: checksOf([CHECK]) },
+      { ...BASE, ...ordered('') },
+    );
+    const request = { base: origin.main, head: origin.commit(change), proof: { title: 'Fix it' } };
+    const own = await (await Verification.open(verifierOf(origin), request)).runOwnTests();
+    expect([own.failure?.status, own.passedIn]).toEqual([isBlamed ? 'failed' : undefined, undefined]);
+  });
+});
+
 describe('leftovers', () => {
   test.each([
     ['lock', 2],
@@ -291,9 +334,9 @@ test.each([
     'after the first check',
     ({ checks }: Evidence) => checks[0]?.status === 'passed',
     'could_not_run',
-    ['checks', 'proof', 'weakened'],
+    ['checks', 'weakened'],
   ],
-  ['after the checks', ({ open }: Evidence) => !open.includes('checks'), 'passed', ['proof', 'weakened']],
+  ['after the checks', ({ open }: Evidence) => !open.includes('checks'), 'passed', ['weakened']],
 ])('a verification that is stopped %s reports what it knows', async (_, isDue, status, open) => {
   await using origin = await TestRepository.create({ checks: checksOf(['true', CHECK]) }, BASE);
   const stop = new AbortController();
@@ -305,7 +348,7 @@ test.each([
   });
   expect(found).toMatchObject({
     checks: [{ status: 'passed' }, { status }],
-    proof: { verdict: 'unknown' },
+    proof: { verdict: 'proven' },
     open,
   });
 });

@@ -1,4 +1,6 @@
 /** What a round does with the proof, and with screenshots. */
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { feedback, record } from './earlier-work.ts';
 import { playRound } from './play-round.ts';
@@ -31,6 +33,23 @@ test('a bug fix without proof gets a turn that says what the host has found', as
     is_kind_claimed: false,
     tests: ['tests/minus.sh'],
   });
+});
+
+test('a failed test of the change goes back to the agent before any suite', async () => {
+  await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-suites-`);
+  const testOf = (name: string, body: string) => `require('node:test')('${name}', () => {\n  ${body};\n});\n`;
+  await using gateway = await TestGateway.start(BUG, {
+    '.whoosh.yaml': JSON.stringify({ checks: [`${JSON.stringify(process.execPath)} --test`] }),
+    'abs.js': 'module.exports = (n) => n;\n',
+    'other.test.js': testOf('counts', `require('fs').appendFileSync('${folder.path}/suites', 'x')`),
+  });
+  const own = testOf('negates', `require('assert').equal(require('./abs.js')(-1), 1)`);
+  const { proof, prompts } = await playRound(gateway, [
+    { files: { 'abs.js': 'module.exports = (n) => 2 * n;\n', 'abs.test.js': own }, says },
+    { files: { 'abs.js': 'module.exports = Math.abs;\n' }, says },
+  ]);
+  expect(prompts.slice(1)).toEqual([expect.stringContaining('have not run yet: `negates`')]);
+  expect([proof?.verdict, await readFile(`${folder.path}/suites`, 'utf8')]).toEqual(['proven', 'x']);
 });
 
 test('without its database, a fix gets no turn for checks or proof', async () => {

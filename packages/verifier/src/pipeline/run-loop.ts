@@ -3,13 +3,20 @@ import { type Check } from '@whoosh/environment-plan';
 import { Outage } from '@whoosh/workspace';
 import { hasPassed } from '../checks/domain/judge-run.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
+import { reportOf } from '../checks/domain/report-queries.ts';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
 import { needsBase } from '../checks/domain/verdict.ts';
 import { type CommitRun, type RunRequest } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
-import { touchesTests } from '../proof/domain/change/test-facts.ts';
 import { commitEdits, type Commits } from '../proof/read-change.ts';
-import { type FinishedRun, isBaseSuite, type NeededRun } from './domain/needs.ts';
-import { type Answers, type Checked, nextRuns } from './domain/next-runs.ts';
+import {
+  type FinishedRun,
+  isBaseSuite,
+  type Known,
+  type NeededRun,
+  ownRuns,
+  type Rule,
+} from './domain/needs.ts';
 
 const NO_RUN: CommitRun = {
   outcomes: new Map(),
@@ -23,7 +30,7 @@ const NO_RUN: CommitRun = {
 
 type Subject = Commits & Pick<RunRequest, 'order' | 'replaceable' | 'measured' | 'onOutcome'>;
 
-/** Starts the runs that `nextRuns` asks for, and no others. */
+/** Starts the runs that the rules of `domain/` ask for, and no others. */
 export class RunLoop {
   readonly #verifier: Verifier;
   readonly #subject: Subject;
@@ -35,29 +42,31 @@ export class RunLoop {
     this.#subject = subject;
   }
 
-  async answer(
+  /** Starts runs until the rule has its answer. */
+  async answer<Answer>(
     checks: readonly Check[],
-    checked?: Checked,
-    onAnswers?: (known: Answers) => void,
-  ): Promise<Answers> {
+    rule: (known: Known) => Rule<Answer>,
+    wantsStored = false,
+  ): Promise<Answer> {
     const { base, head, order } = this.#subject;
     const { baseRuns, stored } = this.#verifier;
     for (;;) {
-      const hasFailure = this.#finished.some(({ run }) => !isPlain(run));
-      if (hasFailure || (checked && touchesTests(checked.change)))
+      if (wantsStored || this.#finished.some(({ run }) => !isPlain(run)))
         this.#stored ??= await stored.find(base, checks);
       const onBase = baseRuns.filter(({ request }) => request.commit === base);
       const runs = [
         ...onBase.map(({ request, run }) => ({ request: { ...request, side: 'base' as const }, run })),
         ...this.#finished,
       ];
-      const next = nextRuns(
-        { checks, order, runs, isUnchanged: base === head, stored: this.#stored ?? new Map() },
-        checked,
-      );
-      if (next.runs.length === 0) return next;
-      onAnswers?.(next);
-      await this.#runSome(next.runs, checks);
+      const next = rule({
+        checks,
+        order,
+        runs,
+        isUnchanged: base === head,
+        stored: this.#stored ?? new Map(),
+      }).next();
+      if (next.done) return next.value;
+      await this.#runSome(next.value, checks);
     }
   }
 
@@ -88,6 +97,7 @@ export class RunLoop {
       among,
       replaceable,
       signal,
+      base: side === 'change' ? base : undefined,
       isRepeat: repeat !== undefined,
       isBase: isBaseSuite(request),
       ...(request.isMeasured && { measured: this.#subject.measured }),
@@ -116,7 +126,33 @@ export class RunLoop {
         outcomes,
         texts: new Map([...outcomes].map(([check, { output }]) => [check, output])),
       };
-    const run = await this.#verifier.run({ ...this.#subject, ...request });
+    // A build that has passed, or a check that lacks a program, does the same with all tests.
+    const ended = ownRuns({ runs: this.#finished });
+    const isFinal = (check: Check, outcome: Outcome) =>
+      !reportOf(outcome) && (isStaticCheck(check) ? outcome.exitCode === 0 : outcome.gap === 'program');
+    const kept = new Map(
+      ended.flatMap((run) =>
+        [...run.outcomes].flatMap((entry) => (isFinal(...entry) ? [[entry[0], run]] : [])),
+      ),
+    );
+    const rest = await this.#verifier.run({
+      ...this.#subject,
+      ...request,
+      checks: checks.filter((check) => !kept.has(check)),
+    });
+    const join = <Value>(mapOf: (run: CommitRun) => ReadonlyMap<Check, Value>) =>
+      new Map(
+        checks.flatMap((check) => {
+          const value = mapOf(rest).get(check) ?? mapOf(kept.get(check) ?? rest).get(check);
+          return value === undefined ? [] : [[check, value] as const];
+        }),
+      );
+    const run = {
+      ...rest,
+      outcomes: join((each) => each.outcomes),
+      texts: join((each) => each.texts),
+      changed: join((each) => each.changed),
+    };
     if (isPlain(run)) await stored.store(commit, run.outcomes, true);
     return run;
   }

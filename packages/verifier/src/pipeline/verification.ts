@@ -9,7 +9,9 @@ import { type OpenAnswer } from '@whoosh/contracts/verification';
 import { type Check, concerns } from '@whoosh/environment-plan';
 import { hasNoCode } from '@whoosh/workspace/domain';
 import { repairNotices, withLeftOut } from '../checks/domain/left-out.ts';
+import { listSideChecks } from '../checks/domain/likely-check.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
+import { failedTests, passedTests } from '../checks/domain/report-queries.ts';
 import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
 import { judgeCoverage } from '../checks/uncovered-code.ts';
@@ -21,14 +23,18 @@ import { type Change } from '../proof/domain/change/change.ts';
 import { type ConsentRule, findProjectTests, type ProjectTests } from '../proof/domain/consent.ts';
 import { readFindings } from '../proof/domain/old-tests/weakened.ts';
 import { type Claim, type Kind, kindOf, type Purpose } from '../proof/domain/kind.ts';
-import { unknown } from '../proof/domain/runs/verdict.ts';
+import { touchesTests } from '../proof/domain/change/test-facts.ts';
+import { unknown, type Verdict } from '../proof/domain/runs/verdict.ts';
+import { isAmong } from '../proof/domain/runs/reported-tests.ts';
 import { type Commits, readChange } from '../proof/read-change.ts';
 import { newFailures } from '../reproduction/domain/failures.ts';
 import { findWeakenedReproduction } from '../reproduction/kept-test.ts';
 import { proveRepair } from '../reproduction/prove-repair.ts';
 import { planUntested } from '../untested/domain/parts.ts';
 import { changeNotices, describeProof, resultSoFar, unfinished, unrunTests } from './domain/evidence.ts';
-import { type Answers, withoutRuns } from './domain/next-runs.ts';
+import { judgeChecks } from './domain/failures.ts';
+import { type Answers, nextRuns, withoutRuns } from './domain/next-runs.ts';
+import { judgeOwnTests, type OwnTests } from './domain/own-tests.ts';
 import { runGuards } from './run-guards.ts';
 import { RunLoop } from './run-loop.ts';
 import { Weakening } from './weakening.ts';
@@ -53,6 +59,17 @@ interface Repairs {
   readonly verifier: Verifier;
   readonly maySkip: boolean;
   repair(sign: CommitRun, unneeded: readonly Check[]): Promise<boolean>;
+}
+
+/** What has run under one plan. A repair starts anew. */
+interface Runs {
+  /** The changed files, where a check depends on them. */
+  readonly changed: readonly string[];
+  readonly needed: readonly Check[];
+  readonly loop: RunLoop;
+  /** The checks that have ended with the change. */
+  readonly outcomes: Map<Check, Outcome>;
+  own: OwnTests;
 }
 
 export interface VerifyRequest extends Commits {
@@ -81,7 +98,7 @@ export interface Evidence {
   readonly run: CommitRun | undefined;
 }
 
-/** The way from one commit to its verdict: `check`, and then `prove`. An author can have a turn between them. */
+/** The way from one commit to its verdict: `runOwnTests`, `check`, and then `prove`. An author can have a turn between them. */
 export class Verification {
   /** A repair of the plan replaces it. */
   verifier: Verifier;
@@ -93,13 +110,10 @@ export class Verification {
   #coverage: proofs.Proof['coverage'];
   #projectTests: ProjectTests | undefined;
   #isFirst = false;
-  #needed: readonly Check[] = [];
-  #changed: readonly string[] = [];
-  #loop: RunLoop | undefined;
+  #runs: Runs | undefined;
   #answers: Answers = {};
   /** The files of a reproduction whose test the change has weakened. */
   #lostFiles: readonly string[] = [];
-  readonly #outcomes = new Map<Check, Outcome>();
 
   private constructor(verifier: Verifier, request: VerifyRequest) {
     this.verifier = verifier;
@@ -120,13 +134,10 @@ export class Verification {
     return opened;
   }
 
-  get hasNewTests(): boolean {
-    return Boolean(this.#change?.tests.length);
-  }
-
-  /** Does both steps. When the signal stops them, it returns what is known by then. */
+  /** Does all steps. When the signal stops them, it returns what is known by then. */
   async finish(): Promise<Evidence> {
     try {
+      await this.runOwnTests();
       await this.check();
       if (this.request.proof) await this.prove();
     } catch (error) {
@@ -137,29 +148,33 @@ export class Verification {
     return this.evidence();
   }
 
+  /** Runs the new and changed tests on both sides. A repair of a red branch has other tests as its proof. */
+  async runOwnTests(): Promise<OwnTests> {
+    const [change, { proof, areNew = false }] = [this.#change, this.request];
+    if (!change?.tests.length || proof?.failing) return {};
+    const runs = await this.#start();
+    const own = await runs.loop.answer(runs.needed, (known) => judgeOwnTests(known, change, areNew));
+    if (own.blocked && (await this.#repair(own.blocked, runs))) return await this.runOwnTests();
+    runs.own = own;
+    this.#publish(own.proof && { proof: own.proof });
+    return own;
+  }
+
   /** Runs the checks that the change needs, and compares their failures with the base. */
   async check(): Promise<CheckRun> {
     const {
       repository,
-      options: { plan, hasCoverage },
+      options: { plan },
     } = this.verifier;
-    const { base, head, order, guards = [], proof } = this.request;
-    const isPartial =
-      plan.projects !== undefined || [...plan.checks, ...plan.leftOut].some(({ paths }) => paths);
-    const changed = isPartial ? (await repository.changes(base, head)).map(({ path }) => path) : [];
-    const concerned = await findNeeded(repository, plan.checks, head, changed);
-    // A repair needs the check that has failed, whatever files it changes.
-    const needed = plan.checks.filter(
-      (check) => concerned.includes(check) || check.name === proof?.failing?.check,
-    );
-    this.#needed = needed;
-    this.#changed = changed;
-    const code = (hasCoverage && this.#code) || [];
-    const paths = code.some(({ after }) => after === undefined) ? await repository.paths(head) : [];
-    this.#loop = this.#openLoop(base, listMeasured(code, paths));
-    const { checks: found } = needed.length > 0 || order ? await this.#loop.answer(needed) : {};
+    const { base, head, order, guards = [] } = this.request;
+    const runs = await this.#start();
+    const { needed, changed } = runs;
+    const found = needed.length > 0 || order ? await runs.loop.answer(needed, judgeChecks) : undefined;
     const others = plan.checks.filter((check) => !needed.includes(check));
-    if (found && (await this.#repair(found, others))) return await this.check();
+    // A failure that the change has caused starts no repair.
+    const isBlamed = found?.results.some(({ status }) => status === 'failed');
+    const sign = isBlamed ? this.verifier.baseRuns.at(-1)?.run : found?.head;
+    if (sign && (await this.#repair(sign, runs))) return await this.check();
     const run = {
       results: [],
       ...found,
@@ -201,7 +216,9 @@ export class Verification {
     const answers = await this.#orUnknown(change, async () => {
       const repaired =
         failing && (await proveRepair(verifier, { ...request, change }, failing, update?.commit));
-      const found = await this.#answer(this.#loop, change, repaired, (known) => this.#publish(known));
+      const found = await this.#answer(this.#runs?.loop, change, repaired ?? this.#keptProof(), (proof) =>
+        this.#publish({ proof }),
+      );
       const lost = reproduction ? await findWeakenedReproduction(verifier, reproduction, request.head) : [];
       const written = (reproduction?.diff ?? '').matchAll(/^\+\+\+ "?b\/(.+?)"?\t?$/gm);
       if (lost.length > 0) this.#lostFiles = Array.from(written, ([, path = '']) => path);
@@ -218,10 +235,13 @@ export class Verification {
   evidence(final?: ProofRequest): Evidence {
     const { checked, guarded } = this;
     const { plan } = this.verifier.options;
-    const leftOut = plan.leftOut.filter((part) => concerns(part, this.#changed));
+    const { changed = [], needed = [], outcomes, own } = this.#runs ?? {};
+    const leftOut = plan.leftOut.filter((part) => concerns(part, changed));
     const results = checked
       ? withLeftOut(checked.results, { ...plan, leftOut }, this.request.repairs?.maySkip === true)
-      : this.#needed.map((check) => resultSoFar(check, this.#outcomes.get(check)));
+      : needed.map((check) =>
+          own?.failure?.name === check.name ? own.failure : resultSoFar(check, outcomes?.get(check)),
+        );
     const [change, wanted] = [this.#change, final ?? this.request.proof];
     const answers = final && !this.#answers.weakened ? {} : this.#answers;
     const proof =
@@ -245,7 +265,7 @@ export class Verification {
           isRepair: wanted.failing !== undefined,
         },
       );
-    const hasRest = this.#loop && (this.request.guards?.length || (this.request.order && !checked));
+    const hasRest = this.#runs && (this.request.guards?.length || (this.request.order && !checked));
     return {
       checks: [
         ...results,
@@ -295,25 +315,53 @@ export class Verification {
       lostFiles: this.#lostFiles,
       judge: async (other) => {
         const change = await this.#read({ base: other, head });
-        const loop = other === base ? this.#loop : this.#loop && this.#openLoop(other);
+        const loop = other === base ? this.#runs?.loop : this.#runs && this.#openLoop(other);
         const answers = await this.#orUnknown(change, () => this.#answer(loop, change, this.#answers.proof));
         return { change, answers };
       },
     });
   }
 
-  /** Returns whether the plan has changed. A failure that the change has caused starts no repair. */
-  async #repair(
-    { head, results }: NonNullable<Answers['checks']>,
-    unneeded: readonly Check[],
-  ): Promise<boolean> {
-    const { repairs } = this.request;
-    const isBlamed = results.some(({ status }) => status === 'failed');
-    const sign = isBlamed ? this.verifier.baseRuns.at(-1)?.run : head;
-    if (!sign || !(await repairs?.repair(sign, unneeded))) return false;
-    this.verifier = repairs?.verifier ?? this.verifier;
-    this.#outcomes.clear();
+  async #start(): Promise<Runs> {
+    if (this.#runs) return this.#runs;
+    const {
+      repository,
+      options: { plan, hasCoverage },
+    } = this.verifier;
+    const { base, head, proof } = this.request;
+    const isPartial =
+      plan.projects !== undefined || [...plan.checks, ...plan.leftOut].some(({ paths }) => paths);
+    const changed = isPartial ? (await repository.changes(base, head)).map(({ path }) => path) : [];
+    const concerned = await findNeeded(repository, plan.checks, head, changed);
+    // A repair needs the check that has failed, whatever files it changes.
+    const needed = plan.checks.filter(
+      (check) => concerned.includes(check) || check.name === proof?.failing?.check,
+    );
+    const code = (hasCoverage && this.#code) || [];
+    const paths = code.some(({ after }) => after === undefined) ? await repository.paths(head) : [];
+    const loop = this.#openLoop(base, listMeasured(code, paths));
+    return (this.#runs = { changed, needed, loop, outcomes: new Map(), own: {} });
+  }
+
+  /** Returns whether the plan has changed. While no check has run the tests of the change, the proof can need any. */
+  async #repair(sign: CommitRun, { needed, outcomes }: Runs): Promise<boolean> {
+    const [{ repairs }, { tests = [], files = [] }] = [this.request, this.#change ?? {}];
+    const isMissed = tests.length > 0 && ![...outcomes.values()].flatMap(passedTests).some(isAmong(tests));
+    const side = isMissed ? [] : listSideChecks(needed, files);
+    const unneeded = this.verifier.all.filter((check) => side.includes(check) || !needed.includes(check));
+    if (!repairs || !(await repairs.repair(sign, unneeded))) return false;
+    [this.verifier, this.#runs, this.#answers] = [repairs.verifier, undefined, {}];
     return true;
+  }
+
+  /** The proof from before the suite stays when the suite has no verdict, unless one of its tests has failed there. */
+  #keptProof(): Verdict | undefined {
+    const { proof, passedIn = [] } = this.#runs?.own ?? {};
+    const { results = [], head } = this.checked ?? {};
+    const isOpen = (check: Check) =>
+      results.some(({ name, status }) => name === check.name && status === 'could_not_run') &&
+      !failedTests(head?.outcomes.get(check)).some(isAmong(this.#change?.tests ?? []));
+    return proof?.verdict === 'proven' && passedIn.every(isOpen) ? proof : undefined;
   }
 
   #consentRule(wanted: ProofRequest): ConsentRule {
@@ -331,7 +379,7 @@ export class Verification {
     loop: RunLoop | undefined,
     change: Change,
     proof: Answers['proof'],
-    onAnswers?: (known: Answers) => void,
+    onProof?: (proof: Verdict) => void,
   ): Promise<Answers> {
     if (loop === undefined) return Promise.resolve(withoutRuns(change, NOT_ENDED));
     const checked = {
@@ -342,7 +390,7 @@ export class Verification {
       proof,
       areNew: this.request.areNew === true,
     };
-    return loop.answer(checked.needed, checked, onAnswers);
+    return loop.answer(checked.needed, (known) => nextRuns(known, checked, onProof), touchesTests(change));
   }
 
   async #orUnknown(change: Change, answer: () => Promise<Answers>): Promise<Answers> {
@@ -372,7 +420,7 @@ export class Verification {
       ...(change?.edits.keys() ?? []),
     ]);
     const onOutcome = (check: Check, outcome: Outcome): void => {
-      this.#outcomes.set(check, outcome);
+      this.#runs?.outcomes.set(check, outcome);
       this.#publish();
     };
     return new RunLoop(this.verifier, {

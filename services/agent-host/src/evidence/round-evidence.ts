@@ -21,6 +21,8 @@ import { showAnswers } from './show-answers.ts';
 /** After a shorter turn, the checks fill the build cache themselves if they need it. */
 const FILL_AFTER_MS = 5_000;
 
+type Meanwhile = (ended: AbortSignal) => Promise<void>;
+
 /** Puts the turns of the agent between the steps of a verification, and makes prompts of their results. */
 export class RoundEvidence {
   /** The pull request shows these notices. */
@@ -89,18 +91,31 @@ export class RoundEvidence {
   }
 
   /**
-   * Returns the request for a further turn, when the agent can do something about the results.
+   * Returns the request for a further turn, when the agent can do something about the results. A failed test of the change needs no suite.
    *
-   * @param meanwhile works beside the checks of a change with tests. Its signal aborts at their end
+   * @param meanwhile works beside the suite, after the tests of the change have passed. Its signal aborts at the end of the suite
+   * @param takeTurn returns whether the agent gets that turn
    */
   async check(
     task: work.TaskWork,
-    meanwhile: (ended: AbortSignal) => Promise<void>,
+    meanwhile: Meanwhile,
+    takeTurn: () => boolean,
   ): Promise<string | undefined> {
+    const { timer } = this.#round;
+    let verification = this.#findSound();
+    if (verification === undefined) {
+      await this.makeWay();
+      const opened = (this.#last = verification = await this.#open(this.#prepared.branch.head, task));
+      const own = this.#earlierProof(task) ? {} : await timer.measure('proof', () => opened.runOwnTests());
+      if (own.failure && takeTurn()) return checksPrompt([own.failure]);
+      await timer.measure('checks', () => this.#check(opened, own.passedIn && meanwhile));
+    }
+    const request = this.#askAboutChecks(task, verification);
+    return request !== undefined && takeTurn() ? request : undefined;
+  }
+
+  #askAboutChecks(task: work.TaskWork, { checked, guarded = [] }: Verification): string | undefined {
     const { branch, read } = this.#prepared;
-    const { checked, guarded = [] } = await this.#round.timer.measure('checks', () =>
-      this.#check(task, meanwhile),
-    );
     const { results = [], head } = checked ?? {};
     const step = this.#step;
     const open = unmet(head?.acceptance);
@@ -127,18 +142,12 @@ export class RoundEvidence {
     const { git, timer, log } = this.#round;
     const { head } = this.#prepared.branch;
     const earlier = task.rounds.findLast(({ outcome }) => outcome === 'done');
-    // A stored proof does not say which of its findings are about a reproduction.
-    const isOpen =
-      earlier?.proof?.verdict === 'unknown' || (task.reproduction && earlier?.proof?.weakened.length);
     const update = task.request?.upkeep?.update;
     if (update)
       await fetchUpdate(git.repository, update).catch((err: unknown) =>
         log.warn({ err }, 'update not fetched'),
       );
-    await timer.measure(
-      'proof',
-      async () => await this.present?.prove(earlier?.head === head && !isOpen ? earlier.proof : undefined),
-    );
+    await timer.measure('proof', async () => await this.present?.prove(this.#earlierProof(task)));
     await this.makeWay();
     const { proof, checks } = await this.describe(head, task);
     const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof, earlier.checks) !== undefined;
@@ -189,22 +198,31 @@ export class RoundEvidence {
     return paths.length === 0 ? undefined : { weakened: [...new Set([...again.tests, ...weakened])], paths };
   }
 
+  /** Returns the proof of an earlier round for the present head. A stored proof does not say which of its findings are about a reproduction. */
+  #earlierProof({ rounds, reproduction }: work.TaskWork): proofs.Proof | undefined {
+    const { head, proof } = rounds.findLast(({ outcome }) => outcome === 'done') ?? {};
+    const isOpen = proof?.verdict === 'unknown' || (reproduction && proof?.weakened.length);
+    return head === this.#prepared.branch.head && !isOpen ? proof : undefined;
+  }
+
   /** Results with a failure are not reused, because a test can fail at random. */
-  async #check(task: work.TaskWork, meanwhile: (ended: AbortSignal) => Promise<void>): Promise<Verification> {
+  #findSound(): Verification | undefined {
     const { present } = this;
-    const isSound = present && !this.hasFailedCheck && unmet(present.checked?.head?.acceptance).length === 0;
-    if (isSound && isDeepStrictEqual(this.#step?.acceptance, present.request.order)) return present;
-    await this.makeWay();
-    this.#last = await this.#open(this.#prepared.branch.head, task);
+    const isSound =
+      present?.checked && !this.hasFailedCheck && unmet(present.checked.head?.acceptance).length === 0;
+    return isSound && isDeepStrictEqual(this.#step?.acceptance, present.request.order) ? present : undefined;
+  }
+
+  async #check(verification: Verification, meanwhile: Meanwhile | undefined): Promise<void> {
     const ended = new AbortController();
     // An early review would have to be repeated with these rows.
-    const { expectations, removed = [] } = this.#last.evidence().proof ?? {};
-    const onlyAddsTests = this.#last.hasNewTests && expectations === undefined && removed.length === 0;
-    const beside = (onlyAddsTests ? meanwhile(ended.signal) : Promise.resolve()).catch((err: unknown) =>
+    const { expectations, removed = [], kind, verdict } = verification.evidence().proof ?? {};
+    const isPlain =
+      expectations === undefined && removed.length === 0 && (kind !== 'fix' || verdict === 'proven');
+    const beside = (isPlain ? meanwhile?.(ended.signal) : undefined)?.catch((err: unknown) =>
       this.#round.log.info({ err }, 'early review not started'),
     );
-    await settleAll([this.#last.check().finally(() => ended.abort()), beside]);
-    return this.#last;
+    await settleAll([verification.check().finally(() => ended.abort()), beside]);
   }
 
   async #find(head: string, task: work.TaskWork): Promise<Verification> {

@@ -48,7 +48,7 @@ const ONLY_THE_STEP =
 const ONLY_THE_FILE =
   'This checkout has the environment and the checks from before the change, so do not run the tests. Judge whether the commands of the file, and a seed script, do only what the tests and the screenshots need. The password of a test account is no secret.';
 const CHECKS_RUN =
-  '# The checks\n\nThe new and changed tests pass. WHOOSH runs the whole suite now, so you need not. A removed or weakened test is a blocking finding, unless the task needs it.';
+  '# The checks\n\nThe new and changed tests pass. The whole suite has no result yet. It is checked beside this review, so you need not run it. A removed or weakened test is a blocking finding, unless the task needs it.';
 
 export interface ReviewSubject {
   readonly task: work.TaskWork;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeTime } from './describe-time.ts';
-import { earlyAnswers, overallResult } from './report.ts';
+import { earlyAnswers, markdownReport, overallResult, type Report, terminalReport } from './report.ts';
 
 const CHECK = { name: 'test', status: 'passed', exit_code: 0, output: '' } as const;
 
@@ -16,6 +16,17 @@ test.each([
   ['failed', true, 'failed'],
 ] as const)('the check %s (stopped: %s) gives the result %s', (status, isStopped, result) => {
   expect(overallResult({ checks: [{ ...CHECK, status }], proof: null }, isStopped)).toBe(result);
+});
+
+test.each([
+  ['could_not_run', true],
+  ['passed', false],
+  ['failed', false],
+])('with a proof and the check %s, the first line says that the proof holds: %s', (status, isSaid) => {
+  const proof = { verdict: 'proven', kind: 'fix', tests: ['adds'], weakened: [] };
+  const report = { head: 'a1', checks: [{ ...CHECK, status }], proof, notices: [], nextSteps: [] };
+  for (const format of [terminalReport, markdownReport])
+    expect(format(report as unknown as Report).startsWith('The proof holds')).toBe(isSaid);
 });
 
 test('the time is summed by purpose', () => {

@@ -57,6 +57,13 @@ export function describeSubject(subject: Subject): string {
   ].join('\n');
 }
 
+/** The first line of an unknown result, so that nobody takes it for a run without any answer. */
+function proofHolds(evidence: RowEvidence): string {
+  return evidence.proof?.verdict === 'proven' && overallResult(evidence, false) === 'unknown'
+    ? 'The proof holds: a test fails without the change and passes with it. The result is unknown, because not everything could be checked.'
+    : '';
+}
+
 /** The table and the next steps are last, where a terminal shows them without scrolling. */
 export function terminalReport(evidence: Report): string {
   const table = columns([
@@ -69,7 +76,7 @@ export function terminalReport(evidence: Report): string {
   const headline = countExpectations(evidence.proof).map((count) => `${heading(evidence)} has ${count}.`);
   const outputs = finishedChecks(evidence).filter(isBlocking).map(describeCheck);
   const steps = evidence.nextSteps.map((step) => `Next step: ${step}`);
-  return [...outputs, ...warnings, ...headline, table.join('\n'), steps.join('\n')]
+  return [proofHolds(evidence), ...outputs, ...warnings, ...headline, table.join('\n'), steps.join('\n')]
     .filter(Boolean)
     .join('\n\n');
 }
@@ -96,7 +103,9 @@ function columns(rows: readonly (readonly [string, readonly string[]])[]): strin
 
 export function markdownReport(evidence: Report): string {
   const steps = evidence.nextSteps.map((step) => `**Next step:** ${step}`);
-  return [runReport(heading(evidence), evidence), ...steps].join('\n\n');
+  return [proofHolds(evidence), runReport(heading(evidence), evidence), ...steps]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
 /** `checks` and `proof` have the form of the REST API. */

@@ -209,7 +209,7 @@ function notChecked(
   return { status, cause, note: `${note} ${error ? quoteError(error) : 'It prints nothing.'}`.trim() };
 }
 
-function findNewErrors(head: Outcome, base: Outcome, kind = ''): string[] {
+export function findNewErrors(head: Outcome, base: Outcome, kind = ''): string[] {
   return Object.entries(head.errors).flatMap(([key, line]) =>
     key.startsWith(kind) && !Object.hasOwn(base.errors, key) ? line : [],
   );

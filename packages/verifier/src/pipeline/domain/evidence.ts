@@ -17,7 +17,7 @@ import { type Answers } from './next-runs.ts';
 const NOT_RUN = { status: 'could_not_run', exit_code: null, output: '' } as const;
 
 export function describeProof(
-  { proof, ...old }: Required<Omit<Answers, 'checks'>>,
+  { proof, ...old }: Required<Answers>,
   { kind, is_kind_claimed: isClaimed }: Kind,
   facts: ProofFacts & {
     readonly change: Change;

@@ -5,7 +5,6 @@
 import { type acceptance } from '@whoosh/contracts';
 import { type RunReason } from '@whoosh/contracts/verification';
 import { type Check } from '@whoosh/environment-plan';
-import { assert } from '@whoosh/stdx';
 import { type Side } from '../../checks/domain/judge-runs.ts';
 import { type Outcome } from '../../checks/domain/outcome.ts';
 import { type CommitRun, type RunRequest } from '../../checks/types.ts';
@@ -49,17 +48,19 @@ export type Rule<Answer> = Generator<readonly NeededRun[], Answer, void>;
 export function* need({ runs }: Known, request: NeededRun): Rule<CommitRun> {
   const key = keyOf(request);
   const found = runs.find((each) => each.request.reason === request.reason && keyOf(each.request) === key);
-  if (found === undefined) yield [request];
-  assert(found, 'a rule is never resumed');
-  return found.run;
+  return found?.run ?? (yield* wait([request]));
+}
+
+export function* wait(runs: readonly NeededRun[]): Rule<never> {
+  yield runs;
+  throw new Error('A rule is never resumed.');
 }
 
 /** Asks for the runs of two rules at once, so that they can overlap. */
 export function* together<One, Other>(one: Rule<One>, other: Rule<Other>): Rule<[One, Other]> {
   const [first, second] = [one.next(), other.next()];
-  if (!first.done || !second.done) yield [first, second].flatMap((each) => (each.done ? [] : each.value));
-  assert(first.done && second.done, 'a rule is never resumed');
-  return [first.value, second.value];
+  if (first.done && second.done) return [first.value, second.value];
+  return yield* wait([first, second].flatMap((each) => (each.done ? [] : each.value)));
 }
 
 /** Limits a run to tests of which nobody knows yet whether they work alone. */
@@ -72,6 +73,13 @@ export function alone(
 
 export function isBaseSuite({ side, edits, only }: NeededRun): boolean {
   return side === 'base' && edits === undefined && only === undefined;
+}
+
+/** The runs of the new tests with the change that have come before the suite. */
+export function ownRuns({ runs }: Pick<Known, 'runs'>): CommitRun[] {
+  return runs.flatMap(({ request, run }) =>
+    request.side === 'change' && request.reason === 'proof' ? run : [],
+  );
 }
 
 /** The outcomes of the whole checks that have run on the base. */

@@ -13,7 +13,7 @@ const NEW_FORMS = { side: 'base', reason: 'old_tests', label: 'on the base with 
 /** Answers the questions of `judge` from the runs of the proof. One more run has the tests that these have left out. */
 export function* withNewForms<Answer>(proving: Proving, judge: (onBase: OnBase) => Answer): Rule<Answer> {
   const { checks, change, head } = proving;
-  const runs = proving.runs.filter(({ request }) => request.reason === 'proof');
+  const runs = proving.runs.filter(({ request }) => request.side === 'base' && request.reason === 'proof');
   const lacking: (readonly string[])[] = [];
   const answer = judge((test) => resultOnBase(proving, runs, test, (names) => lacking.push(names)));
   if (lacking.length === 0) return answer;

@@ -48,7 +48,12 @@ import {
   type Tested,
 } from './proof-runs.ts';
 
-const ON_BASE = 'on the base with only the new tests (a failure is the proof)';
+export const ON_BASE = {
+  side: 'base',
+  reason: 'proof',
+  start: 'clean',
+  label: 'on the base with only the new tests (a failure is the proof)',
+} as const;
 
 /** One attempt at a proof, with chosen tests or with whole checks. */
 interface Attempt extends Proving {
@@ -169,10 +174,9 @@ function* attemptProof(attempt: Attempt, base: Outcomes): Rule<Verdict> {
   };
   const has = (is: Judgement['is'], tested: Tested | undefined) =>
     checks.some((check) => tested && judge(tested, check).is === is);
-  const request = { side: 'base', reason: 'proof', checks, only, start: 'clean', label: ON_BASE } as const;
   const all = yield* runLoadable(
     attempt,
-    request,
+    { ...ON_BASE, checks, only },
     change,
     (runs) => has('new_code', runs[0]) && !has('proven', runs.at(-1)),
   );

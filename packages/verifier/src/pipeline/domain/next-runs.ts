@@ -1,6 +1,5 @@
 import { type work } from '@whoosh/contracts';
 import { isPass } from '../../checks/domain/judge-run.ts';
-import { type Judged } from '../../checks/domain/judge-runs.ts';
 import { reportOf } from '../../checks/domain/report-queries.ts';
 import { type CommitRun } from '../../checks/types.ts';
 import { findTestChecks } from '../../proof/domain/cause.ts';
@@ -10,8 +9,7 @@ import { findWeakened, readFindings } from '../../proof/domain/old-tests/weakene
 import { findRepaired, hasNames } from '../../proof/domain/runs/compare-reports.ts';
 import { judgeOldTests, type OldTestsVerdict } from '../../proof/domain/runs/judge-old-tests.ts';
 import { NO_TEST, repairedNote, unknown, type Verdict } from '../../proof/domain/runs/verdict.ts';
-import { judgeChecks } from './failures.ts';
-import { isBaseSuite, type Known, type NeededRun } from './needs.ts';
+import { isBaseSuite, type Known, type Rule, wait } from './needs.ts';
 import { withNewForms } from './new-forms.ts';
 import { judgeNewTests } from './new-tests.ts';
 import { compareOldTests } from './old-tests.ts';
@@ -31,22 +29,17 @@ export interface Checked {
 
 /** An answer is missing while a run can still change it. */
 export interface Answers extends Partial<OldTestsVerdict> {
-  readonly checks?: Judged & { readonly head: CommitRun };
   readonly proof?: Verdict;
 }
 
 /**
- * Says which runs are needed next, and why. They can overlap. Without `checked`, the question is whether the checks pass. With it, the questions
- * are those of the proof. An author can have a turn between the two.
+ * Asks for the runs that the proof and the old tests need. They can overlap.
+ *
+ * @param onProof gets the proof when only the old tests are left
  */
-export function nextRuns(known: Known, checked?: Checked): Answers & { readonly runs: readonly NeededRun[] } {
-  if (checked === undefined) {
-    const checks = judgeChecks(known).next();
-    return checks.done ? { runs: [], checks: checks.value } : { runs: checks.value };
-  }
+export function* nextRuns(known: Known, checked: Checked, onProof?: (proof: Verdict) => void): Rule<Answers> {
   const { change, head, results, areNew } = checked;
   const without = (reason: string) => ({
-    runs: [],
     ...withoutRuns(change, reason),
     ...(checked.proof && { proof: checked.proof }),
   });
@@ -85,7 +78,7 @@ export function nextRuns(known: Known, checked?: Checked): Answers & { readonly 
   const runs = [tested, old]
     .flatMap((each) => (each.done ? [] : each.value))
     .toSorted((one, other) => Number(isBaseSuite(other)) - Number(isBaseSuite(one)));
-  if (!tested.done) return { runs };
+  if (!tested.done) return yield* wait(runs);
   const verdict = tested.value.finding === 'not_run' && idle.length > 0 ? unknown(idleNote) : tested.value;
   const isWeak = verdict !== NO_TEST && !head.outcomes.values().some(reportOf);
   const compared = old.done ? old.value : [];
@@ -97,13 +90,16 @@ export function nextRuns(known: Known, checked?: Checked): Answers & { readonly 
     ...verdict,
     notes: [...verdict.notes, ...repaired, ...(isWeak ? [UNKNOWN_RUNNER] : [])],
   };
-  if (!old.done) return { runs, proof };
-  const judged = withNewForms(proving, (onBase) => judgeOldTests(found, change, compared, onBase)).next();
-  return judged.done ? { runs, proof, ...judged.value } : { runs: judged.value, proof };
+  onProof?.(proof);
+  if (!old.done) return yield* wait(runs);
+  return {
+    proof,
+    ...(yield* withNewForms(proving, (onBase) => judgeOldTests(found, change, compared, onBase))),
+  };
 }
 
 /** What the files alone say. `reason` is why the tests do not run. */
-export function withoutRuns(change: Change, reason: string): Required<Omit<Answers, 'checks'>> {
+export function withoutRuns(change: Change, reason: string): Required<Answers> {
   const proof = change.testFiles.some(({ hasNewContent }) => hasNewContent) ? unknown(reason) : NO_TEST;
   return { proof, ...judgeOldTests(readFindings(change), change) };
 }

@@ -8,7 +8,7 @@ import { type Change, WHOLE } from '../../proof/domain/change/change.ts';
 import { withoutUnloadable } from '../../proof/domain/change/loadable-tests.ts';
 import { lacksCode } from '../../proof/domain/runs/failure-causes.ts';
 import { RUNS_OF_A_PROOF } from '../../proof/domain/runs/repeats.ts';
-import { alone, type FinishedRun, type Known, need, type NeededRun, type Rule } from './needs.ts';
+import { alone, type FinishedRun, type Known, need, type NeededRun, ownRuns, type Rule } from './needs.ts';
 
 /** Each removal of what does not load can show further errors: an unused import, or the next missing name. */
 const REDUCTIONS_MAX = 3;
@@ -92,8 +92,9 @@ export function* repeatTests(
   const reason = request.start ? 'confirmation' : 'proof_repeat';
   const label = only ? `with only the new tests, ${AGAIN[side]}` : AGAIN[side];
   const checks = request.start === 'new' ? withEarlierTests(known.checks, check) : [check];
-  const runs: Run[] = [];
-  for (let repeat = 1; repeat < RUNS_OF_A_PROOF; repeat += 1) {
+  const before = side === 'change' && !request.start ? ownRuns(known) : [];
+  const runs = before.flatMap((run) => runOf(run, check) ?? []).filter(agrees);
+  for (let repeat = runs.length + 1; repeat < RUNS_OF_A_PROOF; repeat += 1) {
     // A test that needs the leftovers of the suite would pass here, and fail on the base without showing anything.
     const start = request.start ?? (only && (side === 'base' || repeat > 1) ? 'used' : 'reset');
     const run = runOf(yield* need(known, { ...request, checks, reason, start, repeat, label }), check);

@@ -236,10 +236,12 @@ class Executor {
   async #check(): Promise<boolean> {
     const { branch, publisher } = this.#prepared;
     const work = { answer: this.#answer, feedback: this.#points.newestRead, hooks: this.#hooks };
-    const request = await this.#evidence.check(this.#task, (suiteEnded) =>
-      this.#candidate.offer(work, suiteEnded),
+    const request = await this.#evidence.check(
+      this.#task,
+      (suiteEnded) => this.#candidate.offer(work, suiteEnded),
+      () => this.#turns.take('checks', branch.head),
     );
-    if (request !== undefined && this.#turns.take('checks', branch.head)) {
+    if (request !== undefined) {
       await this.#take(followUp(request));
       return true;
     }

@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { isNeeded } from '@whoosh/contracts/check-verdicts';
+import { isNeeded, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { unmet } from '@whoosh/verifier/domain';
 
 /** Whether a review of the candidate holds for the result of its round: the result must have nothing that the reviewer should have known. */
@@ -13,7 +13,9 @@ export function isReviewValid(
   const { checks, proof, acceptance, answers = [] } = result;
   return (
     (result.preview ?? result.screenshots) === undefined &&
-    checks.filter(isNeeded).every(({ status }) => status === 'passed' || status === 'failed_before') &&
+    checks
+      .filter(isNeeded)
+      .every((check) => ['passed', 'failed_before'].includes(check.status) || isSetupProblem(check)) &&
     proof?.weakened.length === 0 &&
     proof.expectations === undefined &&
     !proof.removed?.length &&
