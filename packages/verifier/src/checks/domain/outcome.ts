@@ -6,6 +6,7 @@ import {
   hasRunnerMessage,
   mayRunTests,
   numbering,
+  ownName,
   printedScripts,
   putTitlesFirst,
   readOutput,
@@ -25,6 +26,7 @@ import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 /** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
 export const OUTCOME_VERSION = 9;
 const ERROR_CHARACTERS_MAX = 200;
+const QUOTED_FAILURES_MAX = 5;
 
 const Tests = z.object({
   passed: z.number(),
@@ -129,9 +131,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const errors = !hasFailed ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines, reports.length > 0)];
   return {
     exitCode,
-    output: (isVerbose ? shown : withoutMark(check.output))
-      .slice(-work.CHECK_OUTPUT_CHARACTERS_MAX)
-      .toWellFormed(),
+    output: withFailures(isVerbose ? shown : withoutMark(check.output), shown, failures).toWellFormed(),
     outputDigest: comparableDigest(hasFailed ? shown : ''),
     isCut,
     errors: Object.fromEntries(errors.map(([key, line]) => [key, line.slice(0, ERROR_CHARACTERS_MAX)])),
@@ -146,6 +146,18 @@ export function outcomeOf(check: FinishedCheck): Outcome {
       )?.slice(0, ERROR_CHARACTERS_MAX),
     }),
   };
+}
+
+/** Returns the end of an output. Half of its room goes to the first failures, if the rest is long enough to have lost them. */
+function withFailures(end: string, whole: string, failures: TestReport['failures']): string {
+  const max = work.CHECK_OUTPUT_CHARACTERS_MAX;
+  const quoted = whole.length > max ? failures.slice(0, QUOTED_FAILURES_MAX) : [];
+  const texts = quoted.map(({ name, detail, message = detail }) => {
+    const text = message?.trim() || whole.slice(Math.max(0, whole.indexOf(ownName(name))));
+    return `${`[Failed: ${name}]\n${text}`.slice(0, max / 2 / quoted.length)}\n\n`;
+  });
+  const start = texts.length > 0 ? `${texts.join('')}[The end of the output:]\n` : '';
+  return start + end.slice(start.length - max);
 }
 
 export function mentionsSkips(output: string): boolean {

@@ -2,6 +2,7 @@
  * The `testdata/checks/` of each runner has its real output. In `base`, the test "reads rows" fails. `same` adds a test that passes, `new` breaks
  * the test "adds", and `broken` adds a crash or an error outside of a test.
  */
+import { work } from '@whoosh/contracts';
 import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { runnerRequest } from '@whoosh/ecosystems/runners';
 import { describe, expect, test } from 'vitest';
@@ -252,6 +253,15 @@ test.each([
     expect(compare(run, run, ['The step has failed.']).status).toBe(status);
   },
 );
+
+test.each([
+  ['node26-tap', 'no server'],
+  ['go-build', 'b_test.go:4:13'],
+])('a failure of %s keeps its text when much output follows', (runner, text) => {
+  const { output } = outcome(append(recorded(runner), 'a line of a log\n'.repeat(5_000)));
+  expect(output).toContain(text);
+  expect(output.length).toBeLessThanOrEqual(work.CHECK_OUTPUT_CHARACTERS_MAX);
+});
 
 test('a failed test behind the exit code 0 gets a notice', () => {
   const check = { name: 'test', run: 'pytest | tee log', isGuessed: false, reports: [] };
