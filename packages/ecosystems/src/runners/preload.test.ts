@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { PRELOAD_FILE } from './preload.ts';
 import { runnerFiles, runnerRequest, runnerVariables } from './request.ts';
 
-const SOURCE = runnerFiles()[PRELOAD_FILE] ?? '';
+const SOURCE = runnerFiles(runnerRequest('/reports', {}))[PRELOAD_FILE] ?? '';
 const VITEST = '--testNamePattern=a\\+b --reporter=json --outputFile.json=/reports/7.json';
 
 test.each([

@@ -14,18 +14,19 @@ export interface WantedTests {
   readonly only?: readonly string[] | undefined;
   /** See `RunnerRequest.files`. */
   readonly files?: readonly string[];
+  readonly hidden?: readonly string[];
   readonly isRepeat?: boolean;
 }
 
 export function runnerRequest(folder: string, wanted: WantedTests): RunnerRequest {
-  const { only = [], files = [], isRepeat = false } = wanted;
-  return { folder, only, titles: only.map(ownName), files, isRepeat };
+  const { only = [], files = [], hidden = [], isRepeat = false } = wanted;
+  return { folder, only, titles: only.map(ownName), files, hidden, isRepeat };
 }
 
 /** Returns the files that the folder of a request needs, by their names. */
-export function runnerFiles(): Record<string, string> {
+export function runnerFiles(request: RunnerRequest): Record<string, string> {
   return {
-    ...Object.fromEntries(RUNNERS.flatMap(({ files = {} }) => Object.entries(files))),
+    ...Object.fromEntries(RUNNERS.flatMap(({ files }) => Object.entries(files?.(request) ?? {}))),
     [PRELOAD_FILE]: preloadSource([...RUNNERS.flatMap(({ preload }) => preload ?? []), preloadTurbo]),
   };
 }

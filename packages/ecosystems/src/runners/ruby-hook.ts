@@ -54,7 +54,7 @@ end
 export function rubyHook(runner: string, source: string): Required<Pick<Runner, 'files' | 'variables'>> {
   const file = `whoosh_${runner}.rb`;
   return {
-    files: { 'whoosh_report.rb': SHARED, [file]: `require_relative 'whoosh_report'\n\n${source}` },
+    files: () => ({ 'whoosh_report.rb': SHARED, [file]: `require_relative 'whoosh_report'\n\n${source}` }),
     variables(request, present) {
       const { folder } = request;
       // RUBYOPT knows no quotes. The load path is only the second choice, because a script can replace it.

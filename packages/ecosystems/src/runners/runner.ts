@@ -15,11 +15,13 @@ export interface Runner {
   /** Variables also reach the runner through scripts and Makefiles, so every check gets them. */
   readonly variables?: (request: RunnerRequest, present: Variables) => Variables;
   /** The texts of files that the variables name, by their names in the folder of the request. */
-  readonly files?: Variables;
+  readonly files?: (request: RunnerRequest) => Variables;
   /** The hook reaches a runner on Node that has no variable for its options. */
   readonly preload?: PreloadHook;
   /** Without a choice, the runner always runs all tests. `files` are the test files whose names of tests it accepts before any report. */
   readonly choice?: { readonly by: 'name' | 'class'; readonly files?: RegExp };
+  /** The ending of its test files, if it builds each folder's tests even when none of them is chosen. */
+  readonly hidesFiles?: string;
 
   /** Each reader gets the output of every check. */
   readonly readers: readonly Reader[];
@@ -52,6 +54,8 @@ export interface RunnerRequest {
   readonly titles: readonly string[];
   /** The test files that have these titles. An empty list means that any file can. */
   readonly files: readonly string[];
+  /** The absolute paths of the test files in all other folders, for a runner with `hidesFiles`. */
+  readonly hidden: readonly string[];
   /** A repeat must not come from the runner's cache. */
   readonly isRepeat: boolean;
 }

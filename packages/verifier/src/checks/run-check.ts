@@ -1,11 +1,12 @@
 /** Runs one check in a prepared workspace, and asks its runners to name each test. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isCollectedAsTest } from '@whoosh/ecosystems';
 import { isCoverageReport } from '@whoosh/ecosystems/coverage';
 import {
   REPORT_FILES,
   runnerFiles,
   runnerRequest,
+  RUNNERS,
   runnerVariables,
   separateTasks,
 } from '@whoosh/ecosystems/runners';
@@ -41,9 +42,15 @@ export async function runCheck(
   const { files, temporary } = workspace.isolation;
   const folder = join(home, '.whoosh-reports');
   await files.remove(folder);
-  for (const [name, text] of Object.entries(runnerFiles())) await files.write(join(folder, name), text);
   const { titles } = runnerRequest(folder, asked);
-  const request = runnerRequest(folder, { ...asked, files: await findTestFiles(workspace, titles) });
+  const chosen = await findTestFiles(workspace, titles);
+  const request = runnerRequest(folder, {
+    ...asked,
+    files: chosen,
+    hidden: await listHidden(workspace, chosen),
+  });
+  for (const [name, text] of Object.entries(runnerFiles(request)))
+    await files.write(join(folder, name), text);
   const line = prepareLine(check.run, request);
   const [readOwn, readAsked] = [
     await watchReports(files, checkout, check.reports),
@@ -105,6 +112,17 @@ export function printedFolders(
 ): Record<'checkout' | 'home', string> {
   const sandbox = isolation.sandboxOf(checkout);
   return { checkout: sandbox.translate(checkout), home: sandbox.translate(home) };
+}
+
+/** Returns the test files of other folders than the chosen ones, where their runner would build them. */
+async function listHidden(workspace: Workspace, chosen: readonly string[]): Promise<string[]> {
+  const ending = RUNNERS.find(({ hidesFiles }) => hidesFiles && chosen[0]?.endsWith(hidesFiles))?.hidesFiles;
+  if (ending === undefined) return [];
+  const [{ checkout, isolation }, folders] = [workspace, new Set(chosen.map((path) => dirname(path)))];
+  return (await readGit(workspace, ['ls-files', '-z', `*${ending}`]))
+    .split('\0')
+    .filter((path) => path !== '' && !folders.has(dirname(path)))
+    .map((path) => isolation.sandboxOf(checkout).translate(join(checkout, path)));
 }
 
 /** Returns the test files that have one of these titles. Returns none when a title is in no such file, because a helper can define a test. */

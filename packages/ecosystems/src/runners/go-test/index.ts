@@ -5,7 +5,7 @@ import { readGo, withoutPassedGoTests } from './output.ts';
 export const goTest: Runner = {
   name: 'go-test',
   command: /go test/,
-  variables({ titles, isRepeat }, present) {
+  variables({ folder, titles, hidden, isRepeat }, present) {
     const functions = functionNames(titles);
     // Only `go test` obeys the flags with the prefix `test.`.
     return {
@@ -14,9 +14,16 @@ export const goTest: Runner = {
         '-test.v',
         isRepeat && '-count=1',
         functions && `-test.run=^(${functions.join('|')})$`,
+        hidden.length > 0 && !/\s/.test(folder) && `-overlay=${folder}/go-overlay`,
       ),
+      GOTESTSUM_JUNITFILE: present['GOTESTSUM_JUNITFILE'] ?? `${folder}/gotestsum.xml`,
     };
   },
+  // Linking the tests of a package takes longer than most of them run. An overlay without a replacement deletes a file.
+  files: ({ hidden }) => ({
+    'go-overlay': JSON.stringify({ Replace: Object.fromEntries(hidden.map((path) => [path, ''])) }),
+  }),
+  hidesFiles: '_test.go',
   choice: { by: 'name', files: /\.go$/ },
   readers: [readGo],
   shorten: withoutPassedGoTests,

@@ -11,7 +11,10 @@ export const phpunit: Runner = {
   command: /phpunit|artisan test/,
   failFast: /--stop-on-(?:failure|error|defect)/,
   // The PHP of conda-forge has no php.ini, and so would allow a suite only 128 MB.
-  files: { 'phpunit.php': HOOK, 'phpunit.ini': 'auto_prepend_file="${WHOOSH_PHP_HOOK}"\nmemory_limit=-1\n' },
+  files: () => ({
+    'phpunit.php': HOOK,
+    'phpunit.ini': 'auto_prepend_file="${WHOOSH_PHP_HOOK}"\nmemory_limit=-1\n',
+  }),
   variables: ({ folder, only }, present) => ({
     // An empty entry stands for PHP's own folder.
     PHP_INI_SCAN_DIR: `${present['PHP_INI_SCAN_DIR'] ?? ''}:${folder}`,
