@@ -115,15 +115,21 @@ describe('with node:test', () => {
     `import fs from 'node:fs';\n${HEADER}test('drains', () => {\n  fs.appendFileSync('${folder}/runs', 'x');\n  assert.ok(![${failsIn.join()}].includes(fs.statSync('${folder}/runs').size));\n});\n`;
 
   test.each([
-    ['a repeat on the base and its confirmation', [4]],
-    ['a repeat with the change and its confirmation', [3, 4, 5, 6, 7]],
-    ['every second run', [2, 4, 6, 8, 10, 12]],
-    ['the first run with the change', [1, 6, 7, 8]],
+    ['a repeat on the base and its confirmation', [3]],
+    ['a repeat with the change and its confirmation', [2, 3]],
+    ['the suite', [3, 4, 5, 6]],
   ])('a test whose result differs in %s is flaky', async (_, failsIn) => {
     await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
     const found = await prove({ ...FIX, 'test/new.test.mjs': flakyTest(folder.path, failsIn) });
     expect(found).toMatchObject({ verdict: 'unknown', finding: 'flaky', note: note('drains') });
     expect(found.results).toMatchObject([{ status: 'passed' }]);
+  });
+
+  test('a test that passes only in its first run does not fail the suite', async () => {
+    await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+    const later = Array.from({ length: 20 }, (_, index) => index + 2);
+    const found = await prove({ ...FIX, 'test/new.test.mjs': flakyTest(folder.path, later) });
+    expect(found.results).toMatchObject([{ status: 'could_not_run', note: note('only in its first run') }]);
   });
 
   test('the runs of a proof have only its tests', async () => {

@@ -98,6 +98,7 @@ export async function verifyCheckout(
       verification = await pipeline.open({
         base: base.commit,
         head,
+        isSuiteFirst: options.jobVariables !== undefined,
         proof: { title, statedKind: options.statedKind, isStrict: options.isStrict },
         onAnswer: (found) => options.onAnswer?.(describe(found)),
       });

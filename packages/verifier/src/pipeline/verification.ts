@@ -82,6 +82,8 @@ export interface VerifyRequest extends Commits {
   readonly areNew?: boolean;
   /** For a step on a project branch: the tip of the branch that the project goes into. */
   readonly projectBase?: string | undefined;
+  /** Set it when the tests use servers that WHOOSH cannot reset. */
+  readonly isSuiteFirst?: boolean;
   readonly hasStrictRules?: boolean | undefined;
   readonly proof?: ProofRequest | undefined;
   /** Is called whenever more is known. */
@@ -151,7 +153,7 @@ export class Verification {
   /** Runs the new and changed tests on both sides. A repair of a red branch has other tests as its proof. */
   async runOwnTests(): Promise<OwnTests> {
     const [change, { proof, areNew = false }] = [this.#change, this.request];
-    if (!change?.tests.length || proof?.failing) return {};
+    if (!change?.tests.length || proof?.failing || this.request.isSuiteFirst) return {};
     const runs = await this.#start();
     const own = await runs.loop.answer(runs.needed, (known) => judgeOwnTests(known, change, areNew));
     if (own.blocked && (await this.#repair(own.blocked, runs))) return await this.runOwnTests();

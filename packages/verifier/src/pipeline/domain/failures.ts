@@ -7,22 +7,32 @@ import { type Judged, judgeRuns, type Side } from '../../checks/domain/judge-run
 import { findObstacle, sharedObstacle } from '../../checks/domain/obstacle.ts';
 import { type Outcome, type Run, runOf } from '../../checks/domain/outcome.ts';
 import { brokenSteps } from '../../checks/domain/preparation.ts';
-import { failedTests, isListed, reportOf, SOURCES } from '../../checks/domain/report-queries.ts';
+import { failedTests, isListed, passedTests, reportOf, SOURCES } from '../../checks/domain/report-queries.ts';
 import { isStaticCheck, withEarlierTests } from '../../checks/domain/static-checks.ts';
 import { checkResult, needsBase, splitFailures } from '../../checks/domain/verdict.ts';
 import { type CommitRun } from '../../checks/types.ts';
 import { fitsCommand } from '../../proof/domain/change/choose-tests.ts';
 import { errorsByTest } from '../../proof/domain/runs/missing-names.ts';
-import { alone, baseOutcomes, baseSuite, type Known, need, type Rule } from './needs.ts';
+import { alone, baseOutcomes, baseSuite, type Known, need, ownRuns, type Rule } from './needs.ts';
 
 const AGAIN = 'again, to rule out chance';
+const PASSES_ONCE = {
+  status: 'could_not_run',
+  cause: 'incomplete',
+  note: 'A test of the change has passed only in its first run. It may leave data in a server that WHOOSH cannot reset.',
+} as const;
 /** A missing file or variable is not among them, because an earlier test can provide it. */
 const OUTSIDE_OF_TESTS = new Set(['service', 'program', 'docker', 'machine']);
 
 /** Before the change gets the blame, it has failed twice, and the base has run now: a date or a server can break an unchanged base. */
 export function* judgeChecks(known: Known): Rule<Judged & { readonly head: CommitRun }> {
+  // The tests of the change have run before, and a reset may not have removed what they left.
+  const confirmations = known.runs.filter(
+    ({ request }) => request.side === 'change' && request.reason === 'confirmation',
+  );
   const first = yield* need(known, {
     side: 'change',
+    start: confirmations.length > 0 ? 'new' : 'reset',
     reason: 'checks',
     checks: known.checks,
     order: known.order,
@@ -95,7 +105,11 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
       head.flaky.set(check, tests);
   }
   const judged = judgeRuns(known.checks, head, base);
+  const passedFirst = ownRuns(known).flatMap((run) => [...run.outcomes.values()].flatMap(passedTests));
+  const failedLater = confirmations.flatMap(({ run }) => [...run.outcomes.values()].flatMap(failedTests));
   const results = judged.results.map((result) => {
+    if (result.new_failures?.every((name) => passedFirst.includes(name) && failedLater.includes(name)))
+      return { ...result, ...PASSES_ONCE };
     const [, tests] = head.flaky.entries().find(([{ name }]) => name === result.name) ?? [];
     const note = `\`${result.name}\` is flaky: it has failed once, and not when it was repeated${tests?.length ? ` (${pathList(tests)})` : ''}.`;
     return tests ? { ...result, note: `${note} ${result.note ?? ''}`.trim() } : result;
