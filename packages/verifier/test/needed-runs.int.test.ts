@@ -153,19 +153,16 @@ describe('the runs', () => {
   });
 
   test.each([
-    ['true', 'failed'],
-    ['false', 'could_not_run'],
-  ])(
-    'a second check that fails, and is `%s` on the base, repeats no suite or linter',
-    async (line, status) => {
-      const found = await verify(
-        { 'test.sh': 'echo $$; false' },
-        { 'test.sh': line, Makefile: 'lint:\n\ttrue\n' },
-        { checks: ['make lint', CHECK, 'sh test.sh'] },
-      );
-      expect([found.status, found.count(NODE), found.count('make')]).toEqual([status, 1, 1]);
-    },
-  );
+    ['grep -q 0 fee.mjs', 'failed'],
+    ['echo $$; false', 'could_not_run'],
+  ])('the second check `%s` is %s, and repeats no suite or linter', async (line, status) => {
+    const found = await verify(
+      code(5),
+      { 'test.sh': line, Makefile: 'lint:\n\ttrue\n' },
+      { checks: ['make lint', CHECK, 'sh test.sh'] },
+    );
+    expect([found.status, found.count(NODE), found.count('make')]).toEqual([status, 1, 1]);
+  });
 
   test('a check that lacks the files of an earlier one on the base does not excuse the change', async () => {
     const test = `${NODE} -e "fs.readFileSync('out')" && grep -q 0 fee.mjs`;
@@ -205,6 +202,15 @@ describe('the runs', () => {
       await verify({ ...code(5), 'tests/fee.sh': meets }, { 'tests/one.sh': 'true\n' }, { checks, slots: 1 }),
     ).toMatchObject({ verdict: 'proven', setups: 2 });
   });
+});
+
+test('a chosen test of Go hides the test files of other packages', async () => {
+  const checks = checksOf(['cat ~/.whoosh-reports/go-overlay']);
+  const files = { 'a/a_test.go': 'func TestA(', 'a/more_test.go': '', 'b/b_test.go': 'func TestB(' };
+  await using origin = await TestRepository.create({ checks }, files);
+  const run = await verifierOf(origin).run({ commit: origin.main, checks, only: ['TestA'], reason: 'proof' });
+  const overlay = JSON.parse(run.texts.get(checks[0]!) ?? '') as { Replace: object };
+  expect(Object.entries(overlay.Replace)).toEqual([[expect.stringMatching(/\/checkout\/b\/b_test.go$/), '']]);
 });
 
 describe('tests that behave differently alone', () => {
@@ -336,7 +342,7 @@ test.each([
     'could_not_run',
     ['checks', 'weakened'],
   ],
-  ['after the checks', ({ open }: Evidence) => !open.includes('checks'), 'passed', ['weakened']],
+  ['after the checks', ({ open }: Evidence) => !open.includes('checks'), 'passed', []],
 ])('a verification that is stopped %s reports what it knows', async (_, isDue, status, open) => {
   await using origin = await TestRepository.create({ checks: checksOf(['true', CHECK]) }, BASE);
   const stop = new AbortController();

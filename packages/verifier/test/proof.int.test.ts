@@ -116,7 +116,7 @@ describe('with node:test', () => {
 
   test.each([
     ['a repeat on the base and its confirmation', [3]],
-    ['a repeat with the change and its confirmation', [2, 3]],
+    ['a repeat with the change and its confirmation', [2, 3, 4]],
     ['the suite', [3, 4, 5, 6]],
   ])('a test whose result differs in %s is flaky', async (_, failsIn) => {
     await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);

@@ -6,8 +6,11 @@ import { isStaticCheck } from './static-checks.ts';
 
 type Files = readonly { readonly path: string }[];
 
-/** Returns the checks with a program in the language of the files, or else the first whose language is unknown, such as a script. */
-export function listLikelyChecks(checks: readonly Check[], files: Files): Check[] {
+/**
+ * Returns the checks with a program in the language of the files, or else the first whose language is unknown, such as a script.
+ * @param withScripts adds all of those
+ */
+export function listLikelyChecks(checks: readonly Check[], files: Files, withScripts = false): Check[] {
   const wanted = new Set(files.flatMap(({ path }) => findLanguage(path) ?? []));
   const languagesOf = ({ run }: Check) =>
     simpleCommands(run).flatMap((part) => {
@@ -16,7 +19,9 @@ export function listLikelyChecks(checks: readonly Check[], files: Files): Check[
     });
   const tests = checks.filter((check) => !isStaticCheck(check));
   const fitting = tests.filter((check) => languagesOf(check).some((language) => wanted.has(language)));
-  return fitting.length > 0 ? fitting : tests.filter((check) => languagesOf(check).length === 0).slice(0, 1);
+  const scripts = tests.filter((check) => languagesOf(check).length === 0);
+  if (withScripts) return [...fitting, ...scripts];
+  return fitting.length > 0 ? fitting : scripts.slice(0, 1);
 }
 
 /** Returns the checks of tests without the main suites. Each project has one for each language of the files, or else its first. */

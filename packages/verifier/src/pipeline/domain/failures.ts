@@ -32,7 +32,7 @@ export function* judgeChecks(known: Known): Rule<Judged & { readonly head: Commi
   );
   const first = yield* need(known, {
     side: 'change',
-    start: confirmations.length > 0 ? 'new' : 'reset',
+    start: confirmations.at(-1)?.request.start,
     reason: 'checks',
     checks: known.checks,
     order: known.order,

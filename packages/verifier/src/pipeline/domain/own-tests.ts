@@ -36,7 +36,7 @@ export function* judgeOwnTests(known: Known, change: Change, areNew: boolean): R
   const only = chooseTests(change.tests)?.names ?? [];
   let open = only.length > 0 ? change.tests.filter(({ skips }) => skips === 0) : [];
   const outcomes = new Map<Check, Run>();
-  for (const check of listLikelyChecks(known.checks, open)) {
+  for (const check of listLikelyChecks(known.checks, open, true)) {
     if (open.length === 0) break;
     const label = 'with only the new tests';
     const run = yield* need(known, { ...FIRST, reason: 'proof', checks: [check], only, label });
@@ -49,7 +49,7 @@ export function* judgeOwnTests(known: Known, change: Change, areNew: boolean): R
     if (rest.length < open.length) outcomes.set(check, outcome);
     open = rest;
     if (open.length > 0) continue;
-    const checks = [...outcomes.keys()];
+    const checks = known.checks.filter((each) => outcomes.has(each));
     const texts = new Map(outcomes.entries().map(([each, { text }]) => [each, text]));
     const head = { ...run, outcomes, texts, durationMs: Infinity };
     const step = judgeNewTests({ ...known, checks, change, head, areNew }).next();

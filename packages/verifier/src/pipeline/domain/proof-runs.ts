@@ -101,6 +101,9 @@ export function* repeatTests(
     if (run === undefined) return { runs: [] };
     runs.push(run);
     if (agrees(run)) continue;
+    // No reset has followed the first run of these tests yet, and a reset keeps some folders.
+    if (side === 'change' && start === 'clean' && repeat === 1 && ownRuns(known).length > 0)
+      return yield* repeatTests(known, check, { ...request, start: 'new' }, agrees, earlier);
     if (earlier.length > 0 || run.exitCode === null || hasNoTests(run))
       return { runs: [...earlier, ...runs] };
     if (!request.start)
