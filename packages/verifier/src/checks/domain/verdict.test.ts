@@ -218,6 +218,10 @@ describe('without a report', () => {
   });
 });
 
+test('a failed test blames the change when the base has no test to run', () => {
+  expect(compare(recorded('jest'), { output: 'npm error Missing script: "test"' }).status).toBe('failed');
+});
+
 test('a known failure whose message varies still passes, and a further error is not checked', () => {
   const run = (...errors: string[]) => ({
     output: ['TAP version 13', 'ok 1 - adds', 'not ok 2 - asks', ...errors, '1..2'].join('\n'),

@@ -12,7 +12,7 @@ import { FINDING_KEY } from './comparable.ts';
 import { isPass, hasNoTests, passesNearlyAll } from './judge-run.ts';
 import { quoteError, sharedObstacle } from './obstacle.ts';
 import { countTests, type Outcome, type Tests } from './outcome.ts';
-import { hasFailure, SOURCES } from './report-queries.ts';
+import { failedTests, hasFailure, sourceOf, SOURCES } from './report-queries.ts';
 import { isStaticCheck } from './static-checks.ts';
 
 export interface Base {
@@ -251,10 +251,12 @@ export function splitFailures(
   return { known: known.map(({ name }) => name), others: others.map(({ name }) => name) };
 }
 
-/** Returns the end of a sentence about a new finding or about lost tests. */
+/** Returns the end of a sentence about a new finding, the first tests that run, or lost tests. */
 function findEvidence(head: Outcome, base: Outcome): string | undefined {
   const [finding] = findNewErrors(head, base, FINDING_KEY);
   if (finding !== undefined) return `without this error: ${finding}`;
+  const [test] = sourceOf(base) === undefined && !head.obstacle ? failedTests(head) : [];
+  if (test !== undefined) return `before any test, so this failure is new: ${test}`;
   // Two runs that stop early can stop at different tests, and a cut output has lost some.
   if (head.isCut || (head.gap === 'rest' && base.gap === 'rest')) return undefined;
   const [now = 0, before = 0] = [head, base].map((outcome) => countTests(outcome)?.passed);
