@@ -276,7 +276,7 @@ describe('a test of the change that fails', () => {
 describe('leftovers', () => {
   test.each([
     ['lock', 2],
-    ['node_modules', 6],
+    ['node_modules', 7],
   ])('a test that leaves the folder %s is proven, with %i setups', async (name, setups) => {
     expect(
       await verify({ ...code(5), ...file('charges', `fs.mkdirSync('${name}');\n  assert.equal(fee, 5)`) }),
