@@ -4,7 +4,8 @@ export const CHECK_STATUSES = ['passed', 'failed', 'failed_before', 'could_not_r
 
 interface CauseRule {
   /**
-   * - `environment`: the base commit has the same problem, so the repository is not set up, and no change is to blame.
+   * - `environment`: the base commit has the same problem, so the repository is not set up, and no change is to blame. The pull request
+   *   becomes ready when CI has decided the check.
    * - `no_check`: WHOOSH has no check for this code. CI can stand in, and the pull request becomes ready without it.
    * - `run`: the check exists, and this run has decided nothing.
    */
@@ -104,7 +105,24 @@ export const SETUP_OFFER = 'Or comment `@whoosh setup`, and an agent proposes th
 
 export type CheckCause = keyof typeof CHECK_CAUSES;
 
+export const CI_VERDICTS = ['passed', 'failed', 'awaited', 'not_passed', 'unrelated', 'edited'] as const;
+
+/**
+ * What CI says about a check that WHOOSH could not run. The first three states leave the check to CI. With the others, CI decides nothing:
+ * - `not_passed`: a deciding status is missing, skipped, or fails on the base too.
+ * - `unrelated`: no status is known to run these tests.
+ * - `edited`: CI has passed, but the change edits how tests are started.
+ */
+export interface CiVerdict {
+  readonly state: (typeof CI_VERDICTS)[number];
+  /** The statuses, without their event. With `edited`, the files. */
+  readonly names: string[];
+}
+
 interface Result {
+  /** Only the monitor adds it. */
+  readonly ci?: CiVerdict | undefined;
+  readonly is_hook?: boolean | undefined;
   readonly status: (typeof CHECK_STATUSES)[number];
   readonly cause?: CheckCause | undefined;
   readonly has_no_tests?: boolean | undefined;
@@ -143,9 +161,25 @@ export function lacksCheck(check: Result): boolean {
   return hasScope(check, 'no_check');
 }
 
+/** Whether CI may decide in the place of WHOOSH, because the change is not the cause. CI runs no git hook. */
+export function needsCi(check: Result): boolean {
+  if (check.is_hook === true) return false;
+  return lacksCheck(check) || hasScope(check, 'environment') || causeOf(check) === 'incomplete';
+}
+
+/** Whether CI has decided the check, or is about to. */
+export function isLeftToCi({ ci }: Result): boolean {
+  return ci?.state === 'passed' || ci?.state === 'failed' || ci?.state === 'awaited';
+}
+
+/** Whether a pull request cannot become ready before CI has passed this check. */
+export function awaitsCi(check: Result): boolean {
+  return isLeftToCi(check) && check.ci?.state !== 'passed' && !lacksCheck(check);
+}
+
 /** Whether a check exists, and has no verdict. */
 export function isUndecided(check: Result): boolean {
-  return check.status === 'could_not_run' && isNeeded(check) && !lacksCheck(check);
+  return check.status === 'could_not_run' && isNeeded(check) && !lacksCheck(check) && !isLeftToCi(check);
 }
 
 /** Whether the result keeps a pull request from becoming ready and from being merged. */

@@ -1,5 +1,6 @@
 /** What people read about one task, and how they repeat its work. */
 import * as z from 'zod';
+import { CI_VERDICTS } from './check-verdicts.ts';
 import { AgentId, ById, Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
 import { Proof } from './proof.ts';
@@ -70,6 +71,22 @@ export const TaskAgent = z.object({
 });
 export type TaskAgent = z.infer<typeof TaskAgent>;
 
+/** The result of a check, with what CI says about it. */
+export const JudgedCheck = CheckResult.extend({
+  ci: z
+    .object({
+      state: z
+        .enum(CI_VERDICTS)
+        .describe(
+          '`passed`, `failed` and `awaited` leave the check to CI. CI decides nothing when a status has `not_passed`, when all are `unrelated`, or when the change has `edited` how tests are started',
+        ),
+      names: z.array(z.string()).describe('The statuses that decide, or the edited files'),
+    })
+    .optional()
+    .describe('For a check that WHOOSH could not run, in a repository with CI'),
+});
+export type JudgedCheck = z.infer<typeof JudgedCheck>;
+
 export const TaskEvidence = z.object({
   head: z.string().nullable().describe('The newest commit that WHOOSH knows. Null before the first push'),
   checks: z
@@ -80,7 +97,7 @@ export const TaskEvidence = z.object({
         .describe(
           '`unknown`: a check has not run or proves nothing. `none`: the repository defines no checks, or the change needs none',
         ),
-      items: z.array(CheckResult),
+      items: z.array(JudgedCheck),
     })
     .nullable(),
   proof: Proof.extend({

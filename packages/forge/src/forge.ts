@@ -18,6 +18,7 @@ import {
   type CheckList,
   type Checks,
   type CiEvent,
+  type CiJob,
   type Comment,
   type Commit,
   type CommitNode,
@@ -271,6 +272,8 @@ export interface Ci {
   listChecks(commit: string): Promise<CheckList>;
   /** The events for which the workflows of the head should start the forge's own CI. */
   listEvents(pull: PullRequest): Promise<CiEvent[]>;
+  /** The jobs in the workflows of the base. Another system can run them too, so it does not matter whether the forge's own CI is on. */
+  listJobs(pull: PullRequest): Promise<CiJob[]>;
   /** The names of the pending checks on which no runner works. Only the forge's own CI tells this. */
   listWaiting(checks: readonly Check[]): Promise<string[]>;
   /** Whether the default branch has workflows for the forge's own CI, and no runner has ever taken a job of this repository. */

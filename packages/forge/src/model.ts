@@ -334,6 +334,18 @@ export interface Check {
   readonly updatedAt: Instant | null;
 }
 
+/** A job of a workflow. The forge's own CI reports it as `workflow / title`. */
+export interface CiJob {
+  readonly id: string;
+  readonly workflow: string;
+  /** It can contain expressions. */
+  readonly title: string;
+  /** Whether its workflow starts for the pull request. */
+  readonly isStarted: boolean;
+  /** Without those whose failure does not count. A call of another workflow is one step. */
+  readonly steps: readonly Readonly<Record<'name' | 'run' | 'uses' | 'folder', string>>[];
+}
+
 export interface CheckList {
   /** Without the statuses of WHOOSH, whose names begin with `whoosh/`. */
   readonly checks: readonly Check[];

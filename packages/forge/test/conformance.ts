@@ -349,7 +349,9 @@ export function testConformance(openWorld: () => Promise<World>): void {
   test('a draft tells its base, the events of its workflows and its conflicts, and another CI has no log', async () => {
     await using world = await openWorld();
     const { id, bot } = await openShop(world);
-    const workflow = { path: '.gitea/workflows/ci.yaml', content: 'on: {pull_request: {branches: [other]}}' };
+    const steps = '[{run: make, working-directory: api}, {run: make slow, continue-on-error: true}]';
+    const content = `on: {pull_request: {branches: [other]}}\njobs: {unit: {runs-on: test, steps: ${steps}}}`;
+    const workflow = { path: '.gitea/workflows/ci.yaml', content };
     await bot.branches.create('other', 'main', commitOf('a', 'theirs\n'));
     await bot.branches.create('topic', 'main', { message: 'Add', files: [workflow, ...commitOf('a').files] });
     const pull = await bot.pulls.create({
@@ -364,6 +366,16 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await bot.conflicts.findMergeBase(base, head)).toBe(await bot.branches.findCommit('main'));
     expect(await bot.conflicts.list(base, head)).toEqual(['a']);
     expect(await bot.ci.listEvents(pull)).toEqual(['pull_request']);
+    expect(await bot.ci.listJobs(pull)).toEqual([]);
+    expect(await bot.ci.listJobs({ ...pull, baseCommit: head })).toEqual([
+      {
+        id: 'unit',
+        workflow: 'ci.yaml',
+        title: 'unit',
+        isStarted: true,
+        steps: [{ name: '', run: 'make', uses: '', folder: 'api' }],
+      },
+    ]);
     await world.setCheck(id, base, 'ci/push/test', 'failure');
     const { checks } = await bot.ci.listChecks(base);
     expect(checks).toMatchObject([{ job: 'ci/test', state: 'failed', event: null }]);

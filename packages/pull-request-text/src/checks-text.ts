@@ -4,6 +4,7 @@ import {
   causeOf,
   CHECK_CAUSES,
   SETUP_OFFER,
+  isLeftToCi,
   isSetupProblem,
   isNeeded,
 } from '@whoosh/contracts/check-verdicts';
@@ -17,13 +18,17 @@ const DETAILS_CHARACTERS_MAX = 30_000;
 
 /** The paragraph below the verdict of a pull request whose checks have no verdict: the cause, and one next step. Otherwise it is empty. */
 export function notCheckedLead(checks: readonly work.CheckResult[] = []): string {
-  const check = checks.find(isSetupProblem) ?? checks.find((each) => each.cause === 'incomplete');
+  const all = [...checks.filter(isSetupProblem), ...checks.filter((each) => each.cause === 'incomplete')];
+  const check = all.find((each) => !isLeftToCi(each)) ?? all[0];
   if (check?.cause === undefined) return '';
   const { reason, nextStep } = CHECK_CAUSES[check.cause];
   const offer = check.next_step === undefined ? '' : `${LINE.text(check.next_step)} Otherwise: `;
   const needsOperator = check.cause === 'machine';
   const finding = `${code(check.name)} has this problem with and without the change. ${LINE.text(check.note ?? '')}`;
-  return `> **Not checked, because ${reason}.** ${finding.trim()}\n>\n> **Next step:** ${offer}${nextStep}${needsOperator ? '' : ` ${SETUP_OFFER}`}`;
+  const [lead, next] = isLeftToCi(check)
+    ? ['Left to CI', 'To check it here too']
+    : ['Not checked', 'Next step'];
+  return `> **${lead}, because ${reason}.** ${finding.trim()}\n>\n> **${next}:** ${offer}${nextStep}${needsOperator ? '' : ` ${SETUP_OFFER}`}`;
 }
 
 /** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */

@@ -125,6 +125,24 @@ test('a failed check and a conflict each go to the agent once', async () => {
   expect(await queue.feedback(conflicting)).toMatchObject([{ kind: 'conflict' }]);
 });
 
+test('a check that is left to CI is merged only when CI has passed the merge with the base', async () => {
+  const checks = [{ ...PASSED, status: 'could_not_run', cause: 'service' } as const];
+  const pull = await queue.open();
+  await on.dev.setStatus(REPO, await queue.pushToBase(), 'ci/test', 'success');
+  const run = Promise.withResolvers<string>();
+  queue.playRun = (commit) => {
+    run.resolve(commit);
+    return { checks };
+  };
+  await queue.approve(pull);
+  const merged = await run.promise;
+  await on.dev.setStatus(REPO, merged, 'preview', 'success');
+  await until(async () => (await queue.pull(pull)).body.includes('**Left to CI:** `test`, in `ci/test`'));
+  expect([(await queue.entries())[0]?.state, merges(pull)]).toEqual(['checking', 0]);
+  await on.dev.setStatus(REPO, merged, 'ci/test', 'success');
+  await queue.until(pull, 'merged');
+});
+
 test('a merge commit with other changes, and a run that breaks twice, are not merged', async () => {
   queue.playRun = () => ({ merged_into: [] });
   const [forged] = await queue.openApproved({});

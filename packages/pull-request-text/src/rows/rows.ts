@@ -1,9 +1,17 @@
 /** What the runs of one commit say. Tables, commit statuses, the terminal and the page only draw these rows, so they cannot disagree. */
 import type { proof, taskDetails, work } from '@whoosh/contracts';
-import { causeOf, CHECK_CAUSES, isBlocking, lacksCheck } from '@whoosh/contracts/check-verdicts';
+import {
+  awaitsCi,
+  causeOf,
+  CHECK_CAUSES,
+  isBlocking,
+  isLeftToCi,
+  lacksCheck,
+} from '@whoosh/contracts/check-verdicts';
 import { lacksConsent } from '@whoosh/contracts/consent';
 import type { OpenAnswer } from '@whoosh/contracts/verification';
 import { checkGroups } from './check-groups.ts';
+import { ciLines } from './ci-lines.ts';
 import {
   describeExpectations,
   type DetailRow,
@@ -16,13 +24,13 @@ import { countOf, names, PLAIN, someOf, type Style } from './style.ts';
 import { type Verdict, verdict } from './verdict.ts';
 
 export interface RowEvidence {
-  readonly checks?: readonly work.CheckResult[] | undefined;
+  readonly checks?: readonly taskDetails.JudgedCheck[] | undefined;
   /** Null when there is no change to prove. */
   readonly proof?: proof.Proof | null | undefined;
   readonly open?: readonly OpenAnswer[] | undefined;
   /** Whether the repository has checks, even if `checks` is empty. */
   readonly hasChecks?: boolean;
-  /** Undefined without CI. A CI that has passed stands in for a missing check. */
+  /** Undefined without CI. A CI that has passed stands in for a missing check, unless that has a verdict of CI. */
   readonly hasPassedCi?: boolean | undefined;
   /** An agent owes a reason for weakened tests, and a maintainer can allow them. */
   readonly isByAgent?: boolean;
@@ -95,15 +103,25 @@ function judgeChecks({ checks, hasChecks, hasPassedCi }: RowEvidence, style: Sty
     const advice = `Name them in ${style.name('.whoosh.yaml')}, for example ${style.name('checks: [npm test]')}`;
     return verdict('pending', `${label} WHOOSH knows no checks for this repository. ${advice}`);
   }
-  const gap = checks.filter(lacksCheck).map(causeOf)[0];
-  const blocking = checks.some(({ status }) => status === 'failed') ? 'failure' : 'blocked';
-  const state = checks.some(isBlocking) ? blocking : gap && !hasPassedCi ? 'pending' : 'success';
-  const advice =
-    gap &&
-    (hasPassedCi
-      ? 'CI stands in where WHOOSH has no check'
-      : style.text(CHECK_CAUSES[gap].nextStep.slice(0, -1)));
-  return verdict(state, ...checkGroups(checks, style), ...(advice ? [advice] : []));
+  const gaps = checks.filter((check) => isUnchecked(check, hasPassedCi));
+  const hasFailed = checks.some(({ status, ci }) => status === 'failed' || ci?.state === 'failed');
+  const open = gaps.length > 0 || checks.some(awaitsCi) ? 'pending' : 'success';
+  const state = hasFailed ? 'failure' : checks.some(isBlocking) ? 'blocked' : open;
+  const gap = gaps.filter((check) => !isLeftToCi(check)).map(causeOf)[0];
+  return verdict(
+    state,
+    ...checkGroups(checks, style),
+    ...ciLines(checks, style),
+    ...(gap ? [style.text(CHECK_CAUSES[gap].nextStep.slice(0, -1))] : []),
+    ...(hasPassedCi && checks.some((check) => lacksCheck(check) && check.ci === undefined)
+      ? ['CI stands in where WHOOSH has no check']
+      : []),
+  );
+}
+
+/** Whether the result stands for code that neither WHOOSH nor CI has checked. */
+export function isUnchecked(check: taskDetails.JudgedCheck, hasPassedCi: boolean = false): boolean {
+  return lacksCheck(check) && !(check.ci === undefined ? hasPassedCi : check.ci.state === 'passed');
 }
 
 function judgeWeakened({ proof: found, isByAgent, filesUrl }: RowEvidence, style: Style): Verdict {

@@ -1,4 +1,5 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
+import { needsCi } from '@whoosh/contracts/check-verdicts';
 import { WORK_KINDS, workRules } from '@whoosh/contracts/work-kinds';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
@@ -19,6 +20,7 @@ import { type CiReader } from './ci/ci-reader.ts';
 import { type LateChecks } from './ci/late-checks.ts';
 import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
+import { presentChecks } from './domain/evidence.ts';
 import { closedComment, refusedRetryComment } from './domain/issue-comments.ts';
 import { type PullState, mergerOf, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
@@ -168,7 +170,11 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     pull,
   );
   const { criteria, found } = await readCriteria(deps, context, { pull, later, demands });
-  const checks = await readCi(deps, remote, pull, due);
+  const own = presentChecks({ head: pull.headCommit, results: context.results, later }) ?? [];
+  // The purpose of a setup is that the checks run here.
+  const open = workRules(task.work).writesEnvironment ? [] : own.filter(needsCi);
+  const checks = await readCi(deps, remote, pull, due, open);
+  await context.shown.save({ ci: checks.verdicts && { commit: pull.headCommit, verdicts: checks.verdicts } });
   const ci = await deps.ciFeedback.read(
     context,
     { pull, checks, forkPoint },

@@ -9,6 +9,7 @@ import { type CheckedDiff } from './domain/diff-check.ts';
 import { type DraftMark } from './domain/draft.ts';
 import { type ForkPoint } from './domain/fork-point.ts';
 import { type OwnText } from './domain/own-text.ts';
+import { type CiState } from './domain/pull-request-state.ts';
 
 /** Each part is missing until it was first written. */
 export interface Shown {
@@ -32,6 +33,8 @@ export interface Shown {
   /** What the checks of the result with the id `cacheKey` belong to. */
   readonly inputs?: CheckInputs & { readonly cacheKey: string };
   readonly forkPoint?: ForkPoint & { readonly cacheKey: string };
+  /** What CI says about the checks of this commit that WHOOSH could not run. */
+  readonly ci?: { readonly commit: string; readonly verdicts: NonNullable<CiState['verdicts']> } | undefined;
   /** How often WHOOSH has asked Gitea to open the pull request, and when it did so last. */
   readonly opening?: { readonly tries: number; readonly at: Instant };
   readonly cost?: { readonly cacheKey: string; readonly text: string };

@@ -1,7 +1,8 @@
 import { type Ci } from '../../forge.ts';
-import { type Check, type CheckList, type CiEvent, type PullRequest } from '../../model.ts';
+import { type Check, type CheckList, type CiEvent, type CiJob, type PullRequest } from '../../model.ts';
 import { listChecks, isOfActions } from '../checks.ts';
 import { workflowEvents } from '../domain/workflow-events.ts';
+import { workflowJobs } from '../domain/workflow-jobs.ts';
 import { recover } from '../http/errors.ts';
 import { type RepositoryScope } from '../scope.ts';
 import { readBlob, readTree, type TreeEntry } from '../trees.ts';
@@ -36,13 +37,13 @@ export class GiteaCi implements Ci {
 
   async listEvents({ headCommit, headBranch: head, baseBranch: base }: PullRequest): Promise<CiEvent[]> {
     if (!(await this.#scope.get()).hasActions) return [];
-    const workflows = await this.#listWorkflows(headCommit);
-    const events = new Set<CiEvent>();
-    for (const { sha } of workflows.slice(0, WORKFLOWS_MAX)) {
-      const text = (await readBlob(this.#scope, sha))?.toString() ?? '';
-      for (const event of workflowEvents(text, { head, base })) events.add(event);
-    }
-    return [...events];
+    const workflows = await this.#readWorkflows(headCommit);
+    return [...new Set(workflows.flatMap(({ text }) => workflowEvents(text, { head, base })))];
+  }
+
+  async listJobs({ baseCommit, headBranch: head, baseBranch: base }: PullRequest): Promise<CiJob[]> {
+    const workflows = await this.#readWorkflows(baseCommit);
+    return workflows.flatMap(({ file, text }) => workflowJobs(file, text, { head, base }));
   }
 
   async readLog<T>(
@@ -64,6 +65,13 @@ export class GiteaCi implements Ci {
     const path = await this.#scope.path(`actions/jobs/${id}/logs`);
     // Gitea deletes old logs.
     return api.send('GET', path).then(() => result, recover(undefined, 'not_found'));
+  }
+
+  async #readWorkflows(commit: string): Promise<{ file: string; text: string }[]> {
+    const read = [];
+    for (const { path, sha } of (await this.#listWorkflows(commit)).slice(0, WORKFLOWS_MAX))
+      read.push({ file: path, text: (await readBlob(this.#scope, sha))?.toString() ?? '' });
+    return read;
   }
 
   async #listWorkflows(commit: string): Promise<TreeEntry[]> {

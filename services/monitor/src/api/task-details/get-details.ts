@@ -3,6 +3,7 @@ import { assignments, CallError, deployments, taskDetails, teams } from '@whoosh
 import { isoTime } from '@whoosh/stdx';
 import { whyNoAgent } from '../../conversation/domain/reply.ts';
 import * as laterHeadStore from '../../pull-requests/later-heads/store.ts';
+import { ShownRecord } from '../../pull-requests/shown-record.ts';
 import { whyNoStop } from '../../tasks/domain/stop.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import * as roundStore from '../../tasks/rounds/store.ts';
@@ -27,12 +28,13 @@ export function getDetails({ bus, db, clock }: Shared) {
   return async ({ id }: { id: string }): Promise<taskDetails.TaskDetails> => {
     const task = await taskStore.get(db, id);
     const key = { taskId: id, attempt: task.attempt };
-    const [record, order, results, starts, later, agents, teamWaitsFor] = await Promise.all([
+    const [record, order, results, starts, later, shown, agents, teamWaitsFor] = await Promise.all([
       readRecord(db, id),
       workStore.instructions(db, key),
       workStore.results(db, key),
       roundStore.starts(db, key),
       laterHeadStore.find(db, key),
+      task.work?.pullRequest ? ShownRecord.read(db, key) : undefined,
       listAgents(bus, id).catch(unanswered),
       readTeamWait(bus, task).catch(unanswered),
     ]);
@@ -42,7 +44,7 @@ export function getDetails({ bus, db, clock }: Shared) {
     const endedAt = startedAt && endOfWork(task, changes, results.at(-1)?.at);
     const attemptOf = (time: string): number | null =>
       record.attempts.findLast(({ at }) => isoTime(at) <= time)?.attempt ?? null;
-    const evidence = evidenceOf(task, results, later);
+    const evidence = evidenceOf(task, results, later, shown?.value.ci);
     const untested = searchView(task, results);
     const rounds = results.map(({ round, at, times }) => {
       const start = starts.get(round);

@@ -1,4 +1,5 @@
 /** Opens the pull request of the project branch, and keeps its text, statuses and review requests true. */
+import { needsCi } from '@whoosh/contracts/check-verdicts';
 import { type briefs, type tasks } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
@@ -66,11 +67,12 @@ export class ShownResult {
     const found = typeof before === 'string' ? await this.#writeText(before, known, false) : before;
     const { headCommit: commit } = found;
     const seen = this.#stored.seen?.commit === commit ? this.#stored.seen : { commit, at: clock.now() };
-    const ci = await readCiSince(this.#deps, remote, found, { ...seen, earlierHead: null });
+    const checks = known.checks?.commit === commit ? known.checks.results : [];
+    const open = checks.filter(needsCi);
+    const ci = await readCiSince(this.#deps, remote, found, { ...seen, earlierHead: null }, open);
     await this.#save({ seen, view: pullRequestView({ pull: found, checks: ci }) });
     const isSameHead = commit === known.commit;
     const product = isSameHead ? { ...known, ci } : known;
-    const checks = known.checks?.commit === commit ? known.checks.results : [];
     const head = { pull: found, ci, checks, steps: result.steps, isActive: isActive(this.#context) };
     const { repair, needs, isChecking }: Obstacles =
       verdict !== undefined && isSameHead ? await findObstacles(this.#deps, remote, head) : { needs: [] };

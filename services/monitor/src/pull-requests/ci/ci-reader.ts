@@ -1,3 +1,5 @@
+import { type work } from '@whoosh/contracts';
+import { type CiVerdict } from '@whoosh/contracts/check-verdicts';
 import {
   type Check,
   ForgeError,
@@ -8,9 +10,11 @@ import {
 } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Shared } from '../../tasks/shared.ts';
+import { DecidingCi } from './deciding-ci.ts';
 import { type FailedCheck, LOGS_MAX } from './domain/failed-checks.ts';
 import { JobLog } from './domain/job-log.ts';
 import { type BaseVerdict, type CiLimits, type Expected, findOnBase } from './domain/judge-ci.ts';
+import { type DecidingFacts } from './domain/left-to-ci.ts';
 import { Memo } from '../../base/memo.ts';
 
 const HEADS_KEPT = 1_000;
@@ -27,6 +31,7 @@ export interface CiReaderDeps extends Pick<Shared, 'forge' | 'log' | 'tokens'> {
 export class CiReader {
   readonly limits: CiLimits;
   readonly #deps: CiReaderDeps;
+  readonly #deciding = new DecidingCi();
   readonly #expected = new Memo<Expected>(HEADS_KEPT);
   readonly #mergeBases = new Memo<string | undefined>(HEADS_KEPT);
   readonly #logs = new Memo<JobLog | 'none' | 'unreadable'>(LOGS_KEPT);
@@ -71,10 +76,7 @@ export class CiReader {
     const { headCommit: head, baseCommit: tip } = pull;
     const verdicts = new Map<string, BaseVerdict>();
     if (failed.length === 0 || tip === '') return verdicts;
-    const mergeBase = await this.#mergeBases.get([tip, head], () =>
-      remote.conflicts.findMergeBase(tip, head),
-    );
-    const ids = [...new Set([tip, mergeBase ?? tip])];
+    const ids = [...new Set([tip, await this.#findMergeBase(remote, pull)])];
     const commits = await Promise.all(ids.map(async (id) => ({ id, ...(await remote.ci.listChecks(id)) })));
     let comparisons = 0;
     for (const own of failed) {
@@ -86,6 +88,17 @@ export class CiReader {
       verdicts.set(own.name, isSame ? 'same' : onBase.isRunning ? 'awaited' : 'other');
     }
     return verdicts;
+  }
+
+  /** Returns what CI says about checks that WHOOSH could not run, by their names. */
+  async decide(
+    remote: ForgeRepository,
+    pull: PullRequest,
+    open: readonly work.CheckResult[],
+    facts: Omit<DecidingFacts, 'onBase' | 'jobs'>,
+  ): Promise<Record<string, CiVerdict>> {
+    const mergeBase = await this.#findMergeBase(remote, pull);
+    return this.#deciding.judge(remote, pull, open, { ...facts, mergeBase });
   }
 
   /** One job can fail for the push and for the pull request, so each job gets a log before any gets a second one. */
@@ -104,6 +117,13 @@ export class CiReader {
   async findLog(remote: ForgeRepository, commit: string, check: Check): Promise<JobLog | undefined> {
     const log = await this.#readLog(remote, commit, check);
     return log instanceof JobLog ? log : undefined;
+  }
+
+  async #findMergeBase(
+    { conflicts }: ForgeRepository,
+    { headCommit: head, baseCommit: tip }: PullRequest,
+  ): Promise<string> {
+    return (await this.#mergeBases.get([tip, head], () => conflicts.findMergeBase(tip, head))) ?? tip;
   }
 
   /** Without both logs, the name decides. But a log that exists and cannot be read may hide another failure. */

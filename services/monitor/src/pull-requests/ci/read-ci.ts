@@ -1,3 +1,4 @@
+import { type work } from '@whoosh/contracts';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Service } from '../../base/service.ts';
@@ -11,14 +12,19 @@ export interface ReadCiDeps extends Pick<Service, 'db' | 'clock'> {
   readonly ci: CiReader;
 }
 
-/** What CI says about the head of an open pull request, also one that no agent has pushed. The first call for a head starts its time limits. */
+/**
+ * What CI says about the head of an open pull request, also one that no agent has pushed. The first call for a head starts its time limits.
+ *
+ * @param open the checks that WHOOSH could not run, and that CI may decide
+ */
 export async function readCi(
   deps: ReadCiDeps,
   remote: ForgeRepository,
   pull: PullRequest,
   attempt: AttemptKey,
+  open: readonly work.CheckResult[],
 ): Promise<CiState> {
-  return readCiSince(deps, remote, pull, await seeCommits(deps.db, attempt, pull, deps.clock.now()));
+  return readCiSince(deps, remote, pull, await seeCommits(deps.db, attempt, pull, deps.clock.now()), open);
 }
 
 /** @param seen when the head was first seen, and the head before it */
@@ -27,6 +33,7 @@ export async function readCiSince(
   remote: ForgeRepository,
   pull: PullRequest,
   seen: { readonly at: Instant; readonly earlierHead: string | null },
+  open: readonly work.CheckResult[] = [],
 ): Promise<CiState> {
   const ageMs = clock.now() - seen.at;
   const [{ checks, isComplete }, expected] = await Promise.all([
@@ -43,7 +50,10 @@ export async function readCiSince(
     remote.ci.listWaiting(checks),
     ci.compareWithBase(remote, pull, failed),
   ]);
-  const state = judgeCi({ ...times, isComplete, expected, required, waiting, onBase }, ci.limits);
+  const judged = judgeCi({ ...times, isComplete, expected, required, waiting, onBase }, ci.limits);
+  const facts = { ci: judged, onHead: checks, isOverdue: ageMs >= ci.limits.startMs };
+  const needsVerdicts = open.length > 0 && pull.baseCommit !== '';
+  const state = needsVerdicts ? { ...judged, verdicts: await ci.decide(remote, pull, open, facts) } : judged;
   const hasEnded = state.state !== 'pending' && failed.length === 0;
   return hasEnded ? { ...state, ended: { list: { checks, isComplete }, ageMs } } : state;
 }

@@ -1,5 +1,6 @@
 /** What is known about the present head of a pull request. The judgement, the table and the commit statuses all read this. */
-import { type proof, type work, type acceptance } from '@whoosh/contracts';
+import { type proof, type work, type acceptance, type taskDetails } from '@whoosh/contracts';
+import { needsCi } from '@whoosh/contracts/check-verdicts';
 import { assert } from '@whoosh/stdx';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 import { type LaterHead, type Renewal } from './later-head.ts';
@@ -50,7 +51,7 @@ export interface Evidence {
   /** The head, and all commits that it only merges the base into. A review of any of them is about the present change. */
   readonly equivalent: readonly string[];
   /** Undefined while the head has no results yet. */
-  readonly checks: readonly work.CheckResult[] | undefined;
+  readonly checks: readonly taskDetails.JudgedCheck[] | undefined;
   readonly hasChecks: boolean;
   /** Undefined unless it is a step of a project. */
   readonly criteria?: StepCriteria | undefined;
@@ -114,12 +115,34 @@ export function presentNotices(results: readonly SubmittedResult[], renewal: Ren
   return [...new Set([...kept, ...(renewal?.notices ?? [])])];
 }
 
+/** The results of the head. Undefined while it has none. */
+export function presentChecks({
+  head,
+  results,
+  later,
+}: Pick<EvidenceSources, 'head' | 'results' | 'later'>): readonly work.CheckResult[] | undefined {
+  const submitted = findSubmitted(results);
+  return head === submitted?.newest.head && later?.renewal === undefined
+    ? submitted.checked.checks
+    : later?.checks;
+}
+
+export function withCiVerdicts(
+  checks: readonly work.CheckResult[],
+  verdicts: CiState['verdicts'] = {},
+): taskDetails.JudgedCheck[] {
+  return checks.map((check) =>
+    needsCi(check) && Object.hasOwn(verdicts, check.name) ? { ...check, ci: verdicts[check.name] } : check,
+  );
+}
+
 export function collectEvidence({ head, results, later, criteria, ci, team }: EvidenceSources): Evidence {
   const submitted = findSubmitted(results);
   assert(submitted, 'a pull request has a result');
   const { newest, checked } = submitted;
   const renewal = later?.renewal;
   const isOfRound = head === newest.head && renewal === undefined;
+  const checks = presentChecks({ head, results, later });
   const merged = later?.mergedInto ?? [];
   const change = later?.isBaseMerge === true ? newest.head : (merged.at(-1) ?? head);
   const equivalent = [head, ...merged, change];
@@ -132,7 +155,7 @@ export function collectEvidence({ head, results, later, criteria, ci, team }: Ev
     submitted: newest.head,
     change,
     equivalent,
-    checks: isOfRound ? checked.checks : later?.checks,
+    checks: checks && withCiVerdicts(checks, ci?.verdicts),
     hasChecks: isOfRound ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
     criteria,
     ci,

@@ -2,17 +2,18 @@
 import { type tasks } from '@whoosh/contracts';
 import { countExpectations, MARKS } from '@whoosh/pull-request-text';
 import { type Evidence } from './evidence.ts';
-import { type Readiness } from './readiness.ts';
+import { isHeldByEdit, type Readiness } from './readiness.ts';
 import { caveatOf, hasPassedCi } from './verdicts.ts';
 
 const REPAIR = 'Push a fix, or comment `@whoosh` with a hint for the agent.';
+const ACCEPT_EDIT = 'Read that edit. If CI still runs all tests, mark the pull request as ready.';
 
 const NEXT_STEPS: Readonly<Record<tasks.DraftCause, string>> = {
   round: 'Read the newest comment. A comment that begins with `@whoosh` continues the work.',
   review_blocking: `Read the review. ${REPAIR}`,
   review_missing: 'Review it yourself, and mark it as ready.',
   checks_failed: REPAIR,
-  checks_unknown: 'Remove the cause below, or run the checks yourself before you merge.',
+  checks_unknown: 'Remove the cause below, or run the checks yourself and mark it as ready.',
   criteria_failed: REPAIR,
   criteria_unknown: 'Remove the cause below, or run the acceptance tests yourself before you merge.',
   plan_changed: 'Revert that change, or comment `@whoosh` to have the agent revert it.',
@@ -38,6 +39,7 @@ export function headline(readiness: Readiness, evidence: Evidence): string {
     const next = evidence.ci?.withoutRunner ? '' : ' You need not do anything yet.';
     return `${MARKS.pending} ${verdict(`Not ready while ${readiness.reason}`)}${next}`;
   }
-  const next = NEXT_STEPS[readiness.causes[0] ?? 'round'];
+  const [cause = 'round'] = readiness.causes;
+  const next = cause === 'checks_unknown' && isHeldByEdit(evidence.checks) ? ACCEPT_EDIT : NEXT_STEPS[cause];
   return `${MARKS.failure} ${verdict(`Not ready, because ${readiness.reason}`)} ${next}`;
 }

@@ -1,4 +1,5 @@
 import { type tasks } from '@whoosh/contracts';
+import { type CiVerdict } from '@whoosh/contracts/check-verdicts';
 import { type Check, type CheckList, type Checks, type PullRequest } from '@whoosh/forge';
 
 /** What CI says about the head of a pull request. The statuses of WHOOSH itself are no part of it. */
@@ -21,6 +22,8 @@ export interface CiState extends Checks {
   readonly toRepair?: readonly Check[];
   /** Another system has reported on the base, but nothing has on the head. It may be slow, or run only there. */
   readonly mayStillReport?: boolean;
+  /** About the checks that WHOOSH could not run, by their names. */
+  readonly verdicts?: Readonly<Record<string, CiVerdict>>;
   /** When to read CI again, if its state can still change. */
   readonly recheckMs?: number;
   /** What was read, when no check is pending or has failed. Then only another list can change the state. */

@@ -1,6 +1,6 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work, type tasks } from '@whoosh/contracts';
-import { isBlocking } from '@whoosh/contracts/check-verdicts';
+import { awaitsCi, isBlocking } from '@whoosh/contracts/check-verdicts';
 import { LINE, names } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../tasks/domain/feedback.ts';
@@ -53,7 +53,12 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
       causes: [...new Set(holds.map(({ cause }) => cause))],
     };
   const { checks, ci } = evidence;
-  const isChecking = checks === undefined || ci === undefined || ci.state === 'pending' || awaitsRepair(ci);
+  const isChecking =
+    checks === undefined ||
+    ci === undefined ||
+    ci.state === 'pending' ||
+    awaitsRepair(ci) ||
+    checks.some(awaitsCi);
   return isChecking ? waitForChecks(evidence) : { state: 'ready' };
 }
 
@@ -118,13 +123,19 @@ function reviewReasons({ review, team, submitted, equivalent }: Evidence): Hold[
     : [];
 }
 
+/** Whether CI has passed a check, and its word is not enough. */
+export function isHeldByEdit(checks: Evidence['checks'] = []): boolean {
+  return checks.some((check) => isBlocking(check) && check.ci?.state === 'edited');
+}
+
 function checkReasons({ checks, hasChecks }: Evidence): Hold[] {
   if (checks === undefined) return [];
   const named = (status: work.CheckResult['status']): string[] =>
     checks.filter((check) => check.status === status && isBlocking(check)).map(({ name }) => name);
+  const limit = isHeldByEdit(checks) ? ' here, and the change edits how CI starts the tests' : '';
   return [
     ...about('checks_failed', named('failed'), (list) => `${list} failed`),
-    ...about('checks_unknown', named('could_not_run'), (list) => `${list} could not run`),
+    ...about('checks_unknown', named('could_not_run'), (list) => `${list} could not run${limit}`),
     ...(hasChecks && checks.length === 0 ? hold('checks_unknown', 'its checks have no results') : []),
   ];
 }

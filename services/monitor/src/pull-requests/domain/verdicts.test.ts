@@ -14,7 +14,7 @@ const GREEN: CiState = {
   notStarted: [],
 };
 
-test('a missing database gets its cause, numbers and next step, and CI does not stand in for its check', () => {
+test('a missing database gets its cause, numbers and next step, and a green CI alone does not stand in for its check', () => {
   const checks: work.CheckResult[] = [
     { ...PASSED, status: 'could_not_run', cause: 'service', tests: { passed: 0, failed: 2 } },
   ];

@@ -5,6 +5,8 @@ import {
   type DetailRow,
   detailRows,
   evidenceRows,
+  isUnchecked,
+  LINE,
   names,
   REVIEWS,
   shortCommit,
@@ -79,8 +81,17 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
 
 /** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */
 export function caveatOf({ proof: found, checks, ci }: Pick<Evidence, 'proof' | 'checks' | 'ci'>): string {
+  const byCi = checks?.filter((check) => check.ci?.state === 'passed' && !lacksCheck(check)) ?? [];
   const caveats = [
-    ...(checks?.some(lacksCheck) && !hasPassedCi(ci) ? ['changed code is not checked'] : []),
+    ...(byCi.length > 0
+      ? [
+          `only CI has checked ${names(
+            byCi.map(({ name }) => name),
+            LINE,
+          )}`,
+        ]
+      : []),
+    ...(checks?.some((check) => isUnchecked(check, hasPassedCi(ci))) ? ['changed code is not checked'] : []),
     ...(found?.kind === 'fix' && found.verdict !== 'proven' && found.cause !== 'presentation'
       ? [found.finding === 'new_code' ? 'no test shows the bug' : 'the bug fix has no proof']
       : []),

@@ -9,6 +9,7 @@ import { readEnvironment, readRulesSource } from '../../tasks/environments/read-
 import * as runStore from '../../tasks/environments/run-store.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
 import { awaitsRepair, type CheckedWith, type CheckInputs, isOutdated } from '../domain/check-inputs.ts';
+import { withCiVerdicts } from '../domain/evidence.ts';
 import { lacksPreview } from '../domain/screenshot-offer.ts';
 import { type PullContext } from '../pull-context.ts';
 
@@ -69,7 +70,9 @@ export async function needsRenewal(
 ): Promise<boolean> {
   // Nothing can run while the base branch is missing.
   if (present.baseCommit === '') return false;
-  const { inputs, checks } = checked;
+  const { inputs } = checked;
+  // A check that is left to CI needs no new run for each commit of the base.
+  const checks = checked.checks && withCiVerdicts(checked.checks, context.shown.value.ci?.verdicts);
   const purpose = {
     repositoryId: repositoryIdOf(context),
     kind: 'setup',
@@ -77,7 +80,7 @@ export async function needsRenewal(
     needsArchive: false,
   } as const;
   const setupRun = awaitsRepair(checks) ? await runStore.newest(db, purpose) : undefined;
-  return isOutdated(checked, present, {
+  return isOutdated({ inputs, checks }, present, {
     isRewritten: await isRewritten(context.remote, inputs.baseCommit, present.baseCommit),
     hasPassedSetupRun:
       setupRun !== undefined &&

@@ -9,8 +9,10 @@ import {
   findSubmitted,
   presentNotices,
   type SubmittedResult,
+  withCiVerdicts,
 } from '../../../pull-requests/domain/evidence.ts';
 import { type LaterHead } from '../../../pull-requests/domain/later-head.ts';
+import { type CiState } from '../../../pull-requests/domain/pull-request-state.ts';
 import { filesUrl } from '../../../tasks/domain/forge-urls.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type CheckOutcome } from './record.ts';
@@ -32,14 +34,21 @@ export function checksVerdict(
     : 'unknown';
 }
 
+function asDecided(check: taskDetails.JudgedCheck): CheckOutcome {
+  const state = check.ci?.state;
+  return state === 'passed' || state === 'failed' ? { ...check, status: state, has_no_tests: false } : check;
+}
+
 /**
  * @param results of the current attempt, oldest first
  * @param pushed the newest commit that a run has checked
+ * @param ci what CI says about the checks that WHOOSH could not run
  */
 export function evidenceOf(
   { team, work, url = null }: Pick<Task, 'team'> & Partial<Pick<Task, 'url' | 'work'>>,
   results: readonly Result[],
   pushed: Pick<LaterHead, 'commit' | 'at' | 'checks' | 'renewal' | 'mergedInto'> | undefined,
+  ci?: Pick<CiState, 'verdicts'> & { readonly commit: string },
 ): Evidence {
   const own = results.filter((result) => !isReview(result));
   const submitted = own.findLast(({ head }) => head !== null);
@@ -70,8 +79,9 @@ export function evidenceOf(
       team,
       later?.mergedInto?.length ? [later.commit, ...later.mergedInto] : [],
     );
+  const items = checked && withCiVerdicts(checked.checks, ci?.commit === checked.head ? ci.verdicts : {});
   const rows = evidenceRows({
-    checks: checked?.checks,
+    checks: items,
     hasPassedCi: work?.pullRequest?.checks === 'success',
     proof: found,
     isByAgent: true,
@@ -86,8 +96,8 @@ export function evidenceOf(
     checks: checked
       ? {
           commit: checked.head,
-          verdict: checksVerdict(checked.checks, checked.hasChecks),
-          items: [...checked.checks],
+          verdict: checksVerdict((items ?? []).map(asDecided), checked.hasChecks),
+          items: items ?? [],
         }
       : null,
     proof:

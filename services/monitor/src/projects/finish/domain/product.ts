@@ -16,6 +16,7 @@ import {
   worstOf,
 } from '@whoosh/pull-request-text';
 import { toStatuses } from '../../../pull-requests/domain/commit-statuses.ts';
+import { withCiVerdicts } from '../../../pull-requests/domain/evidence.ts';
 import { type CiState } from '../../../pull-requests/domain/pull-request-state.ts';
 import { headRows } from '../../../pull-requests/domain/verdicts.ts';
 import { collectRemarks, collectWarnings, type StepResults } from '../../progress/domain/remarks.ts';
@@ -179,7 +180,7 @@ function sumUp(
 
 function judgeChecks({ commit, checks, ci = NO_CI }: ProductFacts, style: Style): Verdict {
   const judge = (state: CiState, results?: readonly work.CheckResult[]) =>
-    headRows({ checks: results, ci: state }, style).checks;
+    headRows({ checks: results && withCiVerdicts(results, state.verdicts), ci: state }, style).checks;
   if (checks === undefined || checks.commit === commit) return judge(ci, checks?.results);
   const earlier = `${style.strong('Earlier commit')} ${shortCommit(checks.commit)}: ${judge(NO_CI, checks.results).lines.join('. ')}`;
   return worstOf(...(ci === NO_CI ? [] : [judge(ci)]), verdict('pending', earlier));

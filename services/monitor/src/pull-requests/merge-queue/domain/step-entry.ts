@@ -4,7 +4,7 @@
  * with an action is decided once more, on facts that are read directly before it.
  */
 import { mergeQueue, type work } from '@whoosh/contracts';
-import { isNeeded, lacksCheck } from '@whoosh/contracts/check-verdicts';
+import { awaitsCi, isLeftToCi, isNeeded, lacksCheck } from '@whoosh/contracts/check-verdicts';
 import { type Check, type MergeOutcome, type PullRequest, type MergeStyle } from '@whoosh/forge';
 import { codeSpan, sanitizeLine, someOf } from '@whoosh/pull-request-text';
 import { type Instant } from '@whoosh/stdx';
@@ -131,7 +131,9 @@ function stepTurn(before: Entry, facts: Facts): Step {
   const remove = (reason: string): Step => ({ entry: removed(before, reason, now) });
   const named = (status: work.CheckResult['status']) =>
     (checks ?? [])
-      .filter((check) => check.status === status && isNeeded(check) && !lacksCheck(check))
+      .filter(
+        (check) => check.status === status && isNeeded(check) && !lacksCheck(check) && !isLeftToCi(check),
+      )
       .map(({ name }) => name);
   const [failed, unknown] = [named('failed'), named('could_not_run')];
   if (unknown.length > 0 && failed.length === 0)
@@ -166,7 +168,7 @@ function stepTurn(before: Entry, facts: Facts): Step {
     return remove(
       `CI has no result for ${listOf([...new Set(silent)])}. Start that CI or its runner, or merge by hand`,
     );
-  if (checks === undefined || ci.state === 'pending' || awaited.length > 0) {
+  if (checks === undefined || checks.some(awaitsCi) || ci.state === 'pending' || awaited.length > 0) {
     if (entry.state === 'checking' && now - entry.changedAt >= CHECKING_MS_MAX)
       return remove(
         `its checks have not ended within ${CHECKING_MS_MAX / HOUR_MS} hours. Run them again, or merge by hand`,
