@@ -48,6 +48,11 @@ export const CHECK_CAUSES = {
     reason: 'the machine refuses something that the check needs',
     nextStep: 'Show the error to the operator of WHOOSH.',
   },
+  network: {
+    scope: 'environment',
+    reason: 'the proxy of WHOOSH refuses an internal address that the install needs',
+    nextStep: 'An operator can add its network to `WHOOSH_AGENT_EGRESS_NETWORKS`.',
+  },
   time: {
     scope: 'environment',
     reason: 'the time limit is reached',
@@ -127,6 +132,7 @@ interface Result {
   readonly cause?: CheckCause | undefined;
   readonly has_no_tests?: boolean | undefined;
   readonly is_left_out?: boolean | undefined;
+  readonly is_network?: boolean | undefined;
   readonly is_not_needed?: boolean | undefined;
 }
 
@@ -141,7 +147,8 @@ export function isNeeded(check: Result): boolean {
 export function causeOf(check: Result): CheckCause | undefined {
   const { status, cause, has_no_tests: hasNoTests } = check;
   if (status === 'passed' && hasNoTests === true) return 'no_tests';
-  // A service of an earlier release would reject the cause `left_out`.
+  // A service of an earlier release would reject the causes `left_out` and `network`.
+  if (status === 'could_not_run' && cause === 'machine' && check.is_network === true) return 'network';
   if (status === 'could_not_run' && cause === 'uncovered' && check.is_left_out === true) return 'left_out';
   return status === 'could_not_run' && isNeeded(check) ? cause : undefined;
 }

@@ -100,6 +100,10 @@ export const CheckResult = z.object({
     .optional()
     .describe('True when its runner has found no test. Then it is not checked'),
   is_left_out: z.boolean().optional().describe('True for tests that WHOOSH does not run. They wait for CI'),
+  is_network: z
+    .boolean()
+    .optional()
+    .describe('True when the proxy has refused an internal address to its install'),
   repairs: TestNames.optional().describe('The repaired steps of the whole run, in Markdown'),
   left_out: TestNames.optional().describe('The builds, linters and versions that the whole run lacks'),
   is_not_needed: z
@@ -283,6 +287,25 @@ export const getWork = call('monitor', 'task.get_work', {
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description:
     'The order with its comments and attachments, the branch and the feedback of the current attempt of a task',
+});
+
+export const CheckHistory = z.object({
+  last: z
+    .object({
+      checks: z.array(CheckResult).describe('Without their outputs'),
+      duration_ms: Duration.optional().describe('Of all runs of the checks in that round'),
+    })
+    .nullable()
+    .describe('The newest change for the same base branch, within a week'),
+  has_ci: z.boolean().optional().describe('Whether CI has reported on `commit`'),
+});
+export type CheckHistory = z.infer<typeof CheckHistory>;
+
+export const getCheckHistory = call('monitor', 'task.get_check_history', {
+  request: z.strictObject({ id: Id, commit: GitObjectId.optional().describe('Of the base branch') }),
+  reply: CheckHistory,
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description: 'What the executor of a task can know about the checks of its repository before they run',
 });
 
 export const listFeedback = call('monitor', 'task.list_feedback', {

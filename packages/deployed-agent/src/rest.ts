@@ -120,6 +120,10 @@ export class Rest {
     const path = `/tasks/${taskId}/overlaps`;
     return (await this.#request<ReplyOf<typeof claimedWork.listOverlaps>>('GET', path)).items;
   }
+  /** @param commit with it, the reply tells whether CI has reported there */
+  checkHistory(taskId: string, commit?: string): Promise<work.CheckHistory> {
+    return this.#request('GET', `/tasks/${taskId}/check-history${commit ? `?commit=${commit}` : ''}`);
+  }
   /** How a check has ended on a base commit of the task's repository. Null when it is unknown. */
   async baseResult({ id, commit, digest }: RequestOf<typeof work.getBaseResult>): Promise<string | null> {
     const path = `/tasks/${id}/base-results/${commit}/${digest}`;

@@ -21,7 +21,7 @@ export function notCheckedLead(checks: readonly work.CheckResult[] = []): string
   const all = [...checks.filter(isSetupProblem), ...checks.filter((each) => each.cause === 'incomplete')];
   const check = all.find((each) => !isLeftToCi(each)) ?? all[0];
   if (check?.cause === undefined) return '';
-  const { reason, nextStep } = CHECK_CAUSES[check.cause];
+  const { reason, nextStep } = CHECK_CAUSES[causeOf(check) ?? check.cause];
   const offer = check.next_step === undefined ? '' : `${LINE.text(check.next_step)} Otherwise: `;
   const needsOperator = check.cause === 'machine';
   const finding = `${code(check.name)} has this problem with and without the change. ${LINE.text(check.note ?? '')}`;

@@ -60,6 +60,8 @@ export class TestGateway implements AsyncDisposable {
   exhaustedScope = 'task';
   /** The reported waits for the model provider. */
   readonly waits: (tasks.ProviderWait | null)[] = [];
+  /** Undefined, as with a monitor of an earlier release. */
+  checkHistory: work.CheckHistory | undefined;
   overlaps = (): claimedWork.Overlap[] => [];
   /** The valid one. */
   #token = AGENT_TOKEN;
@@ -260,6 +262,7 @@ export class TestGateway implements AsyncDisposable {
       return {};
     }
     if (route === `GET ${task}/work`) return this.task;
+    if (route.startsWith(`GET ${task}/check-history`)) return this.checkHistory;
     if (route === `GET ${task}/overlaps`) return { items: this.overlaps() };
     const [, after] = route.split(`GET ${task}/feedback?after=`);
     if (after !== undefined) {

@@ -1,5 +1,5 @@
 /** CI decides the checks that WHOOSH cannot run. */
-import { taskDetails } from '@whoosh/contracts';
+import { taskDetails, work } from '@whoosh/contracts';
 import { taskRows } from '@whoosh/pull-request-text';
 import { ON_GITEA, registerRunner, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -70,6 +70,23 @@ test('without a status of the base, a green status leaves it a draft', async () 
   const { body } = await untilSaid(on, 'is a draft, because `npm test` could not run.');
   expect(body).toContain('no status of the base branch is known to run these tests');
   expect([(await statuses(on, head))[0], (await rowOfPage()).state]).toEqual(['failure', 'blocked']);
+});
+
+test('an executor learns the last results and their duration, and whether CI has reported on a commit', async () => {
+  const base = await pushToBase(manifest('node --test'));
+  const task = await on.newTask();
+  const read = (round: number, more: { commit?: string } = {}) =>
+    on.environment.bus.call(
+      work.getCheckHistory,
+      { id: task.id, ...more },
+      { principal: on.agentFor(task, round) },
+    );
+  expect(await read(1, { commit: base })).toEqual({ last: null, has_ci: false });
+  await on.dev.setStatus(REPO, base, 'ci/test', 'success');
+  const times = { setup_ms: 1, agent_ms: 1, checks_ms: 9_000, proof_ms: 1 };
+  await on.submit({ ...GOOD, head: await on.commit('a'), checks: [{ ...BLOCKED, output: 'no key' }], times });
+  const last = { checks: [BLOCKED], duration_ms: 9_000 };
+  expect([await read(2), await read(2, { commit: base })]).toEqual([{ last }, { last, has_ci: true }]);
 });
 
 test('a change of the test script stays a draft, although CI passes', async () => {

@@ -94,7 +94,7 @@ export function fixPrompt(
 
 1. Read the code that matters, and make the smallest change that fulfils the task.
 2. For a defect, add a test that fails without your change, if the repository has tests.
-3. Run the tests and checks of the repository. Then write the result.`,
+3. Run the tests that concern your change. Then write the result.`,
     RULES,
     resultPrompt(
       {

@@ -4,6 +4,7 @@ import { type Check, type EnvironmentPlan } from '@whoosh/environment-plan';
 import { delimit, excerpt } from '@whoosh/stdx';
 import { PLAN_RULE, testsPrompt } from './acceptance.ts';
 import { guardRules } from './finished-projects.ts';
+import { type KnownChecks, ownTestsPrompt } from './own-tests.ts';
 import { type ConsentTask, needsConsentForExpectations } from '../results/consent.ts';
 import { type RepositoryRules } from '../rules/repository-rules.ts';
 
@@ -20,6 +21,7 @@ export interface Surroundings {
   readonly screenshots?: string;
   /** The paragraphs about the browser and the preview. */
   readonly browser?: readonly string[];
+  readonly known?: KnownChecks | undefined;
 }
 
 /** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
@@ -30,7 +32,7 @@ export function rulesPrompt(
     readonly consents?: readonly work.Consent[] | undefined;
     readonly finished_projects?: readonly project.FinishedProject[] | undefined;
   },
-  { rules, plan, problems, pushWarning, screenshots, browser = [] }: Surroundings,
+  { rules, plan, problems, pushWarning, screenshots, browser = [], known }: Surroundings,
   place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH begins each merge of its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
@@ -54,7 +56,8 @@ export function rulesPrompt(
     '# Rules of this repository',
     plan.checks.length === 0
       ? 'The repository defines no checks. Run the tests that it has.'
-      : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n${checksBlock(plan.checks)}`,
+      : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand.\n\n${checksBlock(plan.checks)}`,
+    ...(plan.checks.length === 0 ? [] : ownTestsPrompt(plan.checks, known)),
     ...(task.project === undefined ? [] : testsPrompt(task.project)),
     ...guardRules(task.finished_projects),
     [

@@ -1,5 +1,6 @@
 /** What people and the agent read about a preparation that has failed. */
 import { delimit } from '@whoosh/stdx';
+import { CHECK_CAUSES } from '@whoosh/contracts/check-verdicts';
 import { endOfOutput } from '@whoosh/workspace/domain';
 
 /** The part of a workspace's `Step` that prompts need. */
@@ -19,6 +20,12 @@ export function stoppingFailure(steps: readonly StepResult[]): string | undefine
   const step = steps.find(({ status, isGuessed }) => status === 'failed' && !isGuessed);
   if (step === undefined) return undefined;
   return `The ${step.name} of the repository failed${howOf(step)}, so no agent was started. The end of its output:\n\n${fenced(step.output)}`;
+}
+
+/** Why no agent is started, when only the operator can mend the install. */
+export function refusedFailure(step: StepResult): string {
+  const { reason, nextStep } = CHECK_CAUSES.network;
+  return `No agent was started, because ${reason}, and no CI could check a change instead. ${nextStep} The end of the output of the ${step.name}:\n\n${fenced(step.output)}`;
 }
 
 /** @param told the steps that the notices of the checks name already */

@@ -56,7 +56,7 @@ const HOW_TO_WORK = `# How to work
 2. Read the code that matters, until you know where the change belongs.
 3. Make the smallest change that fulfils all criteria.
 4. Add a test that fails without your change, if the repository has tests.
-5. Run the tests and checks of the repository.
+5. Run the tests that concern your change.
 6. Verify each criterion again. Then write the result.`;
 
 /** The same for each task. It comes first, because providers cache the beginning of a prompt. */
@@ -210,7 +210,7 @@ export function feedbackPrompt(feedback: readonly work.Feedback[]): string {
 ${feedback.length === 0 ? '' : `\nPeople with write access, a reviewing agent or the checks of the repository found these points. They are part of your task, as far as they concern your change.\n\n${feedback.map(reviewItemOf).join('\n\n')}\n`}
 1. Read each point and the code at its place. Check whether it is right.
 2. Fix only these points. Do not change other things.
-3. Run the tests and checks of the repository.
+3. Run the tests that concern your change.
 ${feedback.length === 0 ? '4. Say in the summary what you did about each finding.' : `4. ${answersRule(feedback)}`}`;
 }
 

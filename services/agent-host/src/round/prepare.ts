@@ -16,9 +16,11 @@ import { whyHeldBack, whyHeldBackInSetup } from '../rules/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
 import { findSeedScript } from '../branch/find-seed-script.ts';
 import { SetupFailure } from '../results/round-failure.ts';
-import { stoppingFailure } from '../prompts/steps.ts';
+import { refusedFailure, stoppingFailure } from '../prompts/steps.ts';
 import { checkImage } from '../machine/image.ts';
 import { type Checkout } from '../git/checkout.ts';
+import { mayHaveCi } from './check-history.ts';
+import { findRefusedStep } from './domain/refused-install.ts';
 import { checkPush } from './check-push.ts';
 import { openPipeline } from './open-pipeline.ts';
 import { type Progress } from './round-folder.ts';
@@ -113,12 +115,9 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const { workspace, branch } = await openWorkspace(round, pipeline, parts, left ?? head);
   author = resources.use(workspace);
   const pushWarning = await probe;
-  // The files on which the environment of a new project works come with its steps, but no step can repair the tools.
-  const binding = workspace.steps.filter(({ name }) => task.project === undefined || name === 'tools');
-  const failure = kind.environment === 'optional' ? undefined : stoppingFailure(binding);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
-  if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
-    throw found.isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure, binding);
+  if (kind.environment !== 'optional' && isOwnBranch && pushed === undefined && left === undefined)
+    await requireEnvironment(round, pipeline.rules, workspace.steps, willPush);
   const publisher = new Publisher(parts, branch, left?.pushed ?? { known: pushed }, rules.limits.files);
   const [start, session] = [left?.start ?? head, left?.session];
   await folder.saveProgress({
@@ -152,6 +151,23 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     hasCommits: pushed !== undefined && isOwnBranch,
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
+}
+
+/** Throws when a failed step means that no agent should start. */
+async function requireEnvironment(
+  round: Round,
+  { commit, plan, isEmpty }: CommitRules,
+  steps: readonly Step[],
+  isChange: boolean,
+): Promise<void> {
+  // The files on which the environment of a new project works come with its steps, but no step can repair the tools.
+  const binding = steps.filter(({ name }) => round.task.project === undefined || name === 'tools');
+  const failure = stoppingFailure(binding);
+  if (failure !== undefined)
+    throw isEmpty === true ? new RoundFailure(failure) : new SetupFailure(failure, binding);
+  const refused = isChange ? findRefusedStep(steps) : undefined;
+  if (refused !== undefined && !(await mayHaveCi(round, commit, plan)))
+    throw new SetupFailure(refusedFailure(refused), [refused]);
 }
 
 function hasCommands({ tools, install, services, setup }: CommitRules['plan']): boolean {

@@ -7,6 +7,7 @@ import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { failureCause, takeoverCause } from '../coding-agent/domain/failed-call.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { ChecksFailure, SetupFailure } from '../results/round-failure.ts';
+import { findRefusedStep } from './domain/refused-install.ts';
 import { type Round, RoundFailure } from './round.ts';
 
 /** What the people at the issue read when a round failed. Every error has a reason: without a result, the task would wait for ever. */
@@ -52,5 +53,6 @@ export function checksOfFailure(error: unknown): work.CheckResult[] {
     exit_code: null,
     output: '',
   } as const;
+  if (findRefusedStep(error.failedSteps)) return [{ ...result, cause: 'machine', is_network: true }];
   return [nameMissingProgram(result, error.failedSteps)];
 }

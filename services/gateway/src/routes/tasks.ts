@@ -90,6 +90,12 @@ export const TASK_ROUTES: readonly Route[] = [
     status: 202,
     message: 'Message stored for the agent',
   }),
+  callRoute('get', '/api/v1/tasks/{taskID}/check-history', work.getCheckHistory, {
+    ...ofTask,
+    who: 'agent',
+    operation: 'getCheckHistory',
+    message: 'Earlier checks',
+  }),
   callRoute('get', baseResultAt, work.getBaseResult, {
     ...ofBaseResult,
     operation: 'getBaseResult',

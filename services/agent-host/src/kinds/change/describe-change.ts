@@ -10,13 +10,14 @@ import { withoutEmptyFixes } from '../../results/claimed-fixes.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
 import { stepWarnings } from '../../results/step-warnings.ts';
 import { describeWrongTest } from '../../results/wrong-test.ts';
+import { findRefusedStep } from '../../round/domain/refused-install.ts';
 import { type Prepared } from '../../round/prepare.ts';
 import { type Round } from '../../round/round.ts';
 import { type ReviewItems } from '../../turns/review-items.ts';
 import { comparePlan } from './compare-plan.ts';
 import { roundBase } from './round-base.ts';
 import { type Merges } from './merges.ts';
-import { explainChecks } from '../../results/explain-checks.ts';
+import { explainChecks, withRefusedInstall } from '../../results/explain-checks.ts';
 import { closedPathNotices } from './questions.ts';
 
 /** The state in which the work of an executor has ended. */
@@ -51,7 +52,8 @@ export async function describeChange(
   const tested = present?.head?.acceptance;
   const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
   const { checks = [], proof, search } = head === null ? {} : await evidence.describe(head, task);
-  const explained = evidence.present && explainChecks(checks, prepared.read.plan, task.repository);
+  const named = findRefusedStep(steps) ? withRefusedInstall(checks) : checks;
+  const explained = evidence.present && explainChecks(named, prepared.read.plan, task.repository);
   const recognised = planDetails(plan);
   const criteria = (task.project?.corrects === 'request' ? task.project.criteria : [])
     .map(({ id }) => id)

@@ -1,11 +1,13 @@
 import { type work } from '@whoosh/contracts';
 import { workRules } from '@whoosh/contracts/work-kinds';
 import { browserPrompt, previewPrompt } from '../../prompts/browser.ts';
+import { FILES_WITH_RUNNERS, type KnownChecks } from '../../prompts/own-tests.ts';
 import { CANNOT_REPRODUCE, earlierWorkPrompt } from '../../prompts/plan.ts';
 import { executorPrompt } from '../../prompts/task.ts';
 import { TEMPLATE_PATHS } from '../../prompts/pull-request-template.ts';
 import { fixPrompt } from '../../prompts/request.ts';
 import { failedStepsPrompt } from '../../prompts/steps.ts';
+import { readCheckHistory } from '../../round/check-history.ts';
 import { type Prepared } from '../../round/prepare.ts';
 import { readPullChange } from '../../round/pull-request.ts';
 import { applyReproduction, mayGiveUp } from '../reproduction.ts';
@@ -27,6 +29,7 @@ export async function firstPrompt(
     plan: read.plan,
     problems: [...missing, ...failedStepsPrompt(workspace.steps)],
     pushWarning,
+    known: read.plan.checks.length === 0 ? undefined : await readKnownChecks(round, base),
     browser: [...browserPrompt(workspace.variables), ...(mayPush ? previewPrompt(read.file.preview) : [])],
     ...(mayPush && { screenshots: folder.screenshots }),
   };
@@ -37,4 +40,12 @@ export async function firstPrompt(
     ...earlierWorkPrompt(task, !hasCommits && (await applyReproduction(round))),
     ...(mayGiveUp(round, prepared) && task.reproduction === undefined ? [CANNOT_REPRODUCE] : []),
   ].join('\n\n');
+}
+
+async function readKnownChecks(round: Round, base: string): Promise<KnownChecks> {
+  const { repository } = round.git;
+  const [history, paths] = await Promise.all([readCheckHistory(round), repository.paths(base)]);
+  const files = FILES_WITH_RUNNERS.filter((path) => paths.includes(path));
+  const scripts = await Promise.all(files.map(async (path) => (await repository.read(base, path)) ?? ''));
+  return { scripts, last: history?.last };
 }

@@ -23,12 +23,20 @@ export function storeBaseResult(deps: Shared): HandlerOf<typeof work.storeBaseRe
   };
 }
 
-/** An executor or a run reaches only the repository of its own work, and only while it does it. */
 async function permittedKey(
-  { bus, db }: Shared,
+  deps: Shared,
   { id, commit, digest }: RequestOf<typeof work.getBaseResult>,
-  { principal }: CallContext,
+  ctx: CallContext,
 ): Promise<baseResultStore.BaseResultKey> {
+  return { repositoryId: await permittedRepository(deps, id, ctx), commit, digest };
+}
+
+/** An executor or a run reaches only the repository of its own work, and only while it does it. */
+export async function permittedRepository(
+  { bus, db }: Shared,
+  id: string,
+  { principal }: CallContext,
+): Promise<string> {
   const seatId = principal?.kind === 'agent' ? seatIdOf(principal) : undefined;
   const seat = seatId === undefined ? undefined : await bus.call(agents.getSeat, { id: seatId });
   const isWorking = seat?.has_ended === false && seat.generation === principal?.generation;
@@ -36,12 +44,12 @@ async function permittedKey(
     const run = await runStore.find(db, id);
     if (run?.endedAt !== null || run.head?.pull?.is_trusted === false)
       throw new CallError('permission_denied', UNTRUSTED);
-    return { repositoryId: run.repositoryId, commit, digest };
+    return run.repositoryId;
   }
   if (!isWorking || seat.owner_kind !== 'team' || seat.task_id !== id || seat.role === 'reviewer')
     throw new CallError('permission_denied', 'Only the executor of this task can use its base results.');
   const { repositoryId, work } = await taskStore.get(db, id);
   if (work?.request?.pull?.is_trusted === false) throw new CallError('permission_denied', UNTRUSTED);
   if (repositoryId === null) throw new CallError('failed_precondition', `Task ${id} has no repository.`);
-  return { repositoryId, commit, digest };
+  return repositoryId;
 }

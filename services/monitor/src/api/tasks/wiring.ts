@@ -16,6 +16,7 @@ import { retryTask } from '../retries/retry-task.ts';
 import { getDetails } from '../task-details/get-details.ts';
 import { getDiff } from '../task-details/get-diff.ts';
 import { getBaseResult, storeBaseResult } from './base-results.ts';
+import { getCheckHistory } from './check-history.ts';
 import { cancelTask } from './cancel-task.ts';
 import { getPreferredProfile } from './get-preferred-profile.ts';
 import { getPushRefusal } from './get-push-refusal.ts';
@@ -51,6 +52,7 @@ export async function serveTasks(deps: TaskCallDeps): Promise<void> {
   bus.serve(workContract.getPreferredProfile, getPreferredProfile(deps));
   bus.serve(claimedWork.listOverlaps, listOverlaps(deps));
   bus.serve(git.getPushRefusal, getPushRefusal(deps));
+  bus.serve(workContract.getCheckHistory, getCheckHistory(deps));
   bus.serve(workContract.getBaseResult, getBaseResult(deps));
   bus.serve(workContract.storeBaseResult, storeBaseResult(deps));
   bus.serve(workContract.submitCandidate, submitCandidate(deps));

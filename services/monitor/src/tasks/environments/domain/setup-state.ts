@@ -1,6 +1,7 @@
 /** What a result says about the setup of its repository. Only trusted code on the tip of the default branch says anything. */
 import { type tasks, type work } from '@whoosh/contracts';
 import {
+  causeOf,
   type CheckCause,
   isBlocking,
   isPassed,
@@ -73,7 +74,7 @@ function judge(
   isComplete: boolean,
 ): SetupState | undefined {
   const problem = checks.find(isSetupProblem);
-  if (problem !== undefined) return { branch, cause: problem.cause };
+  if (problem !== undefined) return { branch, cause: causeOf(problem) ?? problem.cause };
   // A check that has not run can still have the problem.
   return isComplete && checks.every(isNeeded) && checks.every(hasWorked)
     ? { branch, cause: null }
