@@ -15,6 +15,7 @@ agents:
 #    limits:
 #      turn_minutes: 10           # one answer to a prompt. Default: 30
 #      task_minutes: 60           # one task. Default: 240
+#      check_minutes: 45          # the most that a repository can allow for one check. Default: task_minutes
 #
 #  - id: subscription             # uses the login in your home folder. Budgets do not count it, only its limits protect you
 #    agent: codex

@@ -37,6 +37,9 @@ const EXCEPTIONS = {
   'packages/workspace/src/environment/machine.ts': "the programs of WHOOSH's own code",
   'services/agent-host/src/coding-agent/agent-program.ts': 'the start of a coding agent',
   'services/agent-host/src/council/domain/formats.ts': 'an example in a prompt',
+  'services/agent-host/src/kinds/change/domain/documents.ts':
+    'the tools for documents belong to no ecosystem',
+  'services/agent-host/src/prompts/own-tests.ts': 'a prompt shows how to run single tests',
   'services/agent-host/src/prompts/trial.ts': 'an example in a prompt',
 };
 

@@ -3,10 +3,9 @@ import { type KnownAgent, PROVIDER_VARIABLES, type Provider } from './agents/kno
 import { type Entry } from './entry.ts';
 import { API_VARIABLE, knownAgent } from './known-agents.ts';
 import { withOperatorPath } from './operator-path.ts';
-import { type AgentProfile, TURN_MINUTES_DEFAULT } from './profile.ts';
+import { type AgentProfile, TASK_MINUTES_DEFAULT, TURN_MINUTES_DEFAULT } from './profile.ts';
 
 const AGENTS_MAX_DEFAULT = 4;
-const TASK_MINUTES_DEFAULT = 240;
 
 export function agentOfEntry(entry: Entry): KnownAgent | undefined {
   return knownAgent(entry.agent ?? (entry.command === undefined ? entry.id : ''));
@@ -48,6 +47,7 @@ export function completeProfile(entry: Entry): AgentProfile {
     limits: {
       turn_minutes: entry.limits?.turn_minutes ?? TURN_MINUTES_DEFAULT,
       task_minutes: entry.limits?.task_minutes ?? TASK_MINUTES_DEFAULT,
+      ...(entry.limits?.check_minutes !== undefined && { check_minutes: entry.limits.check_minutes }),
     },
   };
 }

@@ -3,5 +3,12 @@ export { GUIDE_FILES, isInstruction, REMEMBERED_HEADING } from './instruction-fi
 export { missingProgram } from './missing-program.ts';
 export { matchesAny } from './path-patterns.ts';
 export { PROTECTED_FILES } from './protected-files.ts';
-export { AgentProfile, isBuiltin, profileAgentId, RULES_FILE, TURN_MINUTES_DEFAULT } from './profile.ts';
+export {
+  AgentProfile,
+  isBuiltin,
+  profileAgentId,
+  RULES_FILE,
+  TASK_MINUTES_DEFAULT,
+  TURN_MINUTES_DEFAULT,
+} from './profile.ts';
 export { OPERATOR_PATH_FILE } from './operator-path.ts';

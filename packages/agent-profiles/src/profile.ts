@@ -74,6 +74,12 @@ export const AgentProfile = z.strictObject({
       .number()
       .positive()
       .max(7 * 24 * 60),
+    /** The highest limit that a repository can give its checks. Missing: `task_minutes`. */
+    check_minutes: z
+      .number()
+      .positive()
+      .max(24 * 60)
+      .optional(),
   }),
 });
 export type AgentProfile = z.infer<typeof AgentProfile>;
@@ -85,6 +91,7 @@ export function profileAgentId({ id }: Pick<AgentProfile, 'id'>): string {
 
 /** The limit of one turn, and of each command of a repository, unless a profile sets another. */
 export const TURN_MINUTES_DEFAULT = 30;
+export const TASK_MINUTES_DEFAULT = 240;
 
 /** The file on the base branch with the rules of a repository for its agents. */
 export const RULES_FILE = '.whoosh.yaml';

@@ -56,7 +56,8 @@ export const CHECK_CAUSES = {
   time: {
     scope: 'environment',
     reason: 'the time limit is reached',
-    nextStep: 'Raise `limits.turn_minutes` in `.whoosh.yaml`, or name a shorter check there.',
+    nextStep:
+      'Raise `limits.check_minutes` in `.whoosh.yaml`, within the limit of the operator, or name a shorter check there.',
   },
   nothing_passes: {
     scope: 'environment',

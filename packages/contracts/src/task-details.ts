@@ -186,6 +186,31 @@ export const getDetails = call('monitor', 'task.get_details', {
     'A task for people: what happens now, its timeline, its agents, and the checks, proof and review of its result',
 });
 
+export const CheckHistory = z.object({
+  last: z
+    .object({
+      checks: z.array(CheckResult).describe('Without their outputs'),
+      duration_ms: Ms.optional().describe('Of all runs of the checks in that round'),
+    })
+    .nullable()
+    .describe('The newest change for the same base branch, within a week'),
+  has_ci: z.boolean().optional().describe('Whether CI has reported on `commit`'),
+});
+export type CheckHistory = z.infer<typeof CheckHistory>;
+
+export const getCheckHistory = call('monitor', 'task.get_check_history', {
+  request: ById.extend({
+    commit: z
+      .string()
+      .regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/)
+      .optional()
+      .describe('Of the base branch'),
+  }),
+  reply: CheckHistory,
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description: 'What the executor of a task can know about the checks of its repository before they run',
+});
+
 export const DIFF_FILES_MAX = 300;
 /** A file with a larger change has no hunks. */
 export const DIFF_FILE_BYTES_MAX = 256 * 1024;

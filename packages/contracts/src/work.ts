@@ -152,6 +152,18 @@ export const Answer = z.strictObject({
 });
 export type Answer = z.infer<typeof Answer>;
 
+/** What the checks of a round belong to, beside its head. */
+export const RoundBase = z.object({
+  branch: text(1_000),
+  commit: GitObjectId.describe('The commit whose rules the round has used'),
+  is_empty: z.boolean().describe('Whether this commit has no code yet'),
+  notices: z
+    .array(text(NOTICE_CHARACTERS_MAX))
+    .max(WORK_ITEMS_MAX)
+    .describe('The notices of the result that a new run of the checks replaces'),
+});
+export type RoundBase = z.infer<typeof RoundBase>;
+
 /** The result of an earlier round, for the agent of the next one. */
 export const RoundRecord = z.object({
   round: z.int().min(1),
@@ -171,6 +183,7 @@ export const RoundRecord = z.object({
     .array(z.object(Answer.shape))
     .optional()
     .describe('Of an executor, to the findings of the review before'),
+  base: RoundBase.optional(),
   submitted_at: Timestamp,
 });
 export type RoundRecord = z.infer<typeof RoundRecord>;
@@ -289,25 +302,6 @@ export const getWork = call('monitor', 'task.get_work', {
     'The order with its comments and attachments, the branch and the feedback of the current attempt of a task',
 });
 
-export const CheckHistory = z.object({
-  last: z
-    .object({
-      checks: z.array(CheckResult).describe('Without their outputs'),
-      duration_ms: Duration.optional().describe('Of all runs of the checks in that round'),
-    })
-    .nullable()
-    .describe('The newest change for the same base branch, within a week'),
-  has_ci: z.boolean().optional().describe('Whether CI has reported on `commit`'),
-});
-export type CheckHistory = z.infer<typeof CheckHistory>;
-
-export const getCheckHistory = call('monitor', 'task.get_check_history', {
-  request: z.strictObject({ id: Id, commit: GitObjectId.optional().describe('Of the base branch') }),
-  reply: CheckHistory,
-  errors: ['not_found', 'permission_denied', 'failed_precondition'],
-  description: 'What the executor of a task can know about the checks of its repository before they run',
-});
-
 export const listFeedback = call('monitor', 'task.list_feedback', {
   request: z.strictObject({
     id: Id,
@@ -367,18 +361,6 @@ export const NEEDS_CONTAINER =
 
 const CAUSE = z.enum(FAILURE_CAUSES).optional().describe('With `failed`: its code');
 const TAKEOVER = Takeover.optional().describe('With `failed`, when the seat has a fallback');
-
-/** What the checks of a round belong to, beside its head. */
-export const RoundBase = z.object({
-  branch: text(1_000),
-  commit: GitObjectId.describe('The commit whose rules the round has used'),
-  is_empty: z.boolean().describe('Whether this commit has no code yet'),
-  notices: z
-    .array(text(NOTICE_CHARACTERS_MAX))
-    .max(WORK_ITEMS_MAX)
-    .describe('The notices of the result that a new run of the checks replaces'),
-});
-export type RoundBase = z.infer<typeof RoundBase>;
 
 export const submitResult = call('monitor', 'task.submit_result', {
   request: z.strictObject({

@@ -13,6 +13,7 @@ import {
   type tasks,
   type transcripts,
   type work,
+  type taskDetails,
 } from '@whoosh/contracts';
 import { cleanText } from '@whoosh/stdx';
 import { inSpan, traceHeaders } from '@whoosh/lifecycle/telemetry';
@@ -121,7 +122,7 @@ export class Rest {
     return (await this.#request<ReplyOf<typeof claimedWork.listOverlaps>>('GET', path)).items;
   }
   /** @param commit with it, the reply tells whether CI has reported there */
-  checkHistory(taskId: string, commit?: string): Promise<work.CheckHistory> {
+  checkHistory(taskId: string, commit?: string): Promise<taskDetails.CheckHistory> {
     return this.#request('GET', `/tasks/${taskId}/check-history${commit ? `?commit=${commit}` : ''}`);
   }
   /** How a check has ended on a base commit of the task's repository. Null when it is unknown. */

@@ -21,7 +21,7 @@ test('the prompt says how to run single tests, and what the last change has show
   gateway.checkHistory = { last: { checks: [{ ...check, status: 'failed_before' }], duration_ms: 40_000 } };
   const { prompts } = await playRound(gateway, ['echo hello > hello.txt']);
   expect(prompts[0]).toMatch(
-    /Do not run a whole suite.*`node --test FILE`[^]*took 40 s[^]*these tests fail: rounds up/,
+    /Run no whole suite.*`node --test FILE`[^]*took 40 s[^]*these tests fail: rounds up/,
   );
 });
 

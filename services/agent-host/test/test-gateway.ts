@@ -15,6 +15,7 @@ import {
   type tasks,
   transcripts,
   work,
+  type taskDetails,
 } from '@whoosh/contracts';
 import { RELAY_HEADERS } from '@whoosh/agent-profiles/providers';
 import { type TestCouncil } from './test-council.ts';
@@ -61,7 +62,7 @@ export class TestGateway implements AsyncDisposable {
   /** The reported waits for the model provider. */
   readonly waits: (tasks.ProviderWait | null)[] = [];
   /** Undefined, as with a monitor of an earlier release. */
-  checkHistory: work.CheckHistory | undefined;
+  checkHistory: taskDetails.CheckHistory | undefined;
   overlaps = (): claimedWork.Overlap[] => [];
   /** The valid one. */
   #token = AGENT_TOKEN;

@@ -1,5 +1,5 @@
 /** CI decides the checks that WHOOSH cannot run. */
-import { taskDetails, work } from '@whoosh/contracts';
+import { taskDetails } from '@whoosh/contracts';
 import { taskRows } from '@whoosh/pull-request-text';
 import { ON_GITEA, registerRunner, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -77,7 +77,7 @@ test('an executor learns the last results and their duration, and whether CI has
   const task = await on.newTask();
   const read = (round: number, more: { commit?: string } = {}) =>
     on.environment.bus.call(
-      work.getCheckHistory,
+      taskDetails.getCheckHistory,
       { id: task.id, ...more },
       { principal: on.agentFor(task, round) },
     );

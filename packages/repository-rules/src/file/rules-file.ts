@@ -272,10 +272,17 @@ export const RulesFile = z
       .strictObject({
         turn_minutes: z.number().positive().optional(),
         task_minutes: z.number().positive().optional(),
+        check_minutes: z
+          .number()
+          .positive()
+          .optional()
+          .describe(
+            'For each check, and each command that prepares it. The default is the limit of one turn',
+          ),
         files: z.int().min(1).optional().describe('The number of files that a pull request may change'),
       })
       .default({})
-      .describe("They can only lower the operator's limits"),
+      .describe("None can exceed the operator's limit"),
     paths: z
       .strictObject({
         protected: Patterns.describe(

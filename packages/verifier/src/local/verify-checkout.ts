@@ -74,7 +74,8 @@ export async function verifyCheckout(
     isTrusted: true,
     repositoryKey: checkout.gitFolder,
     findDefaultCommit: () => rules.commit,
-    timeoutMs: (rules.file.limits.turn_minutes ?? 0) * 60_000 || options.timeoutMs,
+    timeoutMs:
+      (rules.file.limits.check_minutes ?? rules.file.limits.turn_minutes ?? 0) * 60_000 || options.timeoutMs,
     report: () => undefined,
     onRun: (record) => runs.push(record),
   });

@@ -9,7 +9,7 @@ test.each([
   ['uv run pytest -q', '"test": "jest"', 'as in `pytest FILE`, with'],
   ['npm test', '"test": "vitest run"', 'as in `vitest run FILE`, with'],
   ['make test', 'test:\n\t$(GO) test ./...', 'as in `go test ./PACKAGE -run NAME`, with'],
-  ['./check', '', 'of the code that you change. You may'],
+  ['./check', '', 'only the tests of your change.'],
 ])('the agent learns how to run single tests of %s', (run, script, text) => {
   expect(ownTestsPrompt([check(run)], { scripts: [script], last: undefined })).toEqual([
     expect.stringContaining(text),

@@ -1,5 +1,5 @@
 /** What the agent must know about the checks, so that it runs no suite that WHOOSH runs anyway. */
-import { type work } from '@whoosh/contracts';
+import { type work, type taskDetails } from '@whoosh/contracts';
 import { causeOf, CHECK_CAUSES, needsCi } from '@whoosh/contracts/check-verdicts';
 import { type Check } from '@whoosh/environment-plan';
 import { delimit, excerpt } from '@whoosh/stdx';
@@ -36,7 +36,7 @@ const SINGLE_TESTS: readonly (readonly [RegExp, string])[] = [
 export interface KnownChecks {
   /** The texts of `FILES_WITH_RUNNERS` on the base. */
   readonly scripts: readonly string[];
-  readonly last: work.CheckHistory['last'] | undefined;
+  readonly last: taskDetails.CheckHistory['last'] | undefined;
 }
 
 export function ownTestsPrompt(checks: readonly Check[], known: KnownChecks | undefined): string[] {
@@ -50,7 +50,7 @@ export function ownTestsPrompt(checks: readonly Check[], known: KnownChecks | un
   const how =
     ways.length === 0 ? '' : `, as in ${ways.join(' or ')}, with the launcher and the options of the check`;
   return [
-    `Do not run a whole suite yourself: WHOOSH does, and gives you each failure that your change causes. Run only your new and changed tests, and those of the code that you change${how}. You may also run quick linters.`,
+    `Run no whole suite yourself, only the tests of your change${how}.`,
     ...(known?.last ? describeLast(checks, known.last) : []),
   ];
 }

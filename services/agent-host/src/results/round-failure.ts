@@ -17,3 +17,7 @@ export class SetupFailure extends RoundFailure {
 
 /** The checks fail after the last turn, and a fallback goes on. */
 export class ChecksFailure extends RoundFailure {}
+
+export function notPushed(problems: readonly string[]): string {
+  return `The agent's change was not pushed, because ${problems.join('; ')}.`;
+}

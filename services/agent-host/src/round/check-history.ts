@@ -1,4 +1,4 @@
-import { type work } from '@whoosh/contracts';
+import { type taskDetails } from '@whoosh/contracts';
 import { type EnvironmentPlan, isCiFile } from '@whoosh/environment-plan';
 import { type Round } from './round.ts';
 
@@ -6,7 +6,7 @@ import { type Round } from './round.ts';
 export async function readCheckHistory(
   { session, log }: Pick<Round, 'session' | 'log'>,
   commit?: string,
-): Promise<work.CheckHistory | undefined> {
+): Promise<taskDetails.CheckHistory | undefined> {
   try {
     return await session.rest.checkHistory(session.taskId, commit);
   } catch (error) {

@@ -13,7 +13,7 @@ import { type IssueFile } from '../prompts/issue-files.ts';
 import { Guards } from '../rules/guards.ts';
 import { withProposals } from '../rules/proposals.ts';
 import { whyHeldBack, whyHeldBackInSetup } from '../rules/protected-files.ts';
-import { type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
+import { checkLimitMs, type RepositoryRules, rulesOf } from '../rules/repository-rules.ts';
 import { findSeedScript } from '../branch/find-seed-script.ts';
 import { SetupFailure } from '../results/round-failure.ts';
 import { refusedFailure, stoppingFailure } from '../prompts/steps.ts';
@@ -91,7 +91,8 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   ]);
   const isExecutor = willPush || kind.pushesTo === null;
   let author: Workspace | undefined;
-  const wanted = { ...approach, rules: found, isExecutor, timeoutMs: rules.limits.turnMinutes * 60_000 };
+  const timeoutMs = checkLimitMs(found.file.limits, profile.limits);
+  const wanted = { ...approach, rules: found, isExecutor, timeoutMs };
   const pipeline = resources.use(openPipeline(round, { ...wanted, author: () => author }));
   // A retry decides anew, unless a stopped process has begun this round. A reviewer follows its executor.
   const anew = task.attempt > 1 && task.rounds.length === 0 && isExecutor && !left;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { rulesOf } from './repository-rules.ts';
+import { checkLimitMs, rulesOf } from './repository-rules.ts';
 
 const PROFILE = { turn_minutes: 30, task_minutes: 240 };
 const paths = { protected: [], allowed: [] };
@@ -20,4 +20,15 @@ test('a repository can only lower a limit', () => {
     taskMinutes: 240,
     files: 200,
   });
+});
+
+test.each([
+  [30, {}, {}],
+  [10, { turn_minutes: 10 }, {}],
+  [90, { turn_minutes: 10, check_minutes: 90 }, {}],
+  [240, { check_minutes: 1_000 }, {}],
+  [45, { check_minutes: 90 }, { check_minutes: 45 }],
+  [5, {}, { check_minutes: 5 }],
+])('a check gets %d minutes with the limits %j, and %j of the operator', (minutes, limits, operator) => {
+  expect(checkLimitMs(limits, { ...PROFILE, ...operator })).toBe(minutes * 60_000);
 });

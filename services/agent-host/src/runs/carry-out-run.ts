@@ -1,7 +1,7 @@
 /** A run without a coding agent, on the default branch of a repository or the head of a pull request. */
 import { constants, getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
-import { RULES_FILE, TURN_MINUTES_DEFAULT } from '@whoosh/agent-profiles';
+import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type environments } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
@@ -21,6 +21,7 @@ import { hasTrustedCode } from '../round/domain/approach.ts';
 import { reasonOf } from '../round/reason-of.ts';
 import { type Activity } from '../status/domain/activity.ts';
 import { withRetry } from '../with-retry.ts';
+import { checkLimitMs } from '../rules/repository-rules.ts';
 import { checkHead } from './check-head.ts';
 import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { runInstall } from './run-install.ts';
@@ -40,7 +41,6 @@ export interface RunOptions extends Pick<HostWork, 'onCleanEnd'> {
 
 /** About two minutes. Then the reason, such as an outage of Gitea, is the result. */
 const READ_ATTEMPTS_MAX = 25;
-const MINUTE_MS = 60_000;
 const NOT_ISOLATED =
   "The code of this pull request is not trusted, so it runs only in a sandbox or a container, and never with the operator's login.";
 
@@ -143,7 +143,6 @@ async function workOnBranch(
     return failedRun(`\`${RULES_FILE}\` on the branch ${branch} is invalid: ${rules}.`);
   const { problem, notice } = checkImage(rules.plan.image, env);
   if (problem !== undefined) return failedRun(problem);
-  const minutesMax = profile?.limits.turn_minutes ?? TURN_MINUTES_DEFAULT;
   const { repository, source, gitConfig } = opened;
   await using pipeline = new Pipeline({
     ...common,
@@ -157,7 +156,7 @@ async function workOnBranch(
     repositoryKey: opened.key,
     folder: join(folder, 'environment'),
     variables: sharedProfileVariables(profile),
-    timeoutMs: Math.min(minutesMax, rules.file.limits.turn_minutes ?? minutesMax) * MINUTE_MS,
+    timeoutMs: checkLimitMs(rules.file.limits, profile?.limits),
     choices: openPlanChoices({ env, session, signal, log }),
     store: resultStore(session.rest, work.id),
     // The install is a run of its own on the default branch, so a process that runs checks never has a secret.

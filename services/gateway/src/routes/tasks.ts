@@ -90,7 +90,7 @@ export const TASK_ROUTES: readonly Route[] = [
     status: 202,
     message: 'Message stored for the agent',
   }),
-  callRoute('get', '/api/v1/tasks/{taskID}/check-history', work.getCheckHistory, {
+  callRoute('get', '/api/v1/tasks/{taskID}/check-history', taskDetails.getCheckHistory, {
     ...ofTask,
     who: 'agent',
     operation: 'getCheckHistory',

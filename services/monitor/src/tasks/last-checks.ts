@@ -1,4 +1,4 @@
-import { type work } from '@whoosh/contracts';
+import { type work, type taskDetails } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
@@ -12,7 +12,7 @@ export async function findLastChecks(
   repositoryId: string,
   taskId: string,
   now: Instant,
-): Promise<work.CheckHistory['last'] | undefined> {
+): Promise<taskDetails.CheckHistory['last'] | undefined> {
   const recent = db
     .selectFrom('tasks')
     .select('id')
@@ -46,7 +46,7 @@ export async function findLastChecks(
     .executeTakeFirst();
   return (
     row && {
-      checks: row.checks.map(({ base_output: _, ...check }) => ({ ...check, output: '' })),
+      checks: row.checks.map((check) => ({ ...check, output: '', base_output: undefined })),
       ...(row.ms !== null && { duration_ms: row.ms }),
     }
   );

@@ -15,6 +15,7 @@ import { type Prepared } from '../../round/prepare.ts';
 import { type Round } from '../../round/round.ts';
 import { type ReviewItems } from '../../turns/review-items.ts';
 import { comparePlan } from './compare-plan.ts';
+import { type KeptResult } from './kept-result.ts';
 import { roundBase } from './round-base.ts';
 import { type Merges } from './merges.ts';
 import { explainChecks, withRefusedInstall } from '../../results/explain-checks.ts';
@@ -30,6 +31,7 @@ interface EndedWork {
   /** The unfinished work that was pushed after a failure. Undefined without a failure. */
   readonly saved: string | null | undefined;
   readonly evidence: RoundEvidence;
+  readonly kept: KeptResult | undefined;
   readonly points: ReviewItems;
   readonly merges: Merges;
   readonly unanswered: readonly work.Feedback[];
@@ -51,7 +53,8 @@ export async function describeChange(
   const { plan } = verifier.options;
   const tested = present?.head?.acceptance;
   const head = saved === undefined && (branch.head !== start || isDone) ? branch.head : (saved ?? null);
-  const { checks = [], proof, search } = head === null ? {} : await evidence.describe(head, task);
+  const kept = ended.kept?.head === head ? ended.kept : undefined;
+  const { checks = [], proof, search } = head === null ? {} : (kept ?? (await evidence.describe(head, task)));
   const named = findRefusedStep(steps) ? withRefusedInstall(checks) : checks;
   const explained = evidence.present && explainChecks(named, prepared.read.plan, task.repository);
   const recognised = planDetails(plan);
@@ -69,7 +72,7 @@ export async function describeChange(
     ...(task.project && isDone ? stepWarnings(await listAdded(round, prepared), answer.warnings) : []),
     ...(await branch.notices()),
     ...(await baseBranch.notices(start, branch.head)),
-    ...(present?.notices ?? []),
+    ...((kept ?? present)?.notices ?? []),
     ...(explained?.notices ?? []),
     ...(await evidence.guardNotices()),
     ...evidence.notices,
@@ -93,7 +96,7 @@ export async function describeChange(
     head,
     ...(proof && { proof }),
     ...(search && isDone && task.takes_search && { search }),
-    ...(task.takes_base && { base: roundBase(prepared, present) }),
+    ...(task.takes_base && { base: roundBase(prepared, kept ?? present) }),
     ...(differences && { plan_differences: differences }),
     ...(title && { title }),
     summary,
@@ -101,7 +104,7 @@ export async function describeChange(
       describeWrongTest(answer, { task, guards: prepared.guards.all, paths: rules.paths })),
     ...(description && task.rounds.length > 0 && { description }),
     notices: [...new Set(notices)],
-    checks: [...(explained?.checks ?? []), ...refusals],
+    checks: [...((kept ?? explained)?.checks ?? []), ...refusals],
     ...(tested && head === branch.head && { acceptance: [...tested] }),
     has_checks: plan.checks.length > 0 || guarded.length > 0 || refusals.length > 0,
     ...(recognised.length > 0 && { recognised }),

@@ -22,7 +22,7 @@ import { type ExecutorAnswer } from '../../results/answer.ts';
 import { failedChecksText } from '../../results/failed-checks-text.ts';
 import { findingReviewItems } from '../../results/finding-review-items.ts';
 import { type ExecutorResult } from '../../results/fit-submission.ts';
-import { ChecksFailure } from '../../results/round-failure.ts';
+import { ChecksFailure, notPushed } from '../../results/round-failure.ts';
 import { updateProblems } from '../../round/dependency-update.ts';
 import { prepare, type Prepared } from '../../round/prepare.ts';
 import { handOver } from '../../round/pull-request.ts';
@@ -36,6 +36,7 @@ import { CandidateOffer } from './candidate-offer.ts';
 import { describeChange } from './describe-change.ts';
 import { firstPrompt } from './first-prompt.ts';
 import { FurtherTurns } from './further-turns.ts';
+import { findKeptResult, type KeptResult } from './kept-result.ts';
 import { Merges } from './merges.ts';
 import { Questions } from './questions.ts';
 import { recordChange } from './record-change.ts';
@@ -81,6 +82,7 @@ class Executor {
   #hasOwnChange: boolean;
   /** Set when the agent has ended with "cannot_reproduce". */
   #unreproduced: reproduction.Reproduction | undefined;
+  #kept: KeptResult | undefined;
 
   constructor(round: Round, prepared: Prepared) {
     this.#round = round;
@@ -236,11 +238,10 @@ class Executor {
   async #check(): Promise<boolean> {
     const { branch, publisher } = this.#prepared;
     const work = { answer: this.#answer, feedback: this.#points.newestRead, hooks: this.#hooks };
-    const request = await this.#evidence.check(
-      this.#task,
-      (suiteEnded) => this.#candidate.offer(work, suiteEnded),
-      () => this.#turns.take('checks', branch.head),
-    );
+    const offer = (suiteEnded: AbortSignal) => this.#candidate.offer(work, suiteEnded);
+    const takeTurn = () => this.#turns.take('checks', branch.head);
+    this.#kept = await findKeptResult(this.#round, this.#prepared, this.#task);
+    const request = this.#kept ? undefined : await this.#evidence.check(this.#task, offer, takeTurn);
     if (request !== undefined) {
       await this.#take(followUp(request));
       return true;
@@ -258,7 +259,7 @@ class Executor {
 
   /** Returns whether the agent had a further turn. */
   async #prove(): Promise<boolean> {
-    const request = await this.#evidence.prove(this.#task);
+    const request = this.#kept ? undefined : await this.#evidence.prove(this.#task);
     if (request === undefined || !this.#isDone || !this.#turns.take('proof')) return false;
     // The fix is finished, so a limit that ends this turn must not make the round fail.
     await this.#take(followUp(request)).catch((cause: unknown) => {
@@ -382,14 +383,11 @@ class Executor {
       hasOwnChange: this.#hasOwnChange,
       saved,
       evidence: this.#evidence,
+      kept: this.#kept,
       points: this.#points,
       merges: this.#merges,
       unanswered: this.#conversation?.unanswered ?? [],
       refusals: Object.values(this.#refusals).filter((refusal) => refusal !== undefined),
     });
   }
-}
-
-function notPushed(problems: readonly string[]): string {
-  return `The agent's change was not pushed, because ${problems.join('; ')}.`;
 }

@@ -5,12 +5,14 @@ import { type Prepared } from '../../round/prepare.ts';
 
 export function roundBase(
   { baseBranch, base, read, steps }: Prepared,
-  run: Verification['checked'],
+  run: Pick<NonNullable<Verification['checked']>, 'notices' | 'namedSteps'> | undefined,
 ): work.RoundBase {
   return {
     branch: baseBranch.name,
     commit: base,
     is_empty: read.isEmpty === true,
-    notices: [...read.notices, ...(run?.notices ?? []), ...failedStepNotices(steps, run?.namedSteps)],
+    notices: [
+      ...new Set([...read.notices, ...(run?.notices ?? []), ...failedStepNotices(steps, run?.namedSteps)]),
+    ],
   };
 }

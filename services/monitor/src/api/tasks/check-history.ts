@@ -1,11 +1,11 @@
 import { type HandlerOf } from '@whoosh/bus';
-import { type work } from '@whoosh/contracts';
+import { type taskDetails } from '@whoosh/contracts';
 import * as repositoryStore from '../../repositories/store.ts';
 import { findLastChecks } from '../../tasks/last-checks.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import { permittedRepository } from './base-results.ts';
 
-export function getCheckHistory(deps: Shared): HandlerOf<typeof work.getCheckHistory> {
+export function getCheckHistory(deps: Shared): HandlerOf<typeof taskDetails.getCheckHistory> {
   const { db, forge, clock } = deps;
   return async ({ id, commit }, ctx) => {
     const repositoryId = await permittedRepository(deps, id, ctx);

@@ -152,6 +152,7 @@ function roundRecord(result: workStore.StoredResult): contract.RoundRecord {
     ...(answers.length > 0 && {
       answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
     }),
+    ...(result.base && { base: result.base }),
     submitted_at: new Date(at).toISOString(),
   };
 }

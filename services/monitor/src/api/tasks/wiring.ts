@@ -52,7 +52,7 @@ export async function serveTasks(deps: TaskCallDeps): Promise<void> {
   bus.serve(workContract.getPreferredProfile, getPreferredProfile(deps));
   bus.serve(claimedWork.listOverlaps, listOverlaps(deps));
   bus.serve(git.getPushRefusal, getPushRefusal(deps));
-  bus.serve(workContract.getCheckHistory, getCheckHistory(deps));
+  bus.serve(taskDetails.getCheckHistory, getCheckHistory(deps));
   bus.serve(workContract.getBaseResult, getBaseResult(deps));
   bus.serve(workContract.storeBaseResult, storeBaseResult(deps));
   bus.serve(workContract.submitCandidate, submitCandidate(deps));

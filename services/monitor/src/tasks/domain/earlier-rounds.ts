@@ -19,6 +19,7 @@ export function shortenEarlier(rounds: readonly work.RoundRecord[]): work.RoundR
           ...(round.acceptance && { acceptance: [] }),
           findings: [],
           ...(round.untested && round !== searched && { untested: undefined }),
+          ...(round.base && { base: undefined }),
           ...(round.preview && { preview: undefined }),
           ...(round.screenshots && { screenshots: undefined }),
           ...(round.answers && { answers: [] }),

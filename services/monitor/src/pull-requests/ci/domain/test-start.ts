@@ -3,6 +3,7 @@ import { bareCommand, findBuildFormat, isBuildFile, resolvePath } from '@whoosh/
 import { isRunnerSettingsFile, isRunnerSetupFile, runnerSections } from '@whoosh/ecosystems/runners';
 import { isCiFile } from '@whoosh/environment-plan';
 import { type CiJob } from '@whoosh/forge';
+import { baseName } from '@whoosh/stdx';
 import { commandsOf } from './jobs.ts';
 
 const OTHER_CI = /^(?:Jenkinsfile|\.(?:gitlab-ci|circleci|buildkite|travis|drone|woodpecker|ci)\b)/;
@@ -61,8 +62,4 @@ function reachableScripts(scripts: Readonly<Record<string, string>>, commands: r
     }
   }
   return [...found].toSorted();
-}
-
-function baseName(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }

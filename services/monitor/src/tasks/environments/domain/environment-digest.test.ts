@@ -17,6 +17,7 @@ test('each rule that can change the result of a check changes the digest', () =>
     'checks: [make test]',
     'image: node:26',
     'limits: {turn_minutes: 5}',
+    'limits: {check_minutes: 60}',
     'secrets: [TOKEN]',
     'checks: [invalid',
   ];

@@ -17,7 +17,17 @@ export function environmentDigest(
   const file = readRulesFile(source);
   if (typeof file === 'string') return sha256Hex(source ?? '');
   const { tools, install, services, setup, env, path, checks, image, limits } = file;
-  const rules = { tools, install, services, setup, env, path, checks, image, minutes: limits.turn_minutes };
+  const rules = {
+    tools,
+    install,
+    services,
+    setup,
+    env,
+    path,
+    checks,
+    image,
+    minutes: limits.check_minutes ?? limits.turn_minutes,
+  };
   const versions = Object.fromEntries(file.secrets.map((name) => [name, secrets.get(name) ?? null]));
   return sha256Hex(canonicalJson({ ...rules, secrets: versions, workflows }));
 }
