@@ -1,6 +1,6 @@
 /**
- * Prints each further part of CI with the number of changed files that can affect it. With paths as arguments, these count as changed,
- * and it also prints the test files that they can affect.
+ * Prints for `.ci/run` each further part with the number of changed files that can affect it. With paths as arguments, it tells a person
+ * which test files and parts a change of these can affect.
  */
 import { repositoryRoot } from '@whoosh/servers/paths';
 import {
@@ -22,9 +22,19 @@ if (given.length === 0 && base === undefined) {
 }
 const changed = base === undefined ? given : listChangedFiles(repositoryRoot, base);
 const selection = openSelector(repositoryRoot, changed)(changed);
+const parts = [...(await listParts(repositoryRoot))].map(([name, files]) => ({
+  name,
+  count: selection.causes(files).length,
+}));
 if (base === undefined) {
-  for (const test of await listTestFiles(repositoryRoot, undefined))
-    if (selection.causes(startsOf(test)).length > 0) console.log(test.path);
-} else console.log(`base ${base.slice(0, 8)}`);
-for (const [name, files] of await listParts(repositoryRoot))
-  console.log(`${name} ${selection.causes(files).length}`);
+  const tests = (await listTestFiles(repositoryRoot, undefined)).filter(
+    (test) => test.project !== 'tidy' && selection.causes(startsOf(test)).length > 0,
+  );
+  const names = parts.flatMap(({ name, count }) => (count > 0 ? name : []));
+  for (const { path } of tests) console.log(path);
+  console.log(`Affected test files: ${tests.length}, besides the tidy tests, which always run.`);
+  console.log(`Affected parts of CI: ${['test', ...names].join(', ')}`);
+} else {
+  console.log(`base ${base.slice(0, 8)}`);
+  for (const { name, count } of parts) console.log(`${name} ${count}`);
+}
