@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { freePort } from '@whoosh/testkit';
 import { afterEach, expect, test } from 'vitest';
-import { type ResultStore } from '../src/checks/stored-results.ts';
+import { type ResultStore } from '../src/checks/types.ts';
 import { TestRepository } from '@whoosh/workspace/testing';
 import { verifierOf, verifyChange } from './open-verifier.ts';
 

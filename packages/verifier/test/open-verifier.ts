@@ -1,6 +1,5 @@
 import { type TestRepository } from '@whoosh/workspace/testing';
-import { type ResultStore } from '../src/checks/stored-results.ts';
-import { type VerifierOptions } from '../src/checks/types.ts';
+import { type ResultStore, type VerifierOptions } from '../src/checks/types.ts';
 import { Verifier } from '../src/checks/verifier.ts';
 import { type VerifyRequest } from '../src/pipeline/types.ts';
 import { Verification } from '../src/pipeline/verification.ts';

@@ -1,5 +1,4 @@
 /** Chooses the checks that a change needs. */
-import { type work } from '@whoosh/contracts';
 import {
   type Check,
   concerns,
@@ -9,7 +8,6 @@ import {
   referencedPaths,
 } from '@whoosh/environment-plan';
 import { type Repository } from '@whoosh/workspace/git';
-import { notRun } from './domain/not-run.ts';
 
 /** A project that leads to more folders and files counts as using all. */
 const REFERENCED_MAX = 200;
@@ -45,9 +43,4 @@ export async function findNeeded(
     if (concerns(check, changed) || (check.nestedIn !== undefined && (await uses(check.nestedIn))))
       needed.push(check);
   return needed;
-}
-
-/** A client of an earlier release reads this as a check that has run no test, which blocks nothing and is no pass. */
-export function notNeededResult({ name }: Check): work.CheckResult {
-  return notRun(name, { cause: 'no_tests', is_not_needed: true });
 }

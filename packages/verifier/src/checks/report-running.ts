@@ -1,7 +1,6 @@
-import { type VerifierOptions } from './types.ts';
+import { type Progress } from '@whoosh/workspace';
 
-type Report = VerifierOptions['report'];
-type Progress = Parameters<Report>[0];
+type Report = (progress: Progress) => void;
 
 /** Oldest first, for each listener. */
 const RUNNING = new WeakMap<Report, Set<Progress>>();

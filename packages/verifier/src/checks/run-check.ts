@@ -58,7 +58,6 @@ export async function runCheck(
   const own = (await readOwn()).filter((text = '') => !isCoverageReport(text));
   const reports = own.length > 0 ? own : await readAsked();
   const finished = {
-    isCut: false,
     ...line,
     ...result,
     output: clean(result.output),

@@ -2,11 +2,11 @@ import { work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/environment-plan';
 import { canonicalJson, maskSecrets, sha256Hex } from '@whoosh/stdx';
 import * as z from 'zod';
-import { describeMachine, type EnvironmentOptions } from '@whoosh/workspace';
-import { type Repository } from '@whoosh/workspace/git';
+import { describeMachine } from '@whoosh/workspace';
 import { Outcome, OUTCOME_VERSION, type Run } from './domain/outcome.ts';
 import { mapReports } from './domain/report-queries.ts';
 import { checkResult } from './domain/verdict.ts';
+import { type ResultKey, type VerifierOptions } from './types.ts';
 
 /** Dependencies without a fixed version change while the files stay the same. */
 const PASS_AGE_MAX_MS = 24 * 3_600_000;
@@ -17,28 +17,12 @@ const REUSED =
 const Stored = Outcome.extend({ passedAt: z.number().optional() });
 type Stored = z.infer<typeof Stored>;
 
-/** `commit` is the id of a tree. `digest` stands for the check, the environment plan and the machine. */
-type ResultKey = Readonly<Record<'commit' | 'digest', string>>;
-
-/** Keeps the outcomes of checks for later verifications of the same repository. */
-export interface ResultStore {
-  /** With this, the checks of a change always run. */
-  readonly isOnlyForBases?: boolean;
-  read(key: ResultKey): Promise<string | null>;
-  write(key: ResultKey, result: string): Promise<unknown>;
-}
-
-interface Options extends Pick<EnvironmentOptions, 'plan' | 'variables' | 'isolation' | 'log'> {
-  readonly repository: Pick<Repository, 'treeOf'>;
-  readonly store?: ResultStore | undefined;
-}
-
 /** Finds and stores outcomes by files and environment. When the store fails, the check only runs again. */
 export class StoredResults {
-  readonly #options: Options;
+  readonly #options: VerifierOptions;
   readonly #machine: unknown;
 
-  constructor(options: Options) {
+  constructor(options: VerifierOptions) {
     this.#options = options;
     this.#machine = options.store && describeMachine(options);
   }

@@ -6,7 +6,17 @@ import { type Repository } from '@whoosh/workspace/git';
 import { type Judged, type Side } from './domain/judge-runs.ts';
 import { type Outcome, type Run } from './domain/outcome.ts';
 import { type RunSlots } from './run-slots.ts';
-import { type ResultStore } from './stored-results.ts';
+
+/** `commit` is the id of a tree. `digest` stands for the check, the environment plan and the machine. */
+export type ResultKey = Readonly<Record<'commit' | 'digest', string>>;
+
+/** Keeps the outcomes of checks for later verifications of the same repository. */
+export interface ResultStore {
+  /** With this, the checks of a change always run. */
+  readonly isOnlyForBases?: boolean;
+  read(key: ResultKey): Promise<string | null>;
+  write(key: ResultKey, result: string): Promise<unknown>;
+}
 
 export interface VerifierOptions extends EnvironmentOptions {
   readonly repository: Repository;

@@ -1,4 +1,4 @@
-import { type upkeep, type work } from '@whoosh/contracts';
+import { type work } from '@whoosh/contracts';
 import { listsDependencies } from '@whoosh/ecosystems';
 import { type Check, concerns } from '@whoosh/environment-plan';
 import { repairNotices, withLeftOut } from '../checks/domain/left-out.ts';
@@ -7,7 +7,7 @@ import { notRun } from '../checks/domain/not-run.ts';
 import { type Outcome } from '../checks/domain/outcome.ts';
 import { failedTests, passedTests } from '../checks/domain/report-queries.ts';
 import { neededFor } from '../checks/domain/static-checks.ts';
-import { findNeeded, notNeededResult } from '../checks/needed-checks.ts';
+import { findNeeded } from '../checks/needed-checks.ts';
 import { type CheckRun, type CommitRun } from '../checks/types.ts';
 import { judgeCoverage } from '../checks/uncovered-code.ts';
 import { type Verifier } from '../checks/verifier.ts';
@@ -16,7 +16,6 @@ import { type Change } from '../proof/domain/change/change.ts';
 import { touchesTests } from '../proof/domain/change/test-facts.ts';
 import { isAmong } from '../proof/domain/runs/reported-tests.ts';
 import { type Verdict } from '../proof/domain/runs/verdict.ts';
-import { newFailures } from '../reproduction/domain/failures.ts';
 import { changeNotices, resultSoFar } from './domain/evidence.ts';
 import { judgeChecks } from './domain/failures.ts';
 import { withoutSuites } from './domain/left-to-ci.ts';
@@ -45,6 +44,8 @@ interface Options {
 export class PlanRuns {
   readonly needed: readonly Check[];
   readonly loop: RunLoop;
+  /** It is set when steps of the change run. */
+  readonly succession: Succession | undefined;
   checked: CheckRun | undefined;
   /** The needed checks that only CI runs as a whole. */
   left: readonly Check[];
@@ -60,6 +61,7 @@ export class PlanRuns {
     this.#options = options;
     this.#changed = changed;
     this.needed = needed;
+    this.succession = options.verifier instanceof SuccessorVerifier ? options.verifier.succession : undefined;
     // A change with its own steps also decides what CI runs.
     const slow = (!this.succession && options.request.leftToCi) || [];
     const quick = needed.filter(({ name }) => !slow.some((each) => each.name === name));
@@ -83,12 +85,6 @@ export class PlanRuns {
     const code = (hasCoverage && options.subject?.code) || [];
     const paths = code.some(({ after }) => after === undefined) ? await repository.paths(head) : [];
     return new PlanRuns(options, changed, needed, listMeasured(code, paths));
-  }
-
-  /** It is set when steps of the change run. */
-  get succession(): Succession | undefined {
-    const { verifier } = this.#options;
-    return verifier instanceof SuccessorVerifier ? verifier.succession : undefined;
   }
 
   #openLoop(base: string): RunLoop {
@@ -119,7 +115,7 @@ export class PlanRuns {
   /** Returns undefined when the plan is replaced. */
   async check(): Promise<CheckRun | undefined> {
     const { verifier, request, subject, switchTo } = this.#options;
-    const [{ needed, left }, { plan }] = [this, verifier.options];
+    const [{ needed, left, succession }, { plan }] = [this, verifier.options];
     const here = needed.filter((check) => !left.includes(check));
     const found = here.length > 0 || request.order ? await this.loop.answer(here, judgeChecks) : undefined;
     const next = found && (await findSuccession(verifier, request, this.loop, found));
@@ -138,7 +134,6 @@ export class PlanRuns {
       if (this.left.length === 0) return await this.check();
     }
     const slow = request.leftToCi?.filter(({ name }) => left.some((check) => check.name === name)) ?? [];
-    const { succession } = this;
     const { results: ran = [], notices: own = [], head } = found ?? {};
     const notices = [
       ...own,
@@ -158,8 +153,11 @@ export class PlanRuns {
       { ...found, results, needed, notices },
       { changed: this.#changed, paths },
     );
-    const others = plan.checks.filter((check) => !needed.includes(check));
-    return (this.checked = { ...judged, results: [...judged.results, ...others.map(notNeededResult)] });
+    // A client of an earlier release reads this as a check that has run no test, which blocks nothing and is no pass.
+    const others = plan.checks
+      .filter((check) => !needed.includes(check))
+      .map(({ name }) => notRun(name, { cause: 'no_tests', is_not_needed: true }));
+    return (this.checked = { ...judged, results: [...judged.results, ...others] });
   }
 
   /** Finds the proof, unless it is known, and judges the tests of this base. */
@@ -209,14 +207,5 @@ export class PlanRuns {
       results.some(({ name, status }) => name === check.name && status === 'could_not_run') &&
       !failedTests(head?.outcomes.get(check)).some(isAmong(this.#options.subject?.change.tests ?? []));
     return proof?.verdict === 'proven' && passedIn.every(isOpen) ? proof : undefined;
-  }
-
-  /** Returns the tests of the first check that the change breaks. */
-  findBrokenTests(): upkeep.FailingTests | undefined {
-    const broken = this.checked?.results.filter(({ status }) => status === 'failed') ?? [];
-    const known = broken.flatMap((result) => result.known_failures ?? []);
-    return [...(this.checked?.head?.outcomes ?? [])]
-      .filter(([check]) => broken.some(({ name }) => name === check.name))
-      .flatMap(([check, outcome]) => newFailures(check, outcome, known))[0];
   }
 }

@@ -3,6 +3,7 @@ import { type CheckRun } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
 import { type Verdict } from '../proof/domain/runs/verdict.ts';
+import { newFailures } from '../reproduction/domain/failures.ts';
 import { findWeakenedReproduction } from '../reproduction/kept-test.ts';
 import { proveRepair } from '../reproduction/prove-repair.ts';
 import { planUntested } from '../untested/domain/parts.ts';
@@ -139,8 +140,13 @@ export class Verification {
     return proof && change && this.#answers.weakened && planUntested(change, code, proof);
   }
 
+  /** Returns the tests of the first check that the change breaks. */
   findBrokenTests(): upkeep.FailingTests | undefined {
-    return this.#runs?.findBrokenTests();
+    const broken = this.checked?.results.filter(({ status }) => status === 'failed') ?? [];
+    const known = broken.flatMap((result) => result.known_failures ?? []);
+    return [...(this.checked?.head?.outcomes ?? [])]
+      .filter(([check]) => broken.some(({ name }) => name === check.name))
+      .flatMap(([check, outcome]) => newFailures(check, outcome, known))[0];
   }
 
   /** Returns undefined when no test is weakened. */

@@ -40,7 +40,7 @@ export async function prepareTests(
       const result = await workspace.run(name, test.run, { timeoutMs: TEST_MINUTES_MAX * MINUTE_MS });
       const paths = left.map((path) => relative(workspace.checkout, path));
       const notes = paths.length === 0 ? [] : [`An earlier command has changed ${pathList(paths)}.`];
-      const finished = { isCut: false, ...result, line: test.run, isChain: false, reports: [] };
+      const finished = { ...result, line: test.run, isChain: false, reports: [] };
       const outcome = outcomeOf({ ...finished, ...printedFolders(checkout) });
       outcomes.push(outcomeOfTest(test, outcome, [...failedSteps, ...notes]));
       await tracked.restore();

@@ -18,6 +18,7 @@ import {
   type TestReport,
 } from '@whoosh/ecosystems/runners';
 import { withoutControls } from '@whoosh/stdx';
+import { type CommandResult } from '@whoosh/workspace';
 import * as z from 'zod';
 import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
 import { comparableDigest, findErrors } from './comparable.ts';
@@ -83,11 +84,7 @@ export const Outcome = z.object({
 });
 export type Outcome = z.infer<typeof Outcome>;
 
-export interface FinishedCheck extends CheckLine {
-  readonly exitCode: number | null;
-  readonly output: string;
-  readonly wholeOutput: string;
-  readonly isCut: boolean;
+export interface FinishedCheck extends CheckLine, CommandResult {
   /** The texts of the reports that the check has written. Undefined stands for one that could not be read. */
   readonly reports: readonly (string | undefined)[];
   readonly checkout: string;
@@ -104,7 +101,7 @@ const SKIPPED = /\b[1-9]\d* (?:tests? )?(?:skip|pending|ignored)|\bskipped[ :=]+
  * A failed run also keeps its lines of errors, and the signs of a problem in the environment.
  */
 export function outcomeOf(check: FinishedCheck): Outcome {
-  const { exitCode, isCut, checkout, home } = check;
+  const { exitCode, isCut = false, checkout, home } = check;
   const local = (text: string): string =>
     text
       .replaceAll(encodeURI(checkout), checkout)

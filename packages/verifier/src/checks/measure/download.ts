@@ -1,8 +1,8 @@
-import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Download } from '@whoosh/ecosystems/coverage';
 import { newId } from '@whoosh/lifecycle';
-import { createEnvironment, type EnvironmentOptions, openCheckout } from '@whoosh/workspace';
+import { createEnvironment, type EnvironmentOptions, openCheckout, replaceFile } from '@whoosh/workspace';
 import { staysInside } from '@whoosh/workspace/isolation';
 import * as z from 'zod';
 
@@ -28,9 +28,7 @@ export async function provideDownload(
   let stored = await readStored(file).catch(() => undefined);
   if (stored === undefined) {
     stored = await runDownload(options, download);
-    await mkdir(entry.folder, { recursive: true });
-    await writeFile(`${file}.new`, JSON.stringify(stored));
-    await rename(`${file}.new`, file);
+    await replaceFile(file, JSON.stringify(stored));
   }
   await Promise.all(
     stored.map(([path, content]) =>

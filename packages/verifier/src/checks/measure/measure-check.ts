@@ -43,12 +43,18 @@ export async function measureCheck(
   paths: readonly string[],
   { line, variables }: Command,
 ): Promise<MeasuredCommand> {
-  const { files } = workspace.isolation;
+  const { checkout, isolation } = workspace;
+  const { files } = isolation;
   const warn = (err: unknown): void => options.log.warn({ err, check: check.name }, 'coverage not measured');
   const patterns = [...(check.coverage ?? []), ...check.reports];
   const isWanted = check.coverage !== undefined || !isStaticCheck(check);
-  const common = await describeCheckout(workspace, isWanted ? paths : []);
-  const readReports = await watchReports(files, workspace.checkout, patterns, []);
+  const common = {
+    checkout: isolation.sandboxOf(checkout).translate(checkout),
+    sources: await readTexts(files, checkout, isWanted ? paths : []),
+    hasProgram: (name: string) => findProgram(name, workspace.variables['PATH']) !== undefined,
+    tracked: isWanted ? (await readGit(workspace, ['ls-files', '-z']).catch(() => '')).split('\0') : [],
+  };
+  const readReports = await watchReports(files, checkout, patterns, []);
   const readMatches = async (root: string, globs: readonly string[] = []) =>
     await readTexts(files, root, await files.glob(root, globs));
   const { checks } = options.plan;
@@ -67,14 +73,14 @@ export async function measureCheck(
       const collection = prepare({
         ...common,
         inputs: {
-          checkout: await readMatches(workspace.checkout, wanted?.checkout),
+          checkout: await readMatches(checkout, wanted?.checkout),
           home: await readMatches(home, wanted?.home),
         },
         sources,
         line,
         laterLines,
         variables: { ...workspace.variables, ...variables },
-        folder: workspace.isolation.sandboxOf(home).translate(folder),
+        folder: isolation.sandboxOf(home).translate(folder),
       });
       await files.remove(folder);
       await files.makeFolder(join(folder, 'data'));
@@ -120,20 +126,6 @@ export async function buildCollectors(workspace: Workspace): Promise<void> {
     await using command = workspace.start(line, {});
     await command.wait(FILL_TIMEOUT_MS);
   }
-}
-
-async function describeCheckout(
-  workspace: Workspace,
-  paths: readonly string[],
-): Promise<Omit<Measurement, keyof Command | 'folder' | 'laterLines' | 'inputs'>> {
-  const { checkout, isolation, variables } = workspace;
-  return {
-    checkout: isolation.sandboxOf(checkout).translate(checkout),
-    sources: await readTexts(isolation.files, checkout, paths),
-    hasProgram: (name) => findProgram(name, variables['PATH']) !== undefined,
-    tracked:
-      paths.length > 0 ? (await readGit(workspace, ['ls-files', '-z']).catch(() => '')).split('\0') : [],
-  };
 }
 
 async function readCollection(
