@@ -11,7 +11,7 @@ import { fitExtra, withOwnFiles } from './extra-jobs.ts';
 import { type Entry, isForDocumentation, type Matrix, testsCode, translateMatrix } from './matrix-entries.ts';
 import { withOwnServers } from './own-servers.ts';
 import { identify, repeats, withoutVersions } from './same-checks.ts';
-import { type ChosenJob, sortLines, testLines } from './sort-lines.ts';
+import { type ChosenJob, type SortedJob, sortLines, testLines } from './sort-lines.ts';
 import { nameUnusedJob } from './unused-jobs.ts';
 
 const JOBS_USED_MAX = 8;
@@ -82,7 +82,7 @@ function addEntry({ jobs, unused, leftOut }: Choice, entry: Entry, { entries }: 
   const { job } = entry;
   const isFirst = entry === entries[0];
   const sorted = sortLines(entry, jobs);
-  const { checks } = sorted.chosen;
+  const { checks, dropped } = sorted;
   const siblings = jobs.filter((it) => it.job.file === job.file && it.job.name === job.name);
   const leave = (parts: readonly LeftOut[]): number =>
     leftOut.push(
@@ -90,7 +90,7 @@ function addEntry({ jobs, unused, leftOut }: Choice, entry: Entry, { entries }: 
     );
   // Two workflows can call the same job, which is then in use.
   if (checks.length === 0 && (!isFirst || siblings.length > 0)) {
-    const parts = [...entry.leftOut, ...sorted.dropped].filter(({ role }) => role !== undefined);
+    const parts = [...entry.leftOut, ...dropped].filter(({ role }) => role !== undefined);
     const named = leftOut.filter(({ paths = job.paths }) => paths.join() === job.paths.join());
     leave(
       parts.filter(({ text }) => !named.some((it) => withoutVersions(it.text) === withoutVersions(text))),
@@ -103,16 +103,16 @@ function addEntry({ jobs, unused, leftOut }: Choice, entry: Entry, { entries }: 
     checks.some(({ line, isExtra }) => line.role === 'tests' && !isExtra) &&
     WORKFLOWS.test(job.file) === WORKFLOWS.test((jobs[0]?.job ?? job).file);
   const served = withOwnServers(sorted, jobs);
-  const fitted = served && (isMain ? served.chosen : fitExtra(served.chosen, jobs));
+  const fitted = served && (isMain ? served : fitExtra(served, jobs));
   const isMoot = job.isAfterMerge === true && jobs.some((it) => !it.job.isAfterMerge);
-  const reason = whyUnused(entry, sorted.chosen, jobs) ?? (isMoot && !isMain ? 'condition' : undefined);
+  const reason = whyUnused(sorted, jobs) ?? (isMoot && !isMain ? 'condition' : undefined);
   if (served && fitted && reason === undefined && siblings.length < MATRIX_ENTRIES_MAX) {
     const versions = entries.filter((it) => it !== entry && it.job.entry === job.entry && testsCode(it));
     jobs.push({ ...fitted, versions: isMain ? versions : [] });
     leave([...entry.leftOut, ...served.dropped]);
     if (!testsCode(entry)) unused.push(entry);
   } else {
-    const named = nameUnusedJob(entry, sorted, reason ?? (isFirst ? 'conflict' : 'matrix_entry'), jobs);
+    const named = nameUnusedJob(sorted, reason ?? (isFirst ? 'conflict' : 'matrix_entry'), jobs);
     const whole: LeftOut = { text: `job ${job.name}`, file: job.file, reason: reason ?? 'conflict' };
     leave(isMoot || (isDeployJob(job) && !testsCode(entry)) ? [whole] : named);
     if (isFirst && job.skip !== 'machine') unused.push(entry);
@@ -120,15 +120,11 @@ function addEntry({ jobs, unused, leftOut }: Choice, entry: Entry, { entries }: 
   return !entry.isOtherVersion;
 }
 
-function whyUnused(
-  entry: TranslatedJob,
-  chosen: ChosenJob,
-  earlier: readonly ChosenJob[],
-): LeftOutReason | undefined {
-  const { job, gap, leftOut } = entry;
+function whyUnused(entry: SortedJob, earlier: readonly ChosenJob[]): LeftOutReason | undefined {
+  const { job, gap, leftOut, checks } = entry;
   if (job.skip) return job.skip;
   if (isDeployJob(job)) return 'publishes';
-  const isEmpty = chosen.checks.length === 0;
+  const isEmpty = checks.length === 0;
   if (!testsCode(entry)) {
     if ((job.isAfterMerge || isEmpty) && leftOut.some(({ reason }) => reason === 'publishes'))
       return 'publishes';
@@ -138,11 +134,11 @@ function whyUnused(
   if (isEmpty) return 'repeated';
   const folders = (it: ChosenJob) => testLines(it).map(({ folder }) => folder);
   const foreign = foreignFolders(job);
-  if (folders(chosen).some((it) => foreign.some((other) => isWithin(it ?? '', other)))) return 'download';
+  if (folders(entry).some((it) => foreign.some((other) => isWithin(it ?? '', other)))) return 'download';
   // A job that may lack something is worth a try only when no other job tests its folder. The name of a script does not outweigh a runner.
   const hasRunner = ({ checks }: ChosenJob): boolean => checks.some(({ line }) => startsRunner(line.reached));
-  const rivals = gap === 'docker' && hasRunner(chosen) ? earlier.filter(hasRunner) : earlier;
-  if (gap && rivals.flatMap(folders).some((it) => folders(chosen).includes(it))) return gap;
+  const rivals = gap === 'docker' && hasRunner(entry) ? earlier.filter(hasRunner) : earlier;
+  if (gap && rivals.flatMap(folders).some((it) => folders(entry).includes(it))) return gap;
   return earlier.length === JOBS_USED_MAX ? 'limit' : undefined;
 }
 

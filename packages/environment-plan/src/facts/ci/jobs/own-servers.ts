@@ -7,31 +7,28 @@ import { isInstall, isPlainUtility } from './late-lines.ts';
 import { type ChosenJob, mapLines, type SortedJob } from './sort-lines.ts';
 
 /** Returns undefined when the job needs a port that is taken, and does not name it in its tests' variables or commands. */
-export function withOwnServers(
-  { chosen, dropped }: SortedJob,
-  earlier: readonly ChosenJob[],
-): SortedJob | undefined {
+export function withOwnServers(sorted: SortedJob, earlier: readonly ChosenJob[]): SortedJob | undefined {
   const taken = earlier.flatMap(({ servers }) => servers);
-  const leftOut = [...dropped];
-  let job = chosen;
-  for (const server of chosen.servers) {
+  const dropped = [...sorted.dropped];
+  let job = sorted;
+  for (const server of sorted.servers) {
     const rival = taken.find((it) => portOf(it) === portOf(server));
     if (rival === undefined) continue;
     const isSame = login(rival) === login(server) && rival.entry.server === server.entry.server;
-    if (isSame && earlier.some((it) => it.servers.includes(rival) && dataOf(it) === dataOf(chosen))) continue;
+    if (isSame && earlier.some((it) => it.servers.includes(rival) && dataOf(it) === dataOf(sorted))) continue;
     const moved = move(job, server, [...taken, ...job.servers]);
     if (moved !== undefined) job = moved;
     else if (login(rival) !== login(server)) return undefined;
     else if (!isSame) {
       const text = `${server.entry.server} in job ${job.job.name}`;
-      leftOut.push({ text, file: server.file, reason: 'conflict', role: 'variant' });
+      dropped.push({ text, file: server.file, reason: 'conflict', role: 'variant' });
     }
   }
   const hasOwn = job.servers.some((own) => !taken.some((it) => portOf(it) === portOf(own)));
   const setup = job.setup.map((line) =>
     hasOwn && mayFillServer(line) ? { ...line, isForOwnServers: true } : line,
   );
-  return { chosen: { ...job, setup }, dropped: leftOut };
+  return { ...job, setup, dropped };
 }
 
 function mayFillServer(line: JobLine): boolean {
@@ -46,7 +43,7 @@ function login({ entry }: Server): string {
   return canonicalJson({ ...entry, server: entry.server.replace(/:.*/, ''), port: 0, alias: '' });
 }
 
-function move(job: ChosenJob, server: Server, taken: readonly Server[]): ChosenJob | undefined {
+function move(job: SortedJob, server: Server, taken: readonly Server[]): SortedJob | undefined {
   const from = portOf(server) ?? 0;
   const { alias: _, ...entry } = server.entry;
   const used = new Set(taken.map(portOf));

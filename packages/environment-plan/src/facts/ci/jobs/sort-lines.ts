@@ -32,8 +32,8 @@ export interface ChosenJob extends Pick<TranslatedJob, 'job' | 'tools' | 'server
   readonly versions?: readonly TranslatedJob[];
 }
 
-export interface SortedJob {
-  readonly chosen: ChosenJob;
+export interface SortedJob extends Entry, ChosenJob {
+  /** The lines that the sorting leaves out, beyond the `leftOut` of the translation. */
   readonly dropped: readonly LeftOut[];
 }
 
@@ -85,10 +85,8 @@ export function sortLines(translated: Entry, earlier: readonly ChosenJob[]): Sor
     (identity) => known.some((it) => isRepeat(identity, it)),
     translated,
   );
-  return {
-    chosen: { ...translated, install, setup, checks: [...checks, ...late.checks] },
-    dropped: [...dropped, ...late.dropped],
-  };
+  dropped.push(...late.dropped);
+  return { ...translated, install, setup, checks: [...checks, ...late.checks], dropped };
 }
 
 /** In a job with a name such as `test` and without a known runner, the last command of its own stands for the tests. */
@@ -147,7 +145,7 @@ export function preparationLines({ install, setup }: ChosenJob): JobLine[] {
   return [...install, ...setup];
 }
 
-export function mapLines(job: ChosenJob, change: (line: JobLine) => JobLine): ChosenJob {
+export function mapLines<Job extends ChosenJob>(job: Job, change: (line: JobLine) => JobLine): Job {
   const checks = job.checks.map((it) => ({ ...it, line: change(it.line), before: it.before.map(change) }));
   return { ...job, install: job.install.map(change), setup: job.setup.map(change), checks };
 }

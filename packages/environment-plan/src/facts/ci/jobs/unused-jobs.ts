@@ -14,8 +14,7 @@ import { type ChosenJob, nameLine, preparationLines, type SortedJob, testLines }
 
 /** Its tests stand under the name of the job, and its builds and linters under their commands. */
 export function nameUnusedJob(
-  entry: TranslatedJob,
-  { chosen, dropped }: SortedJob,
+  entry: SortedJob,
   reason: LeftOutReason,
   used: readonly ChosenJob[],
 ): LeftOut[] {
@@ -25,7 +24,7 @@ export function nameUnusedJob(
   const running = used.flatMap(testLines).flatMap(({ reached }) => reached);
   const isElsewhere =
     reason === 'machine' || (OTHER_SYSTEM.test(job.name) && !/linux|ubuntu/i.test(job.name));
-  const ofChecks = chosen.checks.map(({ line, identity }): LeftOut => {
+  const ofChecks = entry.checks.map(({ line, identity }): LeftOut => {
     if (line.role !== 'tests') return nameLine(line, reason, entry);
     if (!testsCode(entry)) return { ...whole, role: 'lint' };
     if (known.some((it) => hasSameCommand(identity, it))) return { ...whole, role: 'variant' };
@@ -38,10 +37,10 @@ export function nameUnusedJob(
     const isOtherMode = reason !== 'machine' && same.length > 0;
     return { ...whole, role: 'tests', ...(!isOtherMode && { signature: identity.signature }) };
   });
-  const builds = chosen.setup
+  const builds = entry.setup
     .filter((it) => isBuild(it.reached) && !it.installs)
     .map((it) => nameLine(it, reason, entry));
-  const parts = [...entry.leftOut, ...dropped]
+  const parts = [...entry.leftOut, ...entry.dropped]
     .filter((it) => it.role !== undefined || it.reason === 'invalid')
     .map((it): LeftOut => {
       if (it.role !== 'tests') return it;
