@@ -9,24 +9,21 @@ import { type CheckedProject, type StepLine } from '../plan/plan.ts';
 import { isWithin } from '../repository/repository-folder.ts';
 import { claimName, distinct, type Draft, type DraftCheck } from './draft.ts';
 import { testedPlaces } from './match-projects.ts';
-import { lineOfJob, lineOfProject } from './steps.ts';
+import { lineOfJob, lineOfProject, preparationOf } from './steps.ts';
 
-interface Detected {
-  /** The projects with the checks that no job replaces. */
-  readonly projects: readonly FoundProject[];
-  /** These include the projects over the limit. */
-  readonly all: readonly FoundProject[];
-  readonly preparationOf: (project: FoundProject) => readonly StepLine[];
-}
-
+/**
+ * @param projects the projects with the checks that no job replaces
+ * @param all these include the projects over the limit
+ */
 export function mergeChecks(
   facts: Facts,
-  { projects, all, preparationOf }: Detected,
+  projects: readonly FoundProject[],
+  all: readonly FoundProject[],
   common: Texts,
 ): Pick<Draft, 'checks' | 'projects'> {
   const ofJobs = checksOfJobs(facts, common);
   const detected = projects
-    .flatMap((it) => checksOfProject(it, preparationOf(it)))
+    .flatMap((it) => checksOfProject(it, preparationOf(it, projects)))
     .filter(({ name }) => !ofJobs.some(({ check }) => check.name === name));
   const hasJobs = facts.jobs.some(hasTests);
   // To repeat a check on the base, the verifier also runs all checks before it. And an extra check can leave files that disturb others.

@@ -12,14 +12,12 @@ export function describeProjects(
   file: RulesFile,
   { files, jobs }: Facts,
   all: readonly RemainingProject[],
-  installed: readonly FoundProject[],
   linted: PlannedLinters,
 ): string[] {
   const unrun = all.flatMap((it) => it.unrun ?? []);
-  const isInstalled = (index: number): boolean => installed.some((it) => it === all[index]);
   return [
     ...(unrun.length > 0 ? [`These commands leave out tests in ${pathList(unrun)}.`] : []),
-    ...linted.projects.flatMap((it, index) => describe(it, file, isInstalled(index), jobs.some(runsTests))),
+    ...linted.projects.flatMap((it) => describe(it, file, jobs.some(runsTests))),
     ...linted.recognised,
     ...(file.checks === undefined ? describeLimits(all, files) : []),
   ];
@@ -36,20 +34,15 @@ function describeLimits(found: readonly FoundProject[], files: RepositoryFiles):
   ].filter((line) => line !== false);
 }
 
-function describe(
-  project: FoundProject,
-  file: RulesFile,
-  isInstalled: boolean,
-  hasOtherTests: boolean,
-): string[] {
+function describe(project: FoundProject, file: RulesFile, hasOtherTests: boolean): string[] {
   const checks = project.checks.map(({ name }) => `\`${name}\``).join(' and ');
   const hasTests = hasOtherTests || project.checks.some(({ isLinter }) => !isLinter);
   const uses = [
-    isInstalled && project.install !== undefined && 'installs the dependencies',
-    isInstalled && file.setup !== false && (project.setup ?? []).length > 0 && 'sets the project up',
+    project.isInstalled && project.install !== undefined && 'installs the dependencies',
+    project.isInstalled && (project.setup ?? []).length > 0 && 'sets the project up',
     file.checks === undefined && !hasTests && 'has found no tests',
     file.checks === undefined && checks !== '' && `checks with ${checks}`,
-  ].filter((use) => use !== false);
+  ].filter((use) => typeof use === 'string');
   if (uses.length === 0) return [];
   const sentence = new Intl.ListFormat('en-GB').format(uses);
   return [`${project.name}, from \`${project.folder.pathOf(project.evidence)}\`: WHOOSH ${sentence}.`];

@@ -25,7 +25,6 @@ export function planLinters(
   { checks: declared }: RulesFile,
   { linters: found, jobs }: Facts,
   projects: readonly FoundProject[],
-  installed: readonly FoundProject[],
 ): PlannedLinters {
   const running = jobs
     .flatMap(({ checks, setup }) => [...checks.map(({ line }) => line), ...setup])
@@ -43,7 +42,7 @@ export function planLinters(
     if (running.some((it) => it.folder === folder && it.forms.includes(plain(command)))) continue;
     const lines = projects
       .filter((project) => project.folder.name === folder && LINT_RULES.isPlain(command))
-      .map((project) => ({ project, run: project.lintLine?.(command, installed.includes(project)) }));
+      .map((project) => ({ project, run: project.lintLine?.(command, project.isInstalled === true) }));
     const { project, run } = lines.find((it) => it.run !== undefined) ?? {};
     const key = `${folder}\n${run ?? command}`;
     const isListed = declared?.some((check) =>

@@ -3,7 +3,7 @@ import { listsDependencies } from '@whoosh/ecosystems';
 import { type Texts } from '../facts/ci/read/expressions.ts';
 import { type JobLine } from '../facts/ci/translate/job-facts.ts';
 import { type Facts } from '../facts/facts.ts';
-import { type FoundProject } from '../facts/manifests/find-projects.ts';
+import { type FoundProject, isMemberOf } from '../facts/manifests/find-projects.ts';
 import { type StepLine } from '../plan/plan.ts';
 import { pathInRepository } from '../repository/paths.ts';
 import { distinct } from './draft.ts';
@@ -31,10 +31,20 @@ export function lineOfProject(
   };
 }
 
-export function linesOfProject(project: FoundProject, stage: Stage): StepLine[] {
+function linesOfProject(project: FoundProject, stage: Stage): StepLine[] {
   return ((stage === 'install' ? project.install?.steps : project.setup) ?? []).map((text) =>
     lineOfProject(project, stage, text),
   );
+}
+
+/** Returns the lines that install a project on demand. */
+export function preparationOf(project: FoundProject, projects: readonly FoundProject[]): StepLine[] {
+  const isNeeded = (it: FoundProject): boolean =>
+    isMemberOf(project, it) ||
+    (it.folder === project.folder && (project.isNested || it.name === project.name));
+  return projects
+    .filter((it) => it.isInstalled && it.isOnDemand && isNeeded(it))
+    .flatMap((it) => [...linesOfProject(it, 'install'), ...linesOfProject(it, 'setup')]);
 }
 
 /** @param common the variables that all commands get from the plan */

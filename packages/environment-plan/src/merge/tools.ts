@@ -14,7 +14,6 @@ export function mergeTools(
   file: RulesFile,
   { jobs, versions, view }: Facts,
   projects: readonly FoundProject[],
-  installed: readonly FoundProject[],
 ): { readonly tools: readonly DraftTool[]; readonly notices: readonly string[] } {
   const hasOwnTools = fetchesTools(JSON.stringify([file.install, file.setup]));
   const pinsOf = (some: readonly FoundProject[]) =>
@@ -22,7 +21,7 @@ export function mergeTools(
       readVersionFiles(view.folderAt(name), view.today),
     );
   const needsOf = (some: readonly FoundProject[]): DraftTool[] => {
-    const withOwnInstall = some.filter((it) => !installed.includes(it) && !hasOwnTools);
+    const withOwnInstall = some.filter((it) => !it.isInstalled && !hasOwnTools);
     const needs = [
       ...some.flatMap((it) => withFile(it, it.tools)),
       ...withOwnInstall.flatMap((it) => withFile(it, it.toolsOfOwnInstall ?? [])),
@@ -35,7 +34,7 @@ export function mergeTools(
   const optional = [
     ...jobs.flatMap(({ tools }) => tools),
     ...needsOf(projects),
-    ...installed.flatMap(headersOf),
+    ...projects.filter(({ isInstalled }) => isInstalled).flatMap(headersOf),
   ];
   const notices = file.tools === undefined ? pinsOf(projects).flatMap((it) => it.notices) : [];
   return {

@@ -36,6 +36,8 @@ export interface FoundProject extends Project {
   readonly paths?: readonly string[] | undefined;
   /** It is installed only before its own checks. */
   readonly isOnDemand?: boolean;
+  /** Its detected install runs, because no step of `.whoosh.yaml` takes its place. */
+  readonly isInstalled?: boolean;
 }
 
 /**
