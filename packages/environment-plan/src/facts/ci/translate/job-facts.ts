@@ -2,7 +2,6 @@
 import { type Folder, type ToolNeed } from '@whoosh/ecosystems';
 import { type LeftOut, type LeftOutReason, type Line } from '../../../plan/plan.ts';
 import { type ReachedCommand } from '../../../shell/reach.ts';
-import { type Texts } from '../read/expressions.ts';
 import { type Job } from '../read/jobs.ts';
 import { type Role } from './roles.ts';
 import { type Server } from './servers.ts';
@@ -30,28 +29,21 @@ export interface JobLine extends Line {
   readonly isForOwnServers?: boolean;
 }
 
-export interface TranslatedJob {
+/** A job while its steps are translated. */
+export interface JobDraft {
   readonly job: Job;
   readonly view: RepositoryView;
-  readonly tools: readonly ToolNeed[];
-  readonly servers: readonly Server[];
-  readonly lines: readonly JobLine[];
-  /** The variables that the translated commands need. */
-  readonly env: Texts;
-  readonly leftOut: readonly LeftOut[];
-  /** What its tests may lack, such as a container that is no known server. */
-  readonly gap?: LeftOutReason;
-}
-
-/** A job while its steps are translated. */
-export interface JobDraft extends TranslatedJob {
   readonly tools: ToolNeed[];
   readonly servers: Server[];
   readonly lines: JobLine[];
+  /** The variables that the translated commands need. */
   readonly env: Record<string, string>;
   readonly leftOut: LeftOut[];
+  /** What its tests may lack, such as a container that is no known server. */
   gap?: LeftOutReason;
 }
+
+export type TranslatedJob = { readonly [Key in keyof JobDraft]: Readonly<JobDraft[Key]> };
 
 export type Checked = Pick<LeftOut, 'role' | 'signature'>;
 
