@@ -33,7 +33,7 @@ export function isPlainUtility({ reached }: JobLine): boolean {
 export function kindOfLateLine(line: JobLine, job: TranslatedJob): LateKind {
   const { text, title = '', reached, prelude } = line;
   if (isInstall(line)) return 'preparation';
-  if (line.mayFail || /\|\| (?:true|:); \}$/.test(text)) return 'idle';
+  if (/\|\| (?:true|:); \}$/.test(text)) return 'idle';
   if (text.endsWith('& }')) return 'preparation';
   if (isBuild(reached)) return /cross/.test(text) ? 'unknown' : 'build';
   const check = line.mayLackSomething || TAKES_LONG.test(text + title) ? 'unknown' : 'check';

@@ -22,7 +22,6 @@ export interface JobLine extends Line {
   readonly installs?: string | undefined;
   /** CI goes on after its failure, and fails later. */
   readonly isCheckedLater?: boolean;
-  readonly mayFail?: boolean;
   /** It may need a secret, or something that a left-out line has started. */
   readonly mayLackSomething?: boolean;
   /** It prepares the servers of its own job, so the same line of another job does not replace it. */

@@ -103,8 +103,7 @@ function addLine(
       draft.leftOut.some(({ reason }) => LEAVES_GAP.includes(reason)) ||
       findMissing(JSON.stringify(step.env)) !== undefined;
     const text = mayFail ? `{ ${line.text} || true; }` : line.text;
-    const ofStep = { title: step.name, isCheckedLater, mayFail, mayLackSomething };
-    draft.lines.push({ ...line, text, role, reached, ...ofStep });
+    draft.lines.push({ ...line, text, role, reached, title: step.name, isCheckedLater, mayLackSomething });
   }
 }
 
