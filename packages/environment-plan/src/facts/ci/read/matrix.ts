@@ -47,9 +47,8 @@ export function listEntries(written: unknown, contexts: Contexts): Entry[] {
     else added.push({ ...other });
   }
   const all = [...product, ...added];
-  const versionKeys = findVersionKeys(all);
-  const risk = (entry: Entry): number => Number(isUnstable(entry, versionKeys));
-  return all.length === 0 ? [{}] : all.toSorted((one, other) => risk(one) - risk(other));
+  const unstable = findUnstable(all);
+  return all.length === 0 ? [{}] : [...all.filter((it) => !unstable.includes(it)), ...unstable];
 }
 
 /** Matches `3.12` and `py312`. A plain number, or a name such as `v2`, can be anything. */
@@ -57,11 +56,13 @@ export function isVersionText(text: string): boolean {
   return VERSION_VALUE.test(text) && !/^v?\d+$|^node$|[/ ][a-z-]/i.test(text);
 }
 
-/** Such a key has the name of a version, or a version among its values. Elsewhere, `main` and `beta` are ordinary names. */
-function findVersionKeys(all: readonly Entry[]): Set<string> {
+/** Only a key with the name of a version, or with a version among its values, counts. Elsewhere, `main` and `beta` are ordinary names. */
+function findUnstable(all: readonly Entry[]): Entry[] {
   const isVersion = ([key, value]: [string, unknown]): boolean =>
     VERSION_KEY.test(key) || (!PART_KEY.test(key) && /\d|stable|latest|nightly/.test(JSON.stringify(value)));
-  return new Set(all.flatMap((entry) => Object.entries(entry).filter(isVersion)).map(([key]) => key));
+  const keys = new Set(all.flatMap((entry) => Object.entries(entry).filter(isVersion)).map(([key]) => key));
+  const versionsOf = (entry: Entry) => Object.entries(entry).filter(([key]) => keys.has(key));
+  return all.filter((entry) => UNSTABLE.test(JSON.stringify(Object.fromEntries(versionsOf(entry)))));
 }
 
 /** The plain numbers of such a key are versions. */
@@ -69,11 +70,6 @@ function namesTool(key: string): boolean {
   return (
     /^(?:v|ver|jdk|py|pg)$/.test(key) || Boolean(findLanguage(key) ?? programNamed(key) ?? chooseServer(key))
   );
-}
-
-function isUnstable(entry: Entry, versionKeys: ReadonlySet<string>): boolean {
-  const versions = Object.entries(entry).filter(([key]) => versionKeys.has(key));
-  return UNSTABLE.test(JSON.stringify(Object.fromEntries(versions)));
 }
 
 /** Returns what tells an entry from the others apart from versions and systems, such as `suite: api`. */
@@ -94,8 +90,8 @@ function describeEntry(entry: Entry): string {
 
 /** Keeps the first entries, and the first of each further kind. An unstable version has no kind. */
 export function entriesToTry(entries: readonly Entry[]): { matrix: Entry; kind: string | undefined }[] {
-  const versionKeys = findVersionKeys(entries);
-  const kinds = entries.map((it) => (isUnstable(it, versionKeys) ? undefined : describeEntry(it)));
+  const unstable = findUnstable(entries);
+  const kinds = entries.map((it) => (unstable.includes(it) ? undefined : describeEntry(it)));
   return entries
     .map((matrix, index) => ({ matrix, kind: kinds[index] }))
     .filter(({ kind }, index) => index < VERSIONS_TRIED_MAX || kinds.indexOf(kind) === index)
