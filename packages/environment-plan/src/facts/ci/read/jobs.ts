@@ -217,7 +217,7 @@ function* readCall(
 }
 
 function readVariant(name: string, scope: Scope): Job {
-  const { root, file, workflow, paths, titles, entry, skip, isAfterMerge = false } = scope;
+  const { root, file, workflow } = scope;
   const job = valueAt(workflow, 'jobs', name);
   let env: Texts = {};
   for (const owner of [workflow, valueAt(job, 'container'), job])
@@ -259,16 +259,11 @@ function readVariant(name: string, scope: Scope): Job {
     ? textsAt(job, 'needs').slice(0, JOBS_MAX)
     : [];
   return {
+    ...scope,
     name,
-    file,
-    titles,
-    entry,
-    skip,
-    isAfterMerge,
     isSummary:
       textsAt(job, 'needs').length > 0 &&
       !steps.some(({ uses, run }) => /checkout|download-artifact|\b(?:git|docker) /.test(uses + run)),
-    paths,
     env,
     services,
     environment: text('environment') || text('environment', 'name'),

@@ -72,8 +72,9 @@ export function* readPipelines(root: Folder, file: string): Generator<JobVariant
 function readPipeline(
   { name, written: pipeline }: Named,
   matrix: Texts,
-  { file, entry, isAfterMerge }: Required<Pick<Job, 'file' | 'entry' | 'isAfterMerge'>>,
+  scope: Required<Pick<Job, 'file' | 'entry' | 'isAfterMerge'>>,
 ): Job | LeftOutReason {
+  const { file, isAfterMerge } = scope;
   // Before version 1, both called their steps `pipeline`.
   const all = listNamed(valueAt(pipeline, 'steps') ?? valueAt(pipeline, 'pipeline'));
   const containers = [
@@ -136,17 +137,15 @@ function readPipeline(
   const env = { ...Object.fromEntries(used), ...matrix, ...readEnvironment(pipeline, fill) };
 
   return {
+    ...scope,
     name,
-    file,
     titles: alsoChecks(name) && !isAfterMerge ? '' : name,
-    entry,
     environment: '',
     paths: [],
     image: '',
     services,
     env,
     steps,
-    isAfterMerge,
     skip: isElsewhere ? 'machine' : planned.skip,
   };
 }
