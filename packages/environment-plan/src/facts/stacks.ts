@@ -4,7 +4,7 @@ import { SERVER_KINDS } from '@whoosh/ecosystems/servers';
 import { VariableName } from '@whoosh/repository-rules';
 import { type LeftOut } from '../plan/plan.ts';
 import { parentFolder } from '../repository/repository-folder.ts';
-import { type Container, findContainers, readVariables } from './ci/read/containers.ts';
+import { findContainers, readVariables } from './ci/read/containers.ts';
 import { findMissing, type Texts } from './ci/read/expressions.ts';
 import { type TranslatedJob } from './ci/translate/job-facts.ts';
 import { type Server, serverOf, serverOfUrl } from './ci/translate/servers.ts';
@@ -72,23 +72,10 @@ function readCompose(root: Folder, file: string): Stack {
   const { containers, unread } = findContainers([{ words, folder: '' }], { file, env: {} }, root);
   const known = containers.filter((it) => serverOf(it));
   const application = containers.find(({ image }) => image === '');
-  return {
-    ...stackOfContainers(known, file, unread),
-    env: usable(Object.entries(application?.env ?? {})),
-    isLikely: FOR_TESTS.test(file) || known.some(({ ports }) => ports.length > 0),
-  };
-}
-
-export function stackOfContainers(
-  containers: readonly Container[],
-  file: string,
-  unread: readonly LeftOut[],
-): Stack {
-  const lost = containers
-    .filter((it) => !serverOf(it))
-    .map((it): LeftOut => ({ text: `service ${it.name}`, file: it.file, reason: 'container' }));
-  const servers = containers.flatMap((it) => serverOf(it) ?? []);
-  return { origin: 'compose', file, servers, env: {}, isLikely: true, leftOut: [...unread, ...lost] };
+  const servers = known.flatMap((it) => serverOf(it) ?? []);
+  const env = usable(Object.entries(application?.env ?? {}));
+  const isLikely = FOR_TESTS.test(file) || known.some(({ ports }) => ports.length > 0);
+  return { origin: 'compose', file, servers, env, isLikely, leftOut: unread };
 }
 
 function usable(variables: readonly (readonly [string, string])[]): Texts {

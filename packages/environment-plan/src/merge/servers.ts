@@ -4,10 +4,9 @@ import { chooseServer } from '@whoosh/ecosystems/servers';
 import { findContainers } from '../facts/ci/read/containers.ts';
 import { asScriptLine, describeLine } from '../shell/render.ts';
 import { containerCommands, roleOf } from '../facts/ci/translate/roles.ts';
-import { portOf, type Server } from '../facts/ci/translate/servers.ts';
+import { portOf, type Server, serverOf } from '../facts/ci/translate/servers.ts';
 import { withoutContainerWrapper } from '../facts/ci/translate/container-wrapper.ts';
 import { type Facts } from '../facts/facts.ts';
-import { stackOfContainers } from '../facts/stacks.ts';
 import { type LeftOut, type StepLine } from '../plan/plan.ts';
 import { reachLine } from '../shell/reach.ts';
 import { type Draft, replaceCheck } from './draft.ts';
@@ -70,7 +69,9 @@ export function withServersOfScripts(start: Draft, { view: { folderAt } }: Facts
     });
     const all = read.flatMap(({ commands }) => commands);
     const { containers, unread } = findContainers(all, wrapper, folderAt(''));
-    const { servers, leftOut } = stackOfContainers(containers, wrapper.file, unread);
+    const lost = containers
+      .filter((it) => !serverOf(it))
+      .map((it): LeftOut => ({ text: `service ${it.name}`, file: it.file, reason: 'container' }));
     const lines = read.flatMap(({ line, commands }) =>
       commands.length > 0 || /^sleep \S+$/.test(line.text) ? [] : line,
     );
@@ -80,8 +81,8 @@ export function withServersOfScripts(start: Draft, { view: { folderAt } }: Facts
       .map(({ line: { text, file } }): LeftOut => ({ text, file, reason: 'container' }));
     return {
       ...replaceCheck(draft, check, [{ ...check, name, lines }]),
-      servers: mergeServers([...draft.servers, ...servers]),
-      leftOut: [...draft.leftOut, ...leftOut, ...dropped],
+      servers: mergeServers([...draft.servers, ...containers.flatMap((it) => serverOf(it) ?? [])]),
+      leftOut: [...draft.leftOut, ...unread, ...lost, ...dropped],
     };
   }, start);
 }
