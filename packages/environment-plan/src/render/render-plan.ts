@@ -91,20 +91,17 @@ function derivedCheck({ preparation = [], ...check }: DraftCheck): Check {
   };
 }
 
-function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
-  if (typeof check !== 'string') {
-    const { name, run, report = [], coverage, paths, linter } = check;
-    return {
-      name,
-      run,
-      reports: [report].flat(),
-      ...(coverage && { coverage: [coverage].flat() }),
-      isGuessed: false,
-      ...(paths && { paths: [paths].flat() }),
-      ...(linter && { isLinter: true }),
-    };
-  }
-  const line = check.trim().split('\n')[0] ?? '';
-  const name = truncate(line, NAME_CHARACTERS_MAX);
-  return { name, run: check, reports: [], isGuessed: false };
+function declaredCheck(written: NonNullable<RulesFile['checks']>[number]): Check {
+  const nameOf = (run: string): string => truncate(run.trim().split('\n')[0] ?? '', NAME_CHARACTERS_MAX);
+  const check = typeof written === 'string' ? { name: nameOf(written), run: written } : written;
+  const { name, run, report = [], coverage, paths, linter } = check;
+  return {
+    name,
+    run,
+    reports: [report].flat(),
+    ...(coverage && { coverage: [coverage].flat() }),
+    isGuessed: false,
+    ...(paths && { paths: [paths].flat() }),
+    ...(linter && { isLinter: true }),
+  };
 }

@@ -38,16 +38,13 @@ export function outsideOfPaths(checks: readonly Check[], changed: readonly strin
 export function unmatchedPathNotices({ checks = [] }: RulesFile, files: readonly string[]): string[] {
   return checks
     .values()
-    .flatMap((check) => {
-      if (typeof check === 'string') return [];
-      const unmatched = [check.paths ?? []]
-        .flat()
-        .filter((it) => !files.some(pathFilter([it.replace(/^!/, '')])));
-      return unmatched.length === 0
-        ? []
-        : [
-            `\`${RULES_FILE}\`: no file matches ${pathList(unmatched)} in the \`paths\` of the check ${pathList([check.name])}. Patterns begin at the root of the repository.`,
-          ];
+    .filter((check) => typeof check !== 'string')
+    .flatMap(({ name, paths = [] }) => {
+      const unmatched = [paths].flat().filter((it) => !files.some(pathFilter([it.replace(/^!/, '')])));
+      if (unmatched.length === 0) return [];
+      return [
+        `\`${RULES_FILE}\`: no file matches ${pathList(unmatched)} in the \`paths\` of the check ${pathList([name])}. Patterns begin at the root of the repository.`,
+      ];
     })
     .take(NOTICES_MAX)
     .toArray();
