@@ -3,7 +3,6 @@ import { cleanFile, truncateAfter } from '@whoosh/stdx';
 import { parseYaml } from '@whoosh/yaml-files';
 import { type Check, type EnvironmentPlan, LEFT_OUT_REASONS, type LeftOut, type Tool } from '../plan/plan.ts';
 import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
-import { serviceEntries } from './service-entries.ts';
 
 const STYLE = { lineWidth: 0 };
 const COMMENT_CHARACTERS_MAX = 200;
@@ -57,7 +56,7 @@ export function proposedRulesFile(
 function completeKeys(document: Document, file: RulesFile, plan: EnvironmentPlan): void {
   for (const key of Object.keys(planKeys(plan, true)))
     if (document.has(key) && !document.get(key) && document.get(key) !== false) document.delete(key);
-  for (const [key, entries] of Object.entries({ env: plan.env, services: serviceEntries(plan.services) })) {
+  for (const [key, entries] of Object.entries({ env: plan.env, services: serviceEntries(plan) })) {
     const own = document.get(key);
     for (const [name, value] of Object.entries(entries))
       if (isMap(own) && !own.has(name)) own.set(name, document.createNode(value));
@@ -83,12 +82,23 @@ function planKeys(
   return {
     tools: plan.tools.flatMap(toolEntry),
     install: withInstall ? installed : undefined,
-    services: serviceEntries(plan.services),
+    services: serviceEntries(plan),
     setup: withInstall ? setup?.run : undefined,
     env: plan.env,
     path: plan.path,
     checks: plan.checks.map(checkEntry),
   };
+}
+
+/** The value of `services` for a YAML file, in which each server takes one line. */
+function serviceEntries({ services }: EnvironmentPlan): Record<string, unknown> {
+  return Object.fromEntries(
+    services.map(({ name, run, ready, server }): [string, unknown] => {
+      if (server === undefined) return [name, { run, ready }];
+      const isBare = Object.keys(server).length === 1;
+      return [name, isBare ? server.server : new Document().createNode(server, { flow: true })];
+    }),
+  );
 }
 
 /** The file cannot name two versions of a package, and recognition goes on to add the second one. */

@@ -10,10 +10,7 @@ import { unwrapLine } from '../shell/unwrap.ts';
 import { type ChoiceContext } from './choices.ts';
 
 export function chooseRunners(start: Draft, context: ChoiceContext): Draft {
-  return start.checks.reduce(
-    (draft, check) => (check.isLinter ? draft : chooseRunner(draft, check, context)),
-    start,
-  );
+  return start.checks.reduce((draft, check) => chooseRunner(draft, check, context), start);
 }
 
 /**
@@ -23,7 +20,7 @@ export function chooseRunners(start: Draft, context: ChoiceContext): Draft {
 function chooseRunner(draft: Draft, check: DraftCheck, { facts, choices }: ChoiceContext): Draft {
   const { folderAt } = facts.view;
   const wrapper = check.lines.at(-1);
-  if (wrapper === undefined) return draft;
+  if (wrapper === undefined || check.isLinter) return draft;
   const wrapsRunner = (reached: readonly ReachedCommand[]): boolean =>
     startsRunner(reached) && !installsAndTests(reached[0]?.bare ?? '');
   const isForServers = draft.servers.length > 0 && needsDocker(reachLine(wrapper, folderAt));

@@ -10,15 +10,10 @@ import { findObstacle, roleOf } from './roles.ts';
 /** Matches the file that a command unpacks or makes a program of. */
 const HANDLED_FILE = /^(?:gunzip|unxz|bunzip2|chmod \S*x) (?:\.\/)?([\w.-]{3,})$/;
 
-interface Inspection {
-  readonly reached: readonly ReachedCommand[];
-  readonly obstacle: LeftOutReason | undefined;
-}
-
 export function inspect(
   { view, leftOut }: JobDraft,
   { text, folder, prelude }: Pick<Line, 'text' | 'folder' | 'prelude'>,
-): Inspection {
+): { readonly reached: readonly ReachedCommand[]; readonly obstacle: LeftOutReason | undefined } {
   const reach = (script: string): ReachedCommand[] => reachLine({ text: script, folder }, view.folderAt);
   const statements = splitStatements(text) ?? [];
   const direct = statements.flatMap((it) => reachCommands(it, folder, view.folderAt));
