@@ -7,7 +7,8 @@ export { concerns, outsideOfPaths, unmatchedPathNotices } from './scope/check-pa
 export { REFERENCE, type Reference, referencedPaths } from './facts/manifests/project-paths.ts';
 export { isWithin } from './repository/repository-folder.ts';
 export { findUncovered } from './scope/find-uncovered.ts';
-export * from './plan/plan.ts';
+export * from './plan/left-out-reasons.ts';
+export type * from './plan/plan.ts';
 export { neededFiles } from './needed-files.ts';
 export { planRepository } from './plan-repository.ts';
 export { MANIFESTS_ONLY } from './repair/choices.ts';

@@ -1,7 +1,8 @@
 import { Document, isMap, isScalar, isSeq } from 'yaml';
 import { cleanFile, truncateAfter } from '@whoosh/stdx';
 import { parseYaml } from '@whoosh/yaml-files';
-import { type Check, type EnvironmentPlan, LEFT_OUT_REASONS, type LeftOut, type Tool } from '../plan/plan.ts';
+import { LEFT_OUT_REASONS } from '../plan/left-out-reasons.ts';
+import { type Check, type EnvironmentPlan, type LeftOut, type Tool } from '../plan/plan.ts';
 import { readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 
 const STYLE = { lineWidth: 0 };

@@ -2,7 +2,8 @@
 import { planChoices } from '@whoosh/contracts';
 import { groupLeftOut } from '@whoosh/contracts/plan-words';
 import { oneLine, pathList, truncatePublishable } from '@whoosh/stdx';
-import { type EnvironmentPlan, LEFT_OUT_REASONS, type LeftOut } from '../plan/plan.ts';
+import { LEFT_OUT_REASONS } from '../plan/left-out-reasons.ts';
+import { type EnvironmentPlan, type LeftOut } from '../plan/plan.ts';
 
 const STAGES = ['tools', 'env', 'install', 'services', 'setup', 'checks'];
 const NAMES_PER_LINE = 5;

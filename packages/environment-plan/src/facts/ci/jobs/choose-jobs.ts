@@ -4,7 +4,8 @@ import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.
 import { foreignFolders } from '../translate/job.ts';
 import { isDeployJob } from '../translate/publishing.ts';
 import { startsRunner } from '../translate/roles.ts';
-import { type LeftOut, type LeftOutReason, MATRIX_ENTRIES_MAX } from '../../../plan/plan.ts';
+import { MATRIX_ENTRIES_MAX } from '../../../plan/left-out-reasons.ts';
+import { type LeftOut, type LeftOutReason } from '../../../plan/plan.ts';
 import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../../repository/ci-files.ts';
 import { isWithin } from '../../../repository/repository-folder.ts';
 import { fitExtra, withOwnFiles } from './extra-jobs.ts';
