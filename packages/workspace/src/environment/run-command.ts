@@ -37,8 +37,9 @@ const SIGNAL_EXIT_CODE = 128;
 
 /** A shell line with all processes that it starts. Dispose kills them. */
 export class Command implements AsyncDisposable {
-  /** Resolves when the shell has ended. */
-  readonly exited: Promise<number>;
+  /** Undefined while the shell runs. */
+  exitCode: number | undefined;
+  readonly #exited: Promise<number>;
   readonly #id = randomUUID();
   readonly #child: StartedProcess;
   readonly #output: CommandOutput;
@@ -65,7 +66,7 @@ export class Command implements AsyncDisposable {
       stream.setEncoding('utf8').on('data', (chunk: string) => this.#output.add(chunk));
     }
     this.#closed = once(child, 'close').catch(() => undefined);
-    this.exited = new Promise((resolve) => {
+    this.#exited = new Promise<number>((resolve) => {
       child.on('error', (cause: Error) => {
         this.#output.add(`The command cannot be started in ${folder}: ${cause.message}`);
         resolve(127);
@@ -74,14 +75,14 @@ export class Command implements AsyncDisposable {
         void this.#signalGroup(0);
         resolve(code ?? SIGNAL_EXIT_CODE + (name === null ? 0 : constants.signals[name]));
       });
-    });
+    }).then((exitCode) => (this.exitCode = exitCode));
   }
 
   /** Waits for the shell. Null at the time limit. Rejects when the signal aborts. */
   async wait(timeoutMs: number): Promise<number | null> {
     const ended = new AbortController();
     const limit = wait(timeoutMs, null, { signal: AbortSignal.any([ended.signal, this.#signal]) });
-    const exitCode = await Promise.race([this.exited, limit.catch(() => null)]);
+    const exitCode = await Promise.race([this.#exited, limit.catch(() => null)]);
     ended.abort();
     this.#signal.throwIfAborted();
     return exitCode;

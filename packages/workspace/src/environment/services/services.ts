@@ -58,8 +58,6 @@ interface Slot {
   /** The packages of that server. */
   prefix?: Prefix;
   started?: { readonly command: Command; readonly step: Step } | undefined;
-  /** Undefined while its shell runs. */
-  exitCode?: number | undefined;
 }
 
 interface ReservedServices {
@@ -224,10 +222,11 @@ export class Services {
   async describeEnded(): Promise<string[]> {
     const texts: string[] = [];
     for (const slot of this.#reserved.slots) {
-      if (slot.started === undefined || !(await this.#hasEnded(slot))) continue;
-      const output = shortOutput(await slot.started.command.readOutput());
+      const command = slot.started?.command;
+      if (command === undefined || !(await this.#hasEnded(slot))) continue;
+      const output = shortOutput(await command.readOutput());
       texts.push(
-        `[The service ${slot.service.name} has ended with exit code ${slot.exitCode}. The end of its output:]\n${output}`,
+        `[The service ${slot.service.name} has ended with exit code ${command.exitCode}. The end of its output:]\n${output}`,
       );
     }
     return texts;
@@ -251,7 +250,6 @@ export class Services {
     this.#options.report(preparing(`starts the service ${service.name}`));
     await slot.started?.command.stop();
     slot.started = undefined;
-    slot.exitCode = undefined;
     if (!launch.keepsData) await files.remove(folder);
     await files.makeFolder(folder);
     await files.link(dirname(slot.data), dirname(folder)).catch(() => undefined);
@@ -261,9 +259,6 @@ export class Services {
     await using failed = new AsyncDisposableStack();
     const command = failed.use(new Command(line, this.#asServiceUser(slot)));
     command.endWithParent();
-    void command.exited.then((exitCode) => {
-      if (!failed.disposed || slot.started?.command === command) slot.exitCode = exitCode;
-    });
     const step = await this.#show(slot, () => this.#untilReady(slot, command, launch.ready));
     if (step.status === 'failed') return step;
     failed.move();
@@ -276,7 +271,7 @@ export class Services {
     const limitMs = Math.min(timeoutMs, READY_TIMEOUT_MS);
     const endMs = performance.now() + limitMs;
     for (;;) {
-      const { exitCode } = slot;
+      const { exitCode } = command;
       const asked = await this.#askReady(slot, ready);
       if (asked.exitCode === 0 && !exitCode) return resultOf(0, '');
       const fail = async (code: number | null, reason: string) =>
@@ -299,8 +294,8 @@ export class Services {
   }
 
   async #hasEnded(slot: Slot): Promise<boolean> {
-    if (slot.started === undefined || slot.exitCode === undefined) return false;
-    return slot.exitCode !== 0 || (await this.#askReady(slot)).exitCode !== 0;
+    const exitCode = slot.started?.command.exitCode;
+    return exitCode !== undefined && (exitCode !== 0 || (await this.#askReady(slot)).exitCode !== 0);
   }
 
   #fill(line: string, { port, data, server }: Slot): string {
