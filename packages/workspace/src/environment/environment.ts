@@ -28,9 +28,7 @@ export function createEnvironment(common: EnvironmentOptions): Environment {
     const installCache = skipsInstallCache ? undefined : installs;
     const installer = new Installer({ ...options, tooled, installCache, installedLike: use?.installedLike });
     const builds = isResumed || skipsInstallCache ? [] : await openBuildCaches(options, tooled, use, held);
-    const workspace = unfinished.use(
-      new PreparedWorkspace(options, { tooled, installer, services, builds, held }),
-    );
+    const workspace = new PreparedWorkspace(options, { tooled, installer, services, builds, held });
     await workspace.prepare(isResumed, wanted.beforeSetup);
     resources.use(unfinished.move());
     return workspace;

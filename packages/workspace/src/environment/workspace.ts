@@ -52,6 +52,7 @@ export class PreparedWorkspace implements Workspace {
     this.checkout = parts.tooled.checkout;
     this.variables = parts.tooled.commands.environment;
     this.readableFolders = parts.tooled.readableFolders;
+    parts.held.defer(async () => void (await Promise.all([this.stopBackground(), parts.services.stop()])));
   }
 
   async prepare(isResumed: boolean, beforeSetup?: (workspace: Workspace) => Promise<void>): Promise<void> {
@@ -122,12 +123,9 @@ export class PreparedWorkspace implements Workspace {
     await Promise.all(commands.map((command) => command.stop()));
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    const { held, services } = this.#parts;
-    // A later workspace can have the same home folder.
-    if (held.disposed) return;
-    await using _held = held.move();
-    await Promise.all([this.stopBackground(), services.stop()]);
+  /** A second call does nothing, because a later workspace can have the same home folder. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#parts.held.disposeAsync();
   }
 
   async #setUp(setup: SetupCommand): Promise<Step> {
