@@ -9,7 +9,7 @@ import { type EgressProxy } from '@whoosh/lifecycle/egress';
 import { attempt } from '../attempt.ts';
 import { type ProcessTree, FIRST_PROCESS, type SandboxBackend, type SandboxFiles } from '../backend.ts';
 import { type Mount, sandboxArguments, USER } from './domain/mounts.ts';
-import { findMounter, type Mounter, UNSHARE, withLayers } from './layers.ts';
+import { type CommandLine, findMounter, UNSHARE, withLayers } from './layers.ts';
 import { exceededLimit, type Limits } from './limits.ts';
 import { type MachineFiles } from './machine-files.ts';
 
@@ -34,7 +34,7 @@ export interface BubblewrapOptions {
 
 export function bubblewrap(options: BubblewrapOptions): SandboxBackend {
   let hasLayers: Promise<boolean> | undefined;
-  let mounter: Mounter | undefined;
+  let mounter: CommandLine | undefined;
   const tryLayers = async (folder: string): Promise<boolean> => {
     mounter = await findMounter(options.program, folder);
     if (mounter === undefined) options.warn(NO_LAYERS);
@@ -49,7 +49,7 @@ export function bubblewrap(options: BubblewrapOptions): SandboxBackend {
   };
 }
 
-function start(options: BubblewrapOptions, files: SandboxFiles, mounter: Mounter): ProcessTree {
+function start(options: BubblewrapOptions, files: SandboxFiles, mounter: CommandLine): ProcessTree {
   const { program, machine, limits } = options;
   const [root = ''] = files.writable;
   const fixed: Mount = { path: FIXED_PATH, access: 'write', source: root };
@@ -60,13 +60,12 @@ function start(options: BubblewrapOptions, files: SandboxFiles, mounter: Mounter
     : sandboxArguments(mounts, new Map(machine.links).set(FIXED_PATH, root));
   // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
   const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
-  const command = [...limiter, process.execPath, FIRST_PROCESS, OUTSIDE_SOCKET];
-  const plain = { program, args: ['--info-fd', '3', ...args, ...command], cwd: '/' };
-  const launch = withLayers(plain, files, mounter);
+  const first = [...limiter, process.execPath, FIRST_PROCESS, OUTSIDE_SOCKET];
+  const { command, cwd } = withLayers([program, '--info-fd', '3', ...args, ...first], files, mounter);
   // The environment of bubblewrap is readable from inside.
-  const child = spawn(launch.program, launch.args, {
+  const child = spawn(command[0], command.slice(1), {
     env: {},
-    cwd: launch.cwd,
+    cwd,
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
   });

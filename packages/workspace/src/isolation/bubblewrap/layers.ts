@@ -14,49 +14,40 @@ const OPTIONS = 'upperdir=upper,workdir=work,userxattr,volatile,index=off,xino=o
 const MOUNT = 'mount -n -t overlay -o "$0" overlay upper && cd / && exec "$@"';
 const PROBE_TIMEOUT_MS = 10_000;
 
-interface Launch {
-  readonly program: string;
-  readonly args: readonly string[];
-  readonly cwd: string;
-}
+export type CommandLine = readonly [program: string, ...args: string[]];
 
-/** Starts a command that may mount in a namespace of its own. */
-export type Mounter = Omit<Launch, 'cwd'>;
+export const UNSHARE: CommandLine = ['/usr/bin/unshare', '--user', '--map-root-user', '--mount'];
+const WITH_BUBBLEWRAP = '--unshare-user --uid 0 --gid 0 --cap-add ALL --die-with-parent --dev-bind / /';
 
-export const UNSHARE: Mounter = {
-  program: '/usr/bin/unshare',
-  args: ['--user', '--map-root-user', '--mount'],
-};
-const WITH_BUBBLEWRAP = '--unshare-user --uid 0 --gid 0 --cap-add ALL --die-with-parent --dev-bind / /'.split(
-  ' ',
-);
-
-/** The mount covers the first writable folder, in a namespace that only this launch has. Killing the process also ends the launch. */
+/**
+ * The mount covers the first writable folder, in a namespace that only this command has. Killing the process also ends the command.
+ *
+ * @param mounter starts a command that may mount in a namespace of its own
+ */
 export function withLayers(
-  launch: Launch,
+  command: CommandLine,
   { layers, writable: [root = ''], folder }: Pick<SandboxFiles, 'layers' | 'writable' | 'folder'>,
-  mounter: Mounter,
-): Launch {
-  if (layers.length === 0) return launch;
+  mounter: CommandLine,
+): { readonly command: CommandLine; readonly cwd: string } {
+  if (layers.length === 0) return { command, cwd: '/' };
   // The options of a mount cannot have all characters of a path, so they name links.
   const cwd = join(folder, 'layers');
   mkdirSync(join(cwd, 'work'), { recursive: true });
   symlinkSync(resolve(root), join(cwd, 'upper'));
   for (const [index, layer] of layers.entries()) symlinkSync(resolve(layer), join(cwd, String(index)));
   const options = `lowerdir=${[...layers.keys()].toReversed().join(':')},${OPTIONS}`;
-  const shell = ['/bin/sh', '-c', MOUNT, options, launch.program, ...launch.args];
-  return { program: mounter.program, args: [...mounter.args, ...shell], cwd };
+  return { command: [...mounter, '/bin/sh', '-c', MOUNT, options, ...command], cwd };
 }
 
 /** Ubuntu's AppArmor allows a user namespace only to programs with a profile. Bubblewrap has one wherever sandboxes work, but costs a further process. */
-export async function findMounter(bubblewrap: string, parent: string): Promise<Mounter | undefined> {
-  for (const mounter of [UNSHARE, { program: bubblewrap, args: WITH_BUBBLEWRAP }])
+export async function findMounter(bubblewrap: string, parent: string): Promise<CommandLine | undefined> {
+  for (const mounter of [UNSHARE, [bubblewrap, ...WITH_BUBBLEWRAP.split(' ')] as const])
     if (await canMount(mounter, bubblewrap, parent)) return mounter;
   return undefined;
 }
 
 /** Tries it, because the kernel, the file system and AppArmor can each refuse a mount, or the removal of a layer's folder. */
-async function canMount(mounter: Mounter, bubblewrap: string, parent: string): Promise<boolean> {
+async function canMount(mounter: CommandLine, bubblewrap: string, parent: string): Promise<boolean> {
   await using resources = new AsyncDisposableStack();
   try {
     await mkdir(parent, { recursive: true, mode: 0o700 });
@@ -64,12 +55,9 @@ async function canMount(mounter: Mounter, bubblewrap: string, parent: string): P
     const [own, layer] = [join(folder, 'own'), join(folder, 'layer')];
     await Promise.all([mkdir(own), mkdir(join(layer, 'a/b'), { recursive: true })]);
     const replace = ['/bin/sh', '-c', 'cd "$0" && rm -r a && mkdir a && test ! -e a/b', resolve(own)];
-    const { program, args, cwd } = withLayers(
-      { program: bubblewrap, args: ['--unshare-user', '--bind', '/', '/', ...replace], cwd: '/' },
-      { layers: [layer], writable: [own], folder },
-      mounter,
-    );
-    await promisify(execFile)(program, args, { cwd, env: {}, timeout: PROBE_TIMEOUT_MS });
+    const plain: CommandLine = [bubblewrap, '--unshare-user', '--bind', '/', '/', ...replace];
+    const { command, cwd } = withLayers(plain, { layers: [layer], writable: [own], folder }, mounter);
+    await promisify(execFile)(command[0], command.slice(1), { cwd, env: {}, timeout: PROBE_TIMEOUT_MS });
     return true;
   } catch {
     return false;
