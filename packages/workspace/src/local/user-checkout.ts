@@ -1,6 +1,7 @@
-import { copyFile, readFile, stat, utimes } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { git, GitError, type GitOptions } from '../git/git.ts';
+import { FILE_OPERATIONS } from '../isolation/inside/file-operations.ts';
 import { InvalidInput } from '../workspace-error.ts';
 
 /** A hook gets these variables. They would make git ignore the folder in which it runs. */
@@ -72,12 +73,8 @@ export class UserCheckout {
       GIT_OBJECT_DIRECTORY: join(target, 'objects'),
     };
     const index = resolve(this.folder, await this.run(['rev-parse', '--git-path', 'index']));
-    const times = await stat(index).catch(() => undefined);
-    if (times !== undefined) {
-      await copyFile(index, env.GIT_INDEX_FILE);
-      // Git compares the content of files that are as new as the index, so the copy keeps its time.
-      await utimes(env.GIT_INDEX_FILE, times.atime, times.mtime);
-    }
+    // Git compares the content of files that are as new as the index, so the copy keeps its time.
+    await FILE_OPERATIONS.copy(index, env.GIT_INDEX_FILE);
     if ((await this.run(['ls-files', '--unmerged'], { env })) !== '')
       throw new InvalidInput('The checkout has unresolved conflicts. Resolve them first, or name a commit.');
     await this.run(['add', '--update'], { env });

@@ -2,6 +2,7 @@
  * Git's paths are bytes, and old repositories have some that are not UTF-8. In such a path, half of a surrogate pair stands for each byte
  * outside of ASCII, as in Python's `surrogateescape`. So git gets the same bytes back.
  */
+import { attempt } from '../../isolation/attempt.ts';
 
 const ESCAPE = 0xdc00;
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -18,11 +19,7 @@ function decodePath(latin1: string): string {
 }
 
 function utf8(bytes: Uint8Array): string | undefined {
-  try {
-    return UTF8.decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => UTF8.decode(bytes));
 }
 
 export function encodePaths(text: string): Uint8Array {
