@@ -49,19 +49,15 @@ const ENTRY = /^[a-z]+-[0-9a-f]+$/;
 
 /** Folders that outlive a verifier. Beside each entry are the time of its last use, its size and its lock. */
 export class Cache {
+  readonly isShared: boolean;
+  /** Whether later verifiers get the builds of this one. */
+  readonly keepsBuilds: boolean;
   readonly #options: CacheOptions;
 
   constructor(options: CacheOptions) {
     this.#options = options;
-  }
-
-  get isShared(): boolean {
-    return this.#options.isShared;
-  }
-
-  /** Whether later verifiers get the builds of this one. */
-  get keepsBuilds(): boolean {
-    return this.#options.isShared || this.#options.nodeFolder !== undefined;
+    this.isShared = options.isShared;
+    this.keepsBuilds = options.isShared || options.nodeFolder !== undefined;
   }
 
   async use(kind: CacheKind, key: string): Promise<CacheEntry> {

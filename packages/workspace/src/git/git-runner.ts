@@ -21,20 +21,16 @@ export interface RunnerOptions {
 
 /** Runs the git commands of one repository. In a partial clone, any of them can need the remote. So all are repeated while it is unavailable. */
 export class GitRunner {
+  readonly isolation: Isolation;
+  readonly signal: AbortSignal;
   readonly #options: RunnerOptions;
   /** How long all commands together have waited for the remote. */
   #waitedMs = 0;
 
   constructor(options: RunnerOptions) {
     this.#options = options;
-  }
-
-  get isolation(): Isolation {
-    return this.#options.isolation;
-  }
-
-  get signal(): AbortSignal {
-    return this.#options.signal;
+    this.isolation = options.isolation;
+    this.signal = options.signal;
   }
 
   run(args: readonly string[], options: GitOptions, settings?: GitSettings): Promise<GitResult> {
