@@ -57,10 +57,7 @@ export class OnDemandTools implements Disposable {
 
   /** It only asks whether files exist, and does so outside of the sandbox, because each call would start a stopped one again. */
   #watch(folder: string, install: () => ReturnType<Install>): void {
-    const stop = (): void => {
-      clearInterval(this.#timers.get(folder));
-      this.#timers.delete(folder);
-    };
+    const stop = (): void => clearInterval(this.#timers.get(folder));
     const answer = async (): Promise<void> => {
       const failure = await install().then(
         (steps) => steps.find(({ status }) => status === 'failed')?.output,
