@@ -16,6 +16,8 @@ import { type Repository } from '@whoosh/workspace/git';
 import { type VerifierOptions } from '../checks/types.ts';
 import { chooseCommits, type ChosenCommits, type WantedCommits } from './choose-commits.ts';
 
+const OWN_RULES = `This run uses your changed \`${RULES_FILE}\`. A pull request uses that of its base.`;
+const RULES_OF_BASE = `The change edits \`${RULES_FILE}\`. This run uses that of the base.`;
 const NEW_WORKFLOW =
   'The change edits a workflow. Its steps run only in the place of those that can no longer start.';
 
@@ -26,67 +28,49 @@ export interface WantedSubject extends WantedCommits, Pick<VerifierOptions, 'log
 
 export type OpenOptions = WantedSubject & Parameters<typeof openLocalRepository>[1];
 
-interface Opened {
-  readonly rules: CommitRules;
-  readonly commits: ChosenCommits;
-}
-
 export async function openSubject(checkout: UserCheckout, options: OpenOptions) {
   const local = await openLocalRepository(checkout, options);
   const { repository } = local;
   const chosen = await chooseCommits(checkout, repository, options);
-  const { head, base } = chosen;
-  const changed = (await repository.changes(base?.commit ?? head, head)).map(({ path }) => path);
-  const change = { checkout, repository, chosen, changed };
-  const opened = await (options.jobVariables
-    ? withRulesOfBase(change, Object.keys(options.jobVariables))
-    : withOwnRules(change, options));
-  return { local, ...opened };
-}
+  const { head } = chosen;
+  const changed = (await repository.changes(chosen.base?.commit ?? head, head)).map(({ path }) => path);
+  const jobVariables = options.jobVariables && Object.keys(options.jobVariables);
+  const isJob = jobVariables !== undefined;
 
-interface Change {
-  readonly checkout: UserCheckout;
-  readonly repository: Repository;
-  readonly chosen: ChosenCommits;
-  readonly changed: readonly string[];
-}
+  // A person can try the rules before a commit. When nothing else differs from the base, there is no change to prove.
+  const text = isJob ? undefined : await readUncommittedRules(checkout, repository, head);
+  const base = changed.some((path) => isJob || path !== RULES_FILE) ? chosen.base : undefined;
+  const own = await readCommitRules(repository, head, text);
+  if (typeof own === 'string')
+    throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${own}.\nNext step: Correct the file.`);
 
-/** A person can try the rules before a commit. When nothing else differs from the base, there is no change to prove. */
-async function withOwnRules(change: Change, { logins }: OpenOptions): Promise<Opened> {
-  const { repository, chosen, changed } = change;
-  const text = await readUncommittedRules(change);
-  const own = valid(await readCommitRules(repository, chosen.head, text));
-  const base = changed.some((path) => path !== RULES_FILE) ? chosen.base : undefined;
-  const rules = base
-    ? { ...(await rulesWithFile(repository, base.commit, own.file)), source: own.source }
-    : own;
-  const { image } = own.plan;
-  const secrets = own.plan.secrets.filter((name) => logins?.variables[name] === undefined);
+  // In a job, a change must not choose its own checks. Its file must still be valid, because all later changes depend on it.
+  const { file, source } = isJob && base ? await readNewestRules(checkout, repository, base) : own;
+  const rules =
+    isJob || base ? await rulesWithFile(repository, base?.commit ?? head, file, { jobVariables }) : own;
+
   const notices = [...chosen.notices, ...own.notices];
   if (text !== undefined || (base !== undefined && changed.includes(RULES_FILE)))
-    notices.push(`This run uses your changed \`${RULES_FILE}\`. A pull request uses that of its base.`);
+    notices.push(isJob ? RULES_OF_BASE : OWN_RULES);
+  if (!isJob) notices.push(...listDifferences(own, changed, options));
+  return { local, rules: { ...rules, source }, commits: { ...chosen, base, notices } };
+}
+
+/** Returns notices about what the repository asks for, and a run on a person's machine does not do. */
+function listDifferences(own: CommitRules, changed: readonly string[], { logins }: OpenOptions): string[] {
+  const { image } = own.plan;
+  const secrets = own.plan.secrets.filter((name) => logins?.variables[name] === undefined);
+  const notices: string[] = [];
   if (secrets.length > 0) notices.push(`The install runs without the secrets ${pathList(secrets)}.`);
   if (image !== undefined) notices.push(`The checks run on this machine, and not in the image \`${image}\`.`);
   if (changed.some(isCiFile) && own.planWith(true).workflows !== undefined) notices.push(NEW_WORKFLOW);
-  return { rules, commits: { ...chosen, base, notices } };
-}
-
-/** A change must not choose its own checks. Its file must still be valid, because all later changes depend on it. */
-async function withRulesOfBase(change: Change, jobVariables: readonly string[]): Promise<Opened> {
-  const { repository, chosen, changed } = change;
-  const base = changed.length > 0 ? chosen.base : undefined;
-  const own = valid(await readCommitRules(repository, chosen.head));
-  const used = base ? await readNewestRules(change, base) : own;
-  const rules = await rulesWithFile(repository, base?.commit ?? chosen.head, used.file, { jobVariables });
-  const notices = [...chosen.notices, ...own.notices];
-  if (changed.includes(RULES_FILE))
-    notices.push(`The change edits \`${RULES_FILE}\`. This run uses that of the base.`);
-  return { rules: { ...rules, source: used.source }, commits: { ...chosen, base, notices } };
+  return notices;
 }
 
 /** A branch that has begun before a stricter file was merged gets that file too. */
 async function readNewestRules(
-  { checkout, repository }: Change,
+  checkout: UserCheckout,
+  repository: Repository,
   { name, commit }: NonNullable<ChosenCommits['base']>,
 ): Promise<CommitRules> {
   const newest = (await checkout.findCommit(name)) ?? commit;
@@ -98,17 +82,15 @@ async function readNewestRules(
   );
 }
 
-function valid(rules: CommitRules | string): CommitRules {
-  if (typeof rules === 'string')
-    throw new InvalidInput(`\`${RULES_FILE}\` is invalid: ${rules}.\nNext step: Correct the file.`);
-  return rules;
-}
-
 /** Returns the file of the working tree when it is uncommitted, or when the commit has none. */
-async function readUncommittedRules({ checkout, repository, chosen }: Change): Promise<string | undefined> {
+async function readUncommittedRules(
+  checkout: UserCheckout,
+  repository: Repository,
+  head: string,
+): Promise<string | undefined> {
   const text = await readFile(join(checkout.folder, RULES_FILE)).then(decodeFile, () => undefined);
   if (text === undefined) return undefined;
-  const commits = [chosen.head, (await checkout.findCommit('HEAD')) ?? chosen.head];
+  const commits = [head, (await checkout.findCommit('HEAD')) ?? head];
   const known = await Promise.all(commits.map((commit) => repository.read(commit, RULES_FILE)));
   const isCommitted = known.some((each) => each?.replaceAll('\r', '') === text.replaceAll('\r', ''));
   return isCommitted && known[0] !== undefined ? undefined : text;
