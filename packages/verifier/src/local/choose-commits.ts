@@ -28,17 +28,14 @@ export async function chooseCommits(
   repository: Repository,
   wanted: WantedCommits,
 ): Promise<ChosenCommits> {
-  const tip =
-    wanted.commit === undefined
-      ? await checkout.findCommit('HEAD')
-      : await requireCommit(checkout, wanted.commit);
-  const merged = wanted.commit === undefined ? await checkout.readState('MERGE_HEAD') : [];
+  const named = wanted.commit === undefined ? undefined : await requireCommit(checkout, wanted.commit);
+  const tip = named ?? (await checkout.findCommit('HEAD'));
+  const merged = named === undefined ? await checkout.readState('MERGE_HEAD') : [];
   const parents = tip === undefined ? [] : [tip, ...merged];
   const base = await findBase(checkout, parents, wanted);
   for (const commit of new Set([...parents, base?.commit]))
     if (commit !== undefined) await checkout.fetchFiles(commit);
-  if (tip !== undefined && wanted.commit !== undefined)
-    return { head: tip, isUncommitted: false, base, notices: [] };
+  if (named !== undefined) return { head: named, isUncommitted: false, base, notices: [] };
   const { tree, leftOut } = await checkout.writeTree(repository.folder, IGNORED_PATTERNS);
   const notices: string[] = [];
   if (leftOut.length > 0)

@@ -1,16 +1,14 @@
 /** The servers of a CI job keep the data of earlier runs. So neither a repeat with another result nor a failure of the base is evidence. */
-import { type proof as proofs, type work } from '@whoosh/contracts';
+import { type work } from '@whoosh/contracts';
 import { notRun } from '../../checks/domain/not-run.ts';
+import { type Evidence } from '../../pipeline/types.ts';
 
 const DOUBT =
   'Repeated runs of the same code disagree. Either a test is flaky, or it depends on data that an earlier run has left in a server of the job.';
 const NO_EXCUSE =
   'Its tests also fail on the base. But the base has run after the change, which can have altered the data in a server of the job.';
 
-interface Results {
-  readonly checks: readonly work.CheckResult[];
-  readonly proof: proofs.Proof | undefined;
-}
+type Results = Pick<Evidence, 'checks' | 'proof'>;
 
 /** @param flaky the names of the checks that have failed once, and not when they were repeated */
 export function doubtRepeats({ checks, proof }: Results, flaky: readonly string[]): Results {
