@@ -2,14 +2,10 @@
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { type EnvironmentPlan } from '@whoosh/environment-plan';
 import { baseName, canonicalJson } from '@whoosh/stdx';
-import {
-  type CommitRules,
-  createEnvironment,
-  type Environment,
-  type EnvironmentOptions,
-} from '@whoosh/workspace';
+import { type CommitRules, createEnvironment, type Environment } from '@whoosh/workspace';
 import { type FileChange, GONE } from '@whoosh/workspace/domain';
 import { type Repository } from '@whoosh/workspace/git';
+import { countTests } from '../checks/domain/outcome.ts';
 import { type CommitRun, type RunRequest, type VerifierOptions } from '../checks/types.ts';
 import { Verifier } from '../checks/verifier.ts';
 import { type Pipeline } from '../pipeline/pipeline.ts';
@@ -19,8 +15,6 @@ import { startParser } from '../proof/start-parser.ts';
 import { installsAlike, runsAlike } from '../pipeline/domain/compare-plans.ts';
 import { excuseForPreview, judgeSetup, type SetupVerdict } from './domain/judge-setup.ts';
 import { type TestFile } from './domain/reach.ts';
-
-type Installs = Pick<EnvironmentOptions, 'cache' | 'defaultBranch' | 'installs' | 'logins'>;
 
 const LABEL = 'with the proposed file';
 const FILES_READ_MAX = 5_000;
@@ -78,9 +72,7 @@ export class SetupVerifier {
     if ([this.#pipeline.rules.plan, ...this.#controlled].some((known) => runsAlike(known, plan)))
       return { ...first, warnings: [...first.warnings, ...notices] };
 
-    const tests = [...run.outcomes].flatMap(([check, { inFiles, inOutput }]) =>
-      (inFiles ?? inOutput) ? [check] : [],
-    );
+    const tests = [...run.outcomes].flatMap(([check, outcome]) => (countTests(outcome) ? check : []));
     // A build of the broken tests fails. After a guessed step, the checks run nevertheless.
     const { install, setup } = plan;
     const lenient = {
@@ -98,23 +90,20 @@ export class SetupVerifier {
     return { ...verdict, warnings: [...verdict.warnings, ...notices] };
   }
 
-  #optionsFor(read: CommitRules): VerifierOptions {
-    const plan = this.planOf(read);
-    const installs = this.#findInstalls(read.commit, plan);
-    return { ...this.#pipeline.options, ...installs, plan, folder: this.#folder, store: undefined };
-  }
-
   /**
    * With the tools and the install of the default branch, a checkout reads its cache as that of any change does. Other ones run once, into a
    * cache in `folder`, for which the commit stands in for the default branch.
    */
-  #findInstalls(commit: string, plan: EnvironmentPlan): Installs {
-    const { cache, defaultBranch } = this.#pipeline.verifier.options;
-    if (defaultBranch && installsAlike(defaultBranch.plan, plan)) return { cache, defaultBranch };
+  #optionsFor(read: CommitRules): VerifierOptions {
+    const plan = this.planOf(read);
+    const options = { ...this.#pipeline.options, plan, folder: this.#folder, store: undefined };
+    const { defaultBranch } = this.#pipeline.verifier.options;
+    if (defaultBranch && installsAlike(defaultBranch.plan, plan)) return { ...options, defaultBranch };
     const installed = this.#installed.find((known) => installsAlike(known, plan)) ?? plan;
     return {
+      ...options,
       cache: this.#pipeline.privateCache(this.#folder),
-      defaultBranch: { commit, plan: installed, label: LABEL },
+      defaultBranch: { commit: read.commit, plan: installed, label: LABEL },
       installs: undefined,
       logins: undefined,
     };
