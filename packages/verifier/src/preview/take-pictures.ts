@@ -4,6 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { previews, proof } from '@whoosh/contracts';
 import { findBrowser } from '@whoosh/lifecycle';
+import { type RulesFile } from '@whoosh/repository-rules';
 import { shellWord } from '@whoosh/stdx';
 import {
   BROWSER_FLAGS,
@@ -33,12 +34,8 @@ const NO_BROWSER =
 
 type PictureOptions = CheckoutOptions & Pick<EnvironmentOptions, 'run' | 'timeoutMs'>;
 
-export interface PictureRequest {
+export interface PictureRequest extends Omit<NonNullable<RulesFile['preview']>, 'pages'> {
   readonly commit: string;
-  readonly start: string;
-  readonly seed?: string | undefined;
-  readonly login?: CameraRequest['login'];
-  readonly port?: number | undefined;
   /** The address of the egress proxy, which loads the files of asset hosts. */
   readonly proxy?: string | undefined;
   readonly pages: readonly string[];
@@ -49,23 +46,19 @@ export async function takePictures(
   options: PictureOptions,
   request: PictureRequest,
 ): Promise<CommitPictures> {
-  const browser = findBrowser();
-  if (browser === undefined) return failed(NO_BROWSER);
   const limit = AbortSignal.timeout(COMMIT_TIMEOUT_MS);
   const signal = AbortSignal.any([options.signal, limit]);
   try {
-    return await inFreshCheckout({ ...options, signal }, request, browser);
+    return await inFreshCheckout({ ...options, signal }, request);
   } catch (cause) {
     if (!limit.aborted) throw cause;
     return failed(`It was stopped after ${COMMIT_TIMEOUT_MS / 60_000} minutes.`);
   }
 }
 
-async function inFreshCheckout(
-  options: PictureOptions,
-  request: PictureRequest,
-  browser: string,
-): Promise<CommitPictures> {
+async function inFreshCheckout(options: PictureOptions, request: PictureRequest): Promise<CommitPictures> {
+  const browser = findBrowser();
+  if (browser === undefined) return failed(NO_BROWSER);
   const { isolation, signal } = options;
   await using resources = new AsyncDisposableStack();
   const port = request.port ?? resources.use(await reservePort()).port;
