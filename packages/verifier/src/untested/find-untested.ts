@@ -101,19 +101,15 @@ interface Judging {
 /** Only the first run of a part can name it, so failures wait for their repeat. One repeat often confirms several of them. */
 async function judgeAll(parts: readonly Part[], judging: Judging): Promise<Map<Part, Verdict>> {
   const verdicts = new Map<Part, Verdict>();
-  const repeats = new Map<Part, () => Promise<Verdict>>();
+  const repeats: (() => Promise<unknown>)[] = [];
   for (const part of parts) {
     if (!judging.sets()[0]?.fits) break;
     const found = await judgePart(part, judging);
-    verdicts.set(part, typeof found === 'string' ? found : 'needed');
-    if (typeof found !== 'string') repeats.set(part, found);
-    const [oldest] = repeats;
-    if (oldest && repeats.size > WAITING_REPEATS_MAX) {
-      verdicts.set(oldest[0], await oldest[1]());
-      repeats.delete(oldest[0]);
-    }
+    if (typeof found === 'string') verdicts.set(part, found);
+    else repeats.push(async () => verdicts.set(part, await found()));
+    if (repeats.length > WAITING_REPEATS_MAX) await repeats.shift()?.();
   }
-  for (const [part, repeat] of repeats) verdicts.set(part, await repeat());
+  for (const repeat of repeats) await repeat();
   return verdicts;
 }
 
