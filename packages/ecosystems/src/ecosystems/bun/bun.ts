@@ -35,8 +35,7 @@ function describeBun(folder: Folder): PackageManager | undefined {
   return {
     name: 'bun',
     exec: 'bun run',
-    testScript: 'bun run test',
-    testWithoutScript: 'bun test',
+    ownRunner: 'bun test',
     testMembers: 'bun test',
     evidence: file ?? 'package.json',
     // Bun is a tool that all checkouts share, because an install would copy its 100 MB into each.

@@ -8,10 +8,8 @@ export interface PackageManager {
   readonly name: string;
   /** Starts the program of a dependency, such as `pnpm exec`. */
   readonly exec: string;
-  /** Runs the script `test`, when `NAME test` means something else. */
-  readonly testScript?: string;
-  /** Runs the test files of a project that has no script for them. */
-  readonly testWithoutScript?: string;
+  /** Runs the test files of a project that has no script for them. With it, `NAME test` does not run the script `test`. */
+  readonly ownRunner?: string;
   /** What stands between a script and its options, such as ` --`. */
   readonly beforeOptions?: string;
   readonly evidence: string;
@@ -24,11 +22,9 @@ export interface PackageManager {
   readonly key: readonly string[];
   /** Runs the scripts that the install has left out. */
   readonly setup: readonly string[];
-  /** Runs the tests of all members of a workspace. */
-  readonly testMembers: string;
+  /** Runs the tests of all members of a workspace. The default is the command of npm. */
+  readonly testMembers?: string;
 }
-
-export const TEST_MEMBERS = 'npm test --workspaces --if-present';
 
 export function dependencyNames(manifest: unknown): string[] {
   return ['dependencies', 'devDependencies'].flatMap((kind) => keysAt(manifest, kind));

@@ -103,11 +103,11 @@ function checksOf(
   const hasTestFiles = folder.paths.some((path) => TEST_FILE.test(path));
   let test: string;
   if (name !== undefined) {
-    test = name === 'test' ? (manager.testScript ?? `${manager.name} test`) : `${manager.name} run ${name}`;
+    test = name === 'test' && !manager.ownRunner ? `${manager.name} test` : `${manager.name} run ${name}`;
   } else if (isWorkspace && hasTestFiles && hasTestedMember(folder)) {
-    test = manager.testMembers;
-  } else if (manager.testWithoutScript !== undefined && hasTestFiles) {
-    test = manager.testWithoutScript;
+    test = manager.testMembers ?? 'npm test --workspaces --if-present';
+  } else if (manager.ownRunner !== undefined && hasTestFiles) {
+    test = manager.ownRunner;
   } else return isWorkspace && hasTestFiles ? checksOfSharedRunner(folder, manager) : [];
   // After the first failure, the other tests would have no result to compare with the base.
   const stopsEarly = /\b(mocha|jest)\b[^&|;]* (--bail|-b)( [^&|;]*)?$/.test(script);

@@ -70,7 +70,7 @@ export function checksWithoutScript(root: Folder, member: Folder, manager: Packa
   // Tests in a browser need a running application.
   if (runnerOf(own) === undefined && own.some((name) => /playwright|cypress/.test(name))) return [];
   const runner = runnerOf(own) ?? runnerOf(shared);
-  const plain = manager.testWithoutScript ?? 'node --test';
+  const plain = manager.ownRunner ?? 'node --test';
   return [{ name: runner ?? plain, run: runner === undefined ? plain : `${manager.exec} ${runner}` }];
 }
 

@@ -1,9 +1,10 @@
 import { textAt } from '../common/parsed-data.ts';
+import { anyPattern } from '../common/patterns.ts';
 import { type Folder } from '../common/project.ts';
 import { keepLines } from '../common/settings.ts';
 import { type Ecosystem } from '../ecosystem.ts';
 import { node } from '../node/node.ts';
-import { type PackageManager, TEST_MEMBERS } from '../node/package-manager.ts';
+import { type PackageManager } from '../node/package-manager.ts';
 import { packageJsonRecogniser } from '../node/project.ts';
 
 const MIRROR = /^(?:(?:@[\w.-]+:)?registry|cafile|strict-ssl)\s*=/;
@@ -41,12 +42,8 @@ export const npm: Ecosystem = {
 
 /** The install does not get the variables that the file names, so their values take their place. */
 function withLogins(text: string, env: Readonly<Record<string, string | undefined>>): string {
-  return text
-    .split('\n')
-    .map((line) => `${line.trim()}\n`)
-    .filter((line) => MIRROR.test(line) || LOGIN.test(line))
-    .join('')
-    .replaceAll(/\$\{(\w+)\??\}/g, (_, name: string) => env[name] ?? '');
+  const keep = keepLines(anyPattern([MIRROR, LOGIN]), (line) => line);
+  return keep(text).replaceAll(/\$\{(\w+)\??\}/g, (_, name: string) => env[name] ?? '');
 }
 
 function describeNpm(folder: Folder): PackageManager {
@@ -61,6 +58,5 @@ function describeNpm(folder: Folder): PackageManager {
     install: [`npm ${lock === undefined ? 'install --no-package-lock' : 'ci'} --ignore-scripts --no-audit`],
     key: [lock ?? 'package-lock.json'],
     setup: ['npm rebuild', ...scripts.map((name) => `npm run ${name}`)],
-    testMembers: TEST_MEMBERS,
   };
 }

@@ -2,13 +2,7 @@ import { type Folder } from '../common/project.ts';
 import { anyVersion, type Program } from '../common/tool-needs.ts';
 import { type Ecosystem, type VariableContext, type Variables } from '../ecosystem.ts';
 import { node } from '../node/node.ts';
-import {
-  fetchManager,
-  managerVersion,
-  type PackageManager,
-  TEST_MEMBERS,
-  usesManager,
-} from '../node/package-manager.ts';
+import { fetchManager, managerVersion, type PackageManager, usesManager } from '../node/package-manager.ts';
 import { packageJsonRecogniser } from '../node/project.ts';
 
 const OWN_ADDRESSES = ['127.0.0.1', '0.0.0.0'];
@@ -75,7 +69,6 @@ function describeYarn(folder: Folder): PackageManager | undefined {
       install: [fetchManager(`yarn@${version}`), `${install} --ignore-scripts`],
       key: ['yarn.lock', '.yarnrc'],
       setup: [`${install} --prefer-offline`],
-      testMembers: TEST_MEMBERS,
     };
   }
   return {
