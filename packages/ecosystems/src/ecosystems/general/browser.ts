@@ -1,4 +1,5 @@
 /** How the tools for browser tests find a Chromium. */
+import { parseJson } from '@whoosh/stdx';
 import * as z from 'zod';
 
 /** Karma reads `CHROME_BIN`, and Lighthouse `CHROME_PATH`. */
@@ -40,13 +41,10 @@ const List = z.object({
 
 /** Returns the paths below the home folder at which the tool of this list looks for Chromium. */
 export function expectedBrowsers(list: string): string[] {
-  try {
-    return List.parse(JSON.parse(list)).browsers.flatMap(({ name, revision }) =>
-      (PROGRAMS.get(name) ?? []).map(
-        (program) => `.cache/ms-playwright/${name.replaceAll('-', '_')}-${revision}/${program}`,
-      ),
-    );
-  } catch {
-    return [];
-  }
+  const browsers = List.safeParse(parseJson(list)).data?.browsers ?? [];
+  return browsers.flatMap(({ name, revision }) =>
+    (PROGRAMS.get(name) ?? []).map(
+      (program) => `.cache/ms-playwright/${name.replaceAll('-', '_')}-${revision}/${program}`,
+    ),
+  );
 }
