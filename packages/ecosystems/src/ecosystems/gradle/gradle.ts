@@ -41,12 +41,7 @@ export const gradle: Ecosystem = {
     cacheFolders: ['.gradle', 'build'],
   },
   machine: { toolchains: ['GRADLE_HOME'] },
-  home: {
-    folders: { GRADLE_USER_HOME: '.gradle' },
-    files: CACHE_SETTINGS,
-    derive: javaOptions('GRADLE_OPTS'),
-    extended: ['GRADLE_OPTS'],
-  },
+  home: { folders: { GRADLE_USER_HOME: '.gradle' }, files: CACHE_SETTINGS, ...javaOptions('GRADLE_OPTS') },
   buildCaches: [buildCache],
   output: {
     noise: /\* Try:|> Run with --|> Get more help/,

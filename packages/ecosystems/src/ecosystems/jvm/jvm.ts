@@ -1,4 +1,4 @@
-import { type PartialEcosystem, type VariableContext, type Variables } from '../ecosystem.ts';
+import { type HomeFacts, type PartialEcosystem, type VariableContext, type Variables } from '../ecosystem.ts';
 import { JAVA_LINTER, OPENJDK } from './project.ts';
 import { workflow } from './workflow.ts';
 
@@ -26,11 +26,7 @@ export const jvm: PartialEcosystem = {
     etc: ['java*', 'pki/java'],
     installationSigns: ['lib/modules'],
   },
-  home: {
-    derive: javaOptions('SBT_OPTS', 'ANT_OPTS'),
-    extended: ['SBT_OPTS', 'ANT_OPTS', 'JAVA_TOOL_OPTIONS'],
-    toolchainVariable: 'JAVA_HOME',
-  },
+  home: { ...javaOptions('SBT_OPTS', 'ANT_OPTS'), toolchainVariable: 'JAVA_HOME' },
   output: {
     wrongVersion:
       /release version \d+ not supported|invalid (?:source|target) release|class file (?:major )?version \d/,
@@ -40,8 +36,8 @@ export const jvm: PartialEcosystem = {
 };
 
 /** Java ignores HOME and HTTPS_PROXY. So a build tool gets them as options in these variables, before those of the repository. */
-export function javaOptions(...names: readonly string[]): (context: VariableContext) => Variables {
-  return ({ home, variables, activated, exists }) => {
+export function javaOptions(...names: readonly string[]): Pick<HomeFacts, 'derive' | 'extended'> {
+  const derive = ({ home, variables, activated, exists }: VariableContext): Variables => {
     const store = activated['JAVA_HOME'] === undefined ? undefined : TRUST_STORES.find(exists);
     const options = [
       ...proxyOptions(variables),
@@ -55,6 +51,7 @@ export function javaOptions(...names: readonly string[]): (context: VariableCont
       targets.map((name) => [name, [first, ...options, variables[name] ?? ''].join(' ').trim()]),
     );
   };
+  return { derive, extended: [...names, 'JAVA_TOOL_OPTIONS'] };
 }
 
 function proxyOptions(variables: Variables): string[] {

@@ -72,7 +72,7 @@ export const maven: Ecosystem = {
     etc: ['maven/m2.conf', 'maven/logging'],
     installationSigns: ['boot'],
   },
-  home: { folders: { MAVEN_USER_HOME: '.m2' }, derive: javaOptions('MAVEN_OPTS'), extended: ['MAVEN_OPTS'] },
+  home: { folders: { MAVEN_USER_HOME: '.m2' }, ...javaOptions('MAVEN_OPTS') },
   // Maven fetches parts of its plugins only when they run. It knows classes by their times and keeps those of deleted sources, so none is stored.
   buildCaches: [
     {
