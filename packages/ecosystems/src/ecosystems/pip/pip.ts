@@ -10,7 +10,6 @@ import {
   selectTestGroups,
   installForTests,
   installSteps,
-  listedPackages,
   REQUIREMENTS,
   requirementsFiles,
   testExtras,
@@ -56,6 +55,7 @@ const pipRecogniser: Recogniser = {
       ...more.steps,
     ];
     const copiesFolder = all.some((file) => /^(\.{1,2}\/\w|file:|\.\s*$)/m.test(folder.text(file)));
+    const listed = [...files.map((file) => folder.text(file)), ...more.packages];
     return {
       ...project,
       evidence,
@@ -68,11 +68,7 @@ const pipRecogniser: Recogniser = {
       },
       setup: isPackage ? [`${PIP} -e .`] : [],
       stepFiles: more.stepFiles,
-      lintLine: pythonLintLine(folder, lint, [
-        ...files.map((file) => folder.text(file)),
-        ...listedPackages(folder, extras, groups),
-        ...more.packages,
-      ]),
+      lintLine: pythonLintLine(folder, lint, listed, extras, groups),
     };
   },
 };

@@ -7,7 +7,6 @@ import {
   filesOfTests,
   selectTestGroups,
   installForTests,
-  listedPackages,
   projectExtras,
   testExtras,
 } from '../python/requirements.ts';
@@ -40,6 +39,7 @@ const poetryRecogniser: Recogniser = {
     const ofGroups = keysAt(settings, 'group')
       .filter((it) => groups.includes(it) || valueAt(settings, 'group', it, 'optional') !== true)
       .flatMap((it) => keysAt(settings, 'group', it, 'dependencies'));
+    const listed = [...ofGroups, ...keysAt(settings, 'dev-dependencies')];
     return {
       ...project,
       evidence: folder.find('poetry.lock') ?? 'pyproject.toml',
@@ -50,11 +50,7 @@ const poetryRecogniser: Recogniser = {
         key: ['poetry.lock', 'pyproject.toml', 'poetry.toml', ...files],
       },
       stepFiles: more.stepFiles,
-      lintLine: pythonLintLine(folder, lint, [
-        ...listedPackages(folder, extras, groups),
-        ...ofGroups,
-        ...keysAt(settings, 'dev-dependencies'),
-      ]),
+      lintLine: pythonLintLine(folder, lint, listed, extras, groups),
       // An application often has no package that Poetry could install.
       setup: [`${install}${hasPackage(folder.paths, pyproject) ? '' : ' --no-root'}`],
     };

@@ -1,5 +1,5 @@
 import semver from 'semver';
-import { textAt } from '../common/parsed-data.ts';
+import { textAt, textsAt } from '../common/parsed-data.ts';
 import { type Folder, type LintRules, type Project } from '../common/project.ts';
 import { quote } from '../common/shell.ts';
 import { type Program, type ToolNeed, versionInRange } from '../common/tool-needs.ts';
@@ -63,13 +63,18 @@ export function pythonProject(
   };
 }
 
-/** @param requirements the entries, or the files of entries, that the guessed install follows */
+/** @param listed the entries, or the files of entries, that the guessed install follows besides these extras and dependency groups */
 export function pythonLintLine(
   folder: Folder,
   lint: LintRules,
-  requirements: readonly string[],
+  listed: readonly string[],
+  extras: readonly string[] = [],
+  groups: readonly string[] = [],
 ): NonNullable<Project['lintLine']> {
-  const entries = requirements.join('\n').toLowerCase();
+  const pyproject = folder.toml('pyproject.toml');
+  const ofExtras = extras.flatMap((name) => textsAt(pyproject, 'project', 'optional-dependencies', name));
+  const ofGroups = groups.flatMap((name) => textsAt(pyproject, 'dependency-groups', name));
+  const entries = [...listed, ...ofExtras, ...ofGroups].join('\n').toLowerCase();
   const names = new Set(entries.match(/^[\w.-]+/gm));
   return (command, isInstalled) => {
     const bare = lint.withoutLauncher(command);

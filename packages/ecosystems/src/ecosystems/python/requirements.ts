@@ -116,19 +116,6 @@ export function installSteps(
   ];
 }
 
-/** The entries of these extras and dependency groups. */
-export function listedPackages(
-  folder: Folder,
-  extras: readonly string[],
-  groups: readonly string[],
-): string[] {
-  const pyproject = folder.toml('pyproject.toml');
-  return [
-    ...extras.flatMap((name) => textsAt(pyproject, 'project', 'optional-dependencies', name)),
-    ...groups.flatMap((name) => textsAt(pyproject, 'dependency-groups', name)),
-  ];
-}
-
 export function toxList(folder: Folder, key: string): string[] {
   return toxLists(folder, key).flatMap(([, entries]) => entries);
 }

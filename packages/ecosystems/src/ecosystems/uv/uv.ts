@@ -6,13 +6,7 @@ import { type Program, versionInRange } from '../common/tool-needs.ts';
 import { type Ecosystem, type Recogniser } from '../ecosystem.ts';
 import { PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from '../python/project.ts';
 import { python } from '../python/python.ts';
-import {
-  filesOfTests,
-  installForTests,
-  listedPackages,
-  projectExtras,
-  testGroups,
-} from '../python/requirements.ts';
+import { filesOfTests, installForTests, projectExtras, testGroups } from '../python/requirements.ts';
 
 const UV: Program = { name: 'uv', version: 'uv --version', lineLength: 2 };
 
@@ -33,6 +27,7 @@ const uvRecogniser: Recogniser = {
     const more = installForTests(folder, `uv pip install --python ${VENV_PYTHON}`, files, runner);
     // uv would download exactly this patch version from GitHub.
     const line = /^(\d+\.\d+)\.\d+/m.exec(folder.text('.python-version'))?.[1];
+    const listed = textsAt(pyproject, 'tool', 'uv', 'dev-dependencies');
     return {
       ...project,
       ...uvWorkspace(folder, project.checks),
@@ -45,10 +40,7 @@ const uvRecogniser: Recogniser = {
       stepFiles: more.stepFiles,
       setup: [`${sync} --inexact`],
       // uv installs the group `dev` by default.
-      lintLine: pythonLintLine(folder, lint, [
-        ...listedPackages(folder, extras, [...groups, 'dev']),
-        ...textsAt(pyproject, 'tool', 'uv', 'dev-dependencies'),
-      ]),
+      lintLine: pythonLintLine(folder, lint, listed, extras, [...groups, 'dev']),
       env: line === undefined ? {} : { UV_PYTHON: line },
     };
   },
