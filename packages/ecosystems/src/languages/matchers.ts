@@ -27,14 +27,10 @@ export function readMatcher(name: string): { kind: MatcherKind; isNegated: boole
     .replace(/(?<=equal|error|nil|true|false|contains|len|empty)f$/, '');
   const kinds = Object.keys(MATCHERS) as (keyof typeof MATCHERS)[];
   // "Less" is the negation of "greater", as `<` is that of `>`.
-  return {
-    kind: kinds.find((kind) => MATCHERS[kind].test(words)) ?? 'helper',
-    isNegated:
-      (words.match(/\b(?:not?|ne|refute|wont|false|falsy|less|below|most|lte?|le|negative)\b/g)?.length ??
-        0) %
-        2 ===
-      1,
-  };
+  const negations =
+    words.match(/\b(?:not?|ne|refute|wont|false|falsy|less|below|most|lte?|le|negative)\b/g) ?? [];
+  const kind = kinds.find((each) => MATCHERS[each].test(words)) ?? 'helper';
+  return { kind, isNegated: negations.length % 2 === 1 };
 }
 
 /** Single words of test code, by their meaning. */
