@@ -38,8 +38,8 @@ export function readCoverageReports(
     const lines = text
       .replaceAll(/^[ \t]*\/\*[^]*?\*\//gm, (comment) => comment.replaceAll(/./g, ''))
       .split('\n');
-    const isCode = (line: number) =>
-      !NO_CODE.test(lines[line - 1]?.split(findSyntax(path).comments.line)[0] ?? '');
+    const { comments } = findSyntax(path);
+    const isCode = (line: number) => !NO_CODE.test(lines[line - 1]?.split(comments.line)[0] ?? '');
     const run = new Set(hits.flatMap(([line, count]) => (count > 0 ? line : [])));
     found.set(path, toLines(hits.map(([line]) => line).filter(isCode), run));
   }

@@ -1,5 +1,5 @@
 /** What test frameworks of many languages have in common. */
-import { type Comments, type TestSyntax } from './language.ts';
+import { type Comments } from './language.ts';
 import { type Patterns } from './patterns.ts';
 
 export const HASH_COMMENTS: Comments = { line: '#', directives: [[/#!/, '#!/bin/sh']] };
@@ -19,9 +19,9 @@ export const TEST_PROGRAM_FILE: Patterns = [
 ];
 
 /** These patterns apply to every file, beside those of its language. */
-export const COMMON_SYNTAX: TestSyntax = {
-  compileErrors: [[/\d\)?:? (?:- )?(?:fatal )?error\b/, 'cart.c:3:5: error: unknown type name']],
-};
+export const COMPILE_ERRORS: Patterns = [
+  [/\d\)?:? (?:- )?(?:fatal )?error\b/, 'cart.c:3:5: error: unknown type name'],
+];
 
 /**
  * The small check for code that no grammar reads. Each group has the name of a capture of the query files. The patterns see the code without

@@ -2,8 +2,8 @@
 import { findLanguage, withoutEnding, withoutIndexFile } from './files.ts';
 import { LANGUAGES } from './list.ts';
 import { findNames } from './messages.ts';
+import { anyOf } from './patterns.ts';
 import { quotedPaths, type Reference, resolveFrom } from './references.ts';
-import { findSyntax } from './syntax.ts';
 
 const KEYWORDS = new Set(['import', 'from', 'as', 'const', 'let', 'var', 'require']);
 
@@ -38,7 +38,7 @@ export function withoutFailedImports(
 ): { text: string; removed: string[] } {
   const modules = findNames('missingModule', output).map(lastPart);
   const exports = findNames('missingExport', output);
-  const { importStatements } = findSyntax(path).tests;
+  const importStatements = anyOf(findLanguage(path)?.importStatements ?? []);
   const removed: string[] = [];
   const kept = text.replaceAll(new RegExp(importStatements, 'gm'), (statement) => {
     const module = lastPart(importStatements.exec(statement)?.groups?.['module'] ?? '');

@@ -1,12 +1,5 @@
 export { GUESSES } from './conventions.ts';
-export {
-  findLanguage,
-  isTestName,
-  isTypeTest,
-  matchesFiles,
-  withoutEnding,
-  withoutIndexFile,
-} from './files.ts';
+export * from './files.ts';
 export { IMPORTER_ENDINGS, importsFile, modulePath, quotesFile, withoutFailedImports } from './imports.ts';
 export { SCRIPT_FILE } from './javascript/index.ts';
 export { type DocExamples, type Grammar, type Messages } from './language.ts';

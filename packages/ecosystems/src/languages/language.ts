@@ -14,7 +14,10 @@ export interface Language {
   readonly grammars?: readonly Grammar[];
   /** Turns what the grammar would misread into code that it knows. Each line keeps its number, and with inline tests each character its place. */
   readonly rewrite?: (text: string) => string;
-  readonly tests?: TestSyntax;
+  /** A whole import that can fail at run time, with the group `module`. The statement can have several lines. */
+  readonly importStatements?: Patterns;
+  /** A line of the compiler's output with the position of an error, beside `COMPILE_ERRORS`. The match can begin in the line before. */
+  readonly compileErrors?: Patterns;
   /** Source files can have tests, which the query captures as `@inline`. */
   readonly hasInlineTests?: boolean;
   readonly docExamples?: DocExamples;
@@ -65,14 +68,6 @@ export interface Grammar {
   /** The folder with the query file `syntax.scm`. The default is the name. */
   readonly folder?: string;
   readonly files?: RegExp;
-}
-
-/** How tests fail to load, beside `COMMON_SYNTAX`. A pattern is applied to one line, unless its field says otherwise. */
-export interface TestSyntax {
-  /** A whole import that can fail at run time, with the group `module`. The statement can have several lines. */
-  readonly importStatements?: Patterns;
-  /** A line of the compiler's output that names the position of an error. The match can begin in the line before. */
-  readonly compileErrors?: Patterns;
 }
 
 /** Tests inside of documentation comments. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { COMMON_SYNTAX } from './conventions.ts';
+import { COMPILE_ERRORS } from './conventions.ts';
 import { findLanguage, findNames, GUESSES, LANGUAGES, type Patterns } from './index.ts';
 
 function patternsIn(value: unknown): Patterns {
@@ -8,7 +8,7 @@ function patternsIn(value: unknown): Patterns {
 }
 
 test('each pattern matches its example, and has no flag or back reference that a join would break', () => {
-  const patterns = patternsIn([GUESSES, COMMON_SYNTAX, LANGUAGES]);
+  const patterns = patternsIn([GUESSES, COMPILE_ERRORS, LANGUAGES]);
   expect(patterns.length).toBeGreaterThan(100);
   expect(patterns.filter(([pattern, example]) => !pattern.test(example))).toEqual([]);
   expect(patterns.filter(([{ flags, source }]) => flags !== '' || /\\[1-9]/.test(source))).toEqual([]);

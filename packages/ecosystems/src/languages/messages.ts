@@ -1,9 +1,10 @@
 /** Queries about commands and their output. One check can run several languages, so each query asks all of them. */
 import { baseName } from '@whoosh/stdx';
+import { COMPILE_ERRORS } from './conventions.ts';
+import { findLanguage } from './files.ts';
 import { type Messages } from './language.ts';
 import { LANGUAGES } from './list.ts';
 import { anyOf } from './patterns.ts';
-import { findSyntax } from './syntax.ts';
 
 const STATIC_TOOL = new RegExp(
   String.raw`lint|\b(?:${anyOf(LANGUAGES.flatMap(({ staticTools = [] }) => staticTools)).source})\b`,
@@ -39,7 +40,8 @@ export function namesStaticTool(text: string): boolean {
 
 /** The indexes of the lines of a file that the compiler has rejected, according to the output. */
 export function findRejectedLines(path: string, output: string): number[] {
-  const endsWithError = new RegExp(`(?:${findSyntax(path).tests.compileErrors.source}).*(?![^])`, 'm');
+  const errors = anyOf([...COMPILE_ERRORS, ...(findLanguage(path)?.compileErrors ?? [])]);
+  const endsWithError = new RegExp(`(?:${errors.source}).*(?![^])`, 'm');
   const name = baseName(path);
   return output.split(/\r?\n/).flatMap((line, index, lines) => {
     if (!line.includes(name) || !endsWithError.test(`${lines[index - 1] ?? ''}\n${line}`)) return [];

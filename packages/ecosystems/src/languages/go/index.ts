@@ -23,9 +23,7 @@ export const go: Language = {
   imports: ({ line }, module) => quotedPaths(line).some((path) => path.endsWith(`/${module}`)),
   importsFolders: true,
   hasBuildConstraints: true,
-  tests: {
-    compileErrors: [[/\.go:\d+:\d+: /, './cart_test.go:3:5: undefined: Total']],
-  },
+  compileErrors: [[/\.go:\d+:\d+: /, './cart_test.go:3:5: undefined: Total']],
   staticTools: [[/vet|staticcheck|gofmt|go build/, 'go vet ./...']],
   messages: {
     cannotLoad: [[/\[(?:build|setup) failed\]/, 'FAIL shop/cart [build failed]']],

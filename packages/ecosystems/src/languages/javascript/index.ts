@@ -1,6 +1,5 @@
 import { type Language } from '../language.ts';
 import { type Patterns } from '../patterns.ts';
-import { tests } from './tests.ts';
 
 const ENDINGS = ['js', 'jsx', 'cjs', 'mjs', 'ts', 'tsx', 'cts', 'mts'];
 export const SCRIPT_FILE = new RegExp(String.raw`\.(?:${ENDINGS.join('|')})$`);
@@ -32,7 +31,13 @@ export const javascript: Language = {
     { name: 'tsx', folder: 'javascript' },
   ],
   rewrite: (text) => text.replaceAll(INLINE_ASSERT_IMPORT, ({ length }) => 'assert'.padStart(length)),
-  tests,
+  importStatements: [
+    [/^import\b[^;'"]*['"](?<module>[^'"]+)['"];?/, "import { total } from './cart.js';"],
+    [
+      /^(?:const|let|var) [^=;]+= require\([^)'"]*['"](?<module>[^'"]+)['"][^)]*\)[.\w]*;?/,
+      "const { total } = require('./cart');",
+    ],
+  ],
   staticTools: [[/\w*(?:prettier|biome)\w*|tsc|standard|knip/, 'prettier --check .']],
   messages: {
     cannotLoad: [

@@ -13,12 +13,10 @@ export const jvm: Language = {
     ],
   },
   grammars: [{ name: 'java', folder: 'jvm', files: /\.java$/ }],
-  tests: {
-    compileErrors: [
-      [/^\[ERROR\].*:\[\d/, '[ERROR] /shop/CartTest.java:[4,5] cannot find symbol'],
-      [/^e: /, 'e: file:///shop/CartTest.kt:4:5 Unresolved reference'],
-    ],
-  },
+  compileErrors: [
+    [/^\[ERROR\].*:\[\d/, '[ERROR] /shop/CartTest.java:[4,5] cannot find symbol'],
+    [/^e: /, 'e: file:///shop/CartTest.kt:4:5 Unresolved reference'],
+  ],
   staticTools: [[/checkstyle|spotless\w*/, './gradlew spotlessCheck']],
   messages: {
     cannotLoad: [

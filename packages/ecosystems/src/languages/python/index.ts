@@ -3,7 +3,6 @@ import { type Language } from '../language.ts';
 import { type Patterns } from '../patterns.ts';
 import { docExamples } from './doc-examples.ts';
 import { imports } from './imports.ts';
-import { tests } from './tests.ts';
 
 const missingModule: Patterns = [[/No module named ['"]?([^\s'";]+)/, "No module named 'yaml'"]];
 
@@ -16,7 +15,10 @@ export const python: Language = {
   docExamples,
   imports,
   grammars: [{ name: 'python' }],
-  tests,
+  importStatements: [
+    [/^from (?<module>\S+) import (?:\([^)]*\)|.*)/, 'from shop.cart import total'],
+    [/^import (?<module>[\w.]+)(?: as .*|$)/, 'import shop.cart as cart'],
+  ],
   staticTools: [[/mypy|pyright|ruff|flake8|black|isort|compileall/, 'ruff check .']],
   messages: {
     cannotLoad: [[/\b(?:Import|ModuleNotFound)Error\b/, "ImportError: cannot import name 'total'"]],

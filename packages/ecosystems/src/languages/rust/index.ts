@@ -15,9 +15,7 @@ export const rust: Language = {
   grammars: [{ name: 'rust' }],
   hasInlineTests: true,
   modules,
-  tests: {
-    compileErrors: [[/^error.*\n\s*--> /, 'error[E0425]: cannot find function\n --> tests/cart.rs:3:5']],
-  },
+  compileErrors: [[/^error.*\n\s*--> /, 'error[E0425]: cannot find function\n --> tests/cart.rs:3:5']],
   staticTools: [[/clippy|rustfmt|cargo (?:check|build|doc)/, 'cargo clippy']],
   messages: {
     cannotLoad: [[/^error\[E\d+\]|^error: cannot find/, 'error[E0425]: cannot find function `total`']],

@@ -10,7 +10,6 @@ export const shell: Language = {
   grammars: [{ name: 'bash', folder: 'shell' }],
   // Bats' `@test "adds" {` becomes a block that begins with the title.
   rewrite: (text) => text.replaceAll(/^([^\S\r\n]*)(@test (["']).*\3) +\{/gm, '$1{ $2;'),
-  tests: {},
   staticTools: [[/shellcheck|shfmt/, 'shellcheck run.sh']],
   messages: {
     cannotLoad: [[/: (?:command )?not found$/, 'sh: 1: total: not found']],
