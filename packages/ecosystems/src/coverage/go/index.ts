@@ -18,8 +18,7 @@ export const go: Collector = {
     const { folder, sources, line, laterLines, variables, hasProgram } = measurement;
     const names = findImportPaths(measurement);
     const packages = [...new Set(names.values().map(folderOf))];
-    const isUnread =
-      ONLY_TESTS.test(line.trim()) && laterLines.every((later) => ONLY_TESTS.test(later.trim()));
+    const isUnread = [line, ...laterLines].every((each) => ONLY_TESTS.test(each.trim()));
     return {
       files:
         hasProgram('go') && packages.length > 0 ? { 'bin/go': goWrapper(folder, packages, isUnread) } : {},
