@@ -2,7 +2,6 @@
  * Each Node process of a check loads one file first, which is made of the source text of `runHooks` and of the runners' hooks. So these
  * functions use nothing from outside but their parameters. They run in the repository's Node, which can be too old for `?.` and `??`.
  */
-import { joinWords } from './words.ts';
 
 export const PRELOAD_FILE = 'runners.cjs';
 
@@ -18,7 +17,7 @@ interface NodeModules {
   readonly EventEmitter: { readonly prototype: { emit: (this: object, ...args: unknown[]) => boolean } };
 }
 
-interface Chosen {
+export interface Chosen {
   /** The titles of the chosen tests. An empty list means all. */
   readonly titles: readonly string[];
   /** The titles, and those of their suites. */
@@ -48,22 +47,6 @@ export type PreloadHook = (context: PreloadContext) => void;
 export function preloadSource(hooks: readonly PreloadHook[]): string {
   const modules = `{ process, fs: require('fs'), EventEmitter: require('events') }`;
   return `(${String(runHooks)})(${modules}, __dirname, [\n${hooks.map(String).join(',\n')}\n]);\n`;
-}
-
-export function preloadVariables(
-  folder: string,
-  chosen: Chosen,
-  files: readonly string[],
-  present: Readonly<Record<string, string>>,
-): Record<string, string> {
-  // A runner can start in any folder, and can get a compiled copy of a file.
-  const names = files.map((path) => path.replace(/^.*\//, '').replace(/\.\w+$/, '.'));
-  return {
-    NODE_OPTIONS: joinWords(present['NODE_OPTIONS'], `--require "${folder}/${PRELOAD_FILE}"`),
-    WHOOSH_RUNNER: JSON.stringify(chosen),
-    ...(names.length > 0 &&
-      names.every((name) => /^\w/.test(name)) && { WHOOSH_RUNNER_FILES: names.join('/') }),
-  };
 }
 
 function runHooks(modules: NodeModules, folder: string, hooks: readonly PreloadHook[]): void {

@@ -1,13 +1,17 @@
 /** Asks the runners of a check to name every test, and to run only chosen ones. */
 import { shellWord } from '@whoosh/stdx';
-import { type Command, parse, type SyntaxNode } from 'unbash';
+import { type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
 import { RUNNERS } from './list.ts';
 import { ownName } from './names.ts';
 import { LAUNCHERS } from './other-tools.ts';
-import { PRELOAD_FILE, preloadSource, preloadVariables } from './preload.ts';
+import { type Chosen, PRELOAD_FILE, preloadSource } from './preload.ts';
 import { type RunnerOption, type RunnerRequest, type Variables } from './runner.ts';
 import { joinWords } from './words.ts';
 import { preloadTurbo, workspaceToolVariables } from './workspace-tools.ts';
+
+/** The parts of a shell line whose commands get options. */
+const ENTERED_NODES =
+  /^(?:Statement|Redirected|AndOr|Pipeline|CompoundList|Subshell|BraceGroup|For|If|Elif)$/;
 
 export interface WantedTests extends Partial<Pick<RunnerRequest, 'files' | 'hidden' | 'isRepeat'>> {
   /** The names of the tests to run. A runner that cannot choose them runs all. */
@@ -29,12 +33,22 @@ export function runnerFiles(request: RunnerRequest): Record<string, string> {
 
 /** Returns the variables that change. */
 export function runnerVariables(present: Variables, request: RunnerRequest): Variables {
-  const { folder, only, titles, files } = request;
-  const chosen = { titles, parts: only.flatMap((name) => name.split(' › ')) };
   return RUNNERS.reduce(
     (changed, { variables }) => Object.assign(changed, variables?.(request, { ...present, ...changed })),
-    { ...preloadVariables(folder, chosen, files, present), ...workspaceToolVariables(request, present) },
+    { ...preloadVariables(request, present), ...workspaceToolVariables(request, present) },
   );
+}
+
+function preloadVariables({ folder, only, titles, files }: RunnerRequest, present: Variables): Variables {
+  const chosen: Chosen = { titles, parts: only.flatMap((name) => name.split(' › ')) };
+  // A runner can start in any folder, and can get a compiled copy of a file.
+  const names = files.map((path) => path.replace(/^.*\//, '').replace(/\.\w+$/, '.'));
+  return {
+    NODE_OPTIONS: joinWords(present['NODE_OPTIONS'], `--require "${folder}/${PRELOAD_FILE}"`),
+    WHOOSH_RUNNER: JSON.stringify(chosen),
+    ...(names.length > 0 &&
+      names.every((name) => /^\w/.test(name)) && { WHOOSH_RUNNER_FILES: names.join('/') }),
+  };
 }
 
 /** Adds options to each command of a shell line that starts a runner. A line with a syntax error stays as it is. */
@@ -60,28 +74,11 @@ function inInnerShell(line: string, { name, args }: Command, request: RunnerRequ
   return line.slice(0, script.pos) + inner + line.slice(script.end);
 }
 
-function simpleCommands(node: SyntaxNode | undefined): Command[] {
-  switch (node?.type) {
-    case 'Command':
-      return [node];
-    case 'Statement':
-    case 'Redirected':
-      return simpleCommands(node.command);
-    case 'AndOr':
-    case 'Pipeline':
-    case 'CompoundList':
-      return node.commands.flatMap(simpleCommands);
-    case 'Subshell':
-    case 'BraceGroup':
-    case 'For':
-      return simpleCommands(node.body);
-    case 'If':
-      return [node.clause, node.then, ...node.elif, node.else].flatMap(simpleCommands);
-    case 'Elif':
-      return [node.clause, node.then].flatMap(simpleCommands);
-    default:
-      return [];
-  }
+function simpleCommands(node: SyntaxNode): Command[] {
+  if (node.type === 'Command') return [node];
+  const found: Command[] = [];
+  if (ENTERED_NODES.test(node.type)) forEachChild(node, (child) => found.push(...simpleCommands(child)));
+  return found;
 }
 
 function withOptions(line: string, { name, args }: Command, options: readonly RunnerOption[]): string {
