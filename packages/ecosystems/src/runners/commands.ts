@@ -1,13 +1,6 @@
 /** What a command line says about the runners that it starts. */
 import { RUNNERS } from './list.ts';
-import {
-  BUILD_COMMAND,
-  MAY_BUILD,
-  OTHER_COMMANDS,
-  PRINTED_SCRIPT,
-  RUNNER_WRAPPER,
-  TEST_SCRIPT,
-} from './other-tools.ts';
+import { OTHER_COMMANDS, RUNNER_WRAPPER } from './other-tools.ts';
 import { findAll } from './report.ts';
 
 const COMMANDS = [...RUNNERS.flatMap(({ command }) => command?.source ?? []), RUNNER_WRAPPER.source].join(
@@ -19,6 +12,18 @@ const STARTS_RUNNER = new RegExp(String.raw`\b(?:${COMMANDS})(?![\w./-])`);
 const NAMES_RUNNER = new RegExp(String.raw`(?:\b|_)(?:${COMMANDS}|${OTHER_COMMANDS.source})\b`);
 /** Examples: `-failfast` and `--bail=1`, but not `--bail=0`. */
 const FAIL_FAST = /(?:^|\s)(?:--?fail-?fast|--bail)\b(?![= ](?:0|false))/;
+
+/** Examples: `cmake -S . -B out` and `npm run build`. */
+const BUILD_COMMAND = /^cmake | build(?: |$)/i;
+/** Examples: `make build` and `tsc`, but not `tsc --noEmit`. */
+const MAY_BUILD = /build|compile|\btsc\b(?!.*noEmit)/;
+
+/** A script or target with `test` in its name, such as `./test.sh` and `npm run test:unit`, but not `npm run test:types`. */
+const TEST_SCRIPT =
+  /^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|composer|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
+
+/** A package manager prints the script that it runs, as in `> eslint . && mocha`. Gradle's `> Task :test` and Jest's `> 7 | code` are none. */
+const PRINTED_SCRIPT = /^[>$] (?!Task |\d+ \|)(.+)$/;
 
 /** Whether the command starts a runner whose results WHOOSH would see. */
 export function startsRunner(command: string): boolean {

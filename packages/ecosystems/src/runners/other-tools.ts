@@ -27,18 +27,6 @@ export const OTHER_MESSAGES: Runner['messages'] = {
     /ServerSelection\w*Error|\b(?:database|postgres\w*|mysql|redis|mongo\w*) is (?:not (?:running|available|reachable)|unavailable|unreachable|down)/i,
 };
 
-/** Examples: `cmake -S . -B out` and `npm run build`. */
-export const BUILD_COMMAND = /^cmake | build(?: |$)/i;
-/** Examples: `make build` and `tsc`, but not `tsc --noEmit`. */
-export const MAY_BUILD = /build|compile|\btsc\b(?!.*noEmit)/;
-
-/** A script or target with `test` in its name, such as `./test.sh` and `npm run test:unit`, but not `npm run test:types`. */
-export const TEST_SCRIPT =
-  /^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|composer|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
-
-/** A package manager prints the script that it runs, as in `> eslint . && mocha`. Gradle's `> Task :test` and Jest's `> 7 | code` are none. */
-export const PRINTED_SCRIPT = /^[>$] (?!Task |\d+ \|)(.+)$/;
-
 /** The words before a program that pass all later words on to it, such as `env CI=1 timeout 10m ` and `uv run --frozen `. */
 export const LAUNCHERS =
   /^(?:(?:env|exec|time|timeout|nice|xvfb-run|(?:ba)?sh(?! +-\w*c)|(?:uv|poetry|pipenv|pdm|hatch) run|bundle exec) +(?:(?:-|\d|\w+=)\S* +)*)*/;
