@@ -70,6 +70,13 @@ export function blockAfter(lines: readonly string[], index: number, end: RegExp)
   return lines.slice(index + 1, last).join('\n');
 }
 
+/** The lines of all blocks that have this heading. */
+export function linesBelow(lines: readonly string[], heading: RegExp, end: RegExp): string[] {
+  return lines.flatMap((line, index) =>
+    heading.test(line) ? blockAfter(lines, index, end).split('\n') : [],
+  );
+}
+
 /** Returns a function that numbers repeated names, so that one test cannot stand in for another of the same name. */
 export function numbering(): (name: string) => string {
   const counts = new Map<string, number>();

@@ -1,4 +1,4 @@
-import { blockAfter, findAll, hasLine, type Reader, sumOf } from '../report.ts';
+import { findAll, hasLine, linesBelow, type Reader, sumOf } from '../report.ts';
 
 /**
  * Each test program prints its own summary. The report is complete when each program that has started has one.
@@ -14,11 +14,7 @@ export const readCargo: Reader = (lines) => {
   if (started === 0) return undefined;
   const summaries = findAll(lines, /^test result: (.*)$/);
   // The list at the end of each program is also there with `--quiet`.
-  const failures = lines.flatMap((line, index) =>
-    line === 'failures:'
-      ? findAll(blockAfter(lines, index, /^(?! {4})/).split('\n'), /^ {4}(.+?)(?: \(line \d+\))?$/)
-      : [],
-  );
+  const failures = findAll(linesBelow(lines, /^failures:$/, /^(?! {4})/), /^ {4}(.+?)(?: \(line \d+\))?$/);
   return {
     skipped: sumOf(summaries, /(\d+) ignored/),
     passed: sumOf(summaries, /(\d+) passed/),

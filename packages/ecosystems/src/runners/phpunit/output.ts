@@ -1,5 +1,6 @@
-import { blockAfter, findAll, hasLine, type Reader, sumOf } from '../report.ts';
+import { blockAfter, findAll, hasLine, linesBelow, type Reader, sumOf } from '../report.ts';
 
+const LIST_HEADING = /^There (?:was|were) \d+ (?:PHPUnit )?(?:failure|error)s?:$/;
 const PROGRESS = /^[.FEWRSIDN]+ +(\d+) \/ (\d+) \( *\d+%\)$/;
 
 /**
@@ -17,11 +18,7 @@ export const readPhpunit: Reader = (lines) => {
   const summaries = findAll(lines, /^(?:OK \(\d+ tests?,|Tests: \d+, Assertions: |No tests executed!).*/);
   const count = (...kinds: string[]): number =>
     kinds.reduce((sum, kind) => sum + sumOf(summaries, new RegExp(`, ${kind}: (\\d+)`)), 0);
-  const lists = lines.flatMap((line, index) =>
-    /^There (?:was|were) \d+ (?:PHPUnit )?(?:failure|error)s?:$/.test(line)
-      ? blockAfter(lines, index, /^(?:--$|Tests: \d)/).split('\n')
-      : [],
-  );
+  const lists = linesBelow(lines, LIST_HEADING, /^(?:--$|Tests: \d)/);
   const listed = findAll(lists, /^\d+\) ([\w\\]+(?:::\w+(?: with data set (?:#\d+|".*?"(?= \(|$)))?|$))/);
   // With `--testdox`, the failures can lack a list, and can be repeated after the time.
   const failed =

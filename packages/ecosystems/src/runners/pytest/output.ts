@@ -1,4 +1,4 @@
-import { blockAfter, type Failure, findAll, hasLine, type Reader, sumOf } from '../report.ts';
+import { type Failure, findAll, hasLine, linesBelow, type Reader, sumOf } from '../report.ts';
 
 /**
  * The short summary names the failures. A run that has collected tests and lacks the last line has ended early.
@@ -21,9 +21,7 @@ export const readPytest: Reader = (lines) => {
       : undefined;
   }
   const sections = (title: string): string[] =>
-    lines.flatMap((line, index) =>
-      /^=+ (.*) =+$/.exec(line)?.[1] === title ? blockAfter(lines, index, /^=+ .* =+$/).split('\n') : [],
-    );
+    linesBelow(lines, new RegExp(`^=+ ${title} =+$`), /^=+ .* =+$/);
   const errors = sections('ERRORS');
   const detail = [...new Set(findAll(errors, /^E .*/))].join('\n');
   const short = sections('short test summary info');
