@@ -44,12 +44,16 @@ export function oneFile(
   return (cases) => ({ [path]: `${start}\n\n${cases.map(write).join('\n\n')}\n${end}` });
 }
 
+function withExpect({ name, input, result }: Case): string {
+  return `test('${name}', () => {\n  expect(double(${input})).toBe(${result});\n});`;
+}
+
 /** The runner is behind a script, where only variables and preload hooks reach it. */
 export function scriptSample(
   script: string,
   devDependencies: Files,
-  start: string,
-  write: (test: Case) => string,
+  start = '',
+  write: (test: Case) => string = withExpect,
 ): Sample {
   return doublingSample({
     check: 'npm test',

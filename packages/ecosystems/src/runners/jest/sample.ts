@@ -1,11 +1,4 @@
 import { type Sample } from '../../sample.ts';
 import { scriptSample } from '../sample-project.ts';
 
-export const SAMPLES: readonly Sample[] = [
-  scriptSample(
-    'jest',
-    { jest: '29.7.0' },
-    '',
-    ({ name, input, result }) => `test('${name}', () => {\n  expect(double(${input})).toBe(${result});\n});`,
-  ),
-];
+export const SAMPLES: readonly Sample[] = [scriptSample('jest', { jest: '29.7.0' })];

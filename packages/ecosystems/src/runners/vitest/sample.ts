@@ -6,11 +6,4 @@ export const SAMPLES: readonly Sample[] = [
   '',
   ' --reporter=verbose',
   ' --reporter=dot --reporter=verbose',
-].map((reporters) =>
-  scriptSample(
-    `vitest run --globals${reporters}`,
-    { vitest: '3.2.4' },
-    '',
-    ({ name, input, result }) => `test('${name}', () => {\n  expect(double(${input})).toBe(${result});\n});`,
-  ),
-);
+].map((reporters) => scriptSample(`vitest run --globals${reporters}`, { vitest: '3.2.4' }));
