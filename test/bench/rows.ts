@@ -86,20 +86,25 @@ export const ROWS: readonly Row[] = [
   soak,
 ];
 
-/** These rows guard internals. Their figures help no user to decide anything, so they stay in docs/benchmarks.jsonl. */
+/** These rows guard internals. Their figures help no user to decide anything, so the page leaves them out. */
 const INTERNAL_ROWS: ReadonlySet<Row> = new Set([
   sandboxCost,
+  untestedSearch,
+  projectGraph,
   webhookToCouncil,
   taskToTeam,
   besideAgents,
+  initialScan,
   inboxThroughput,
   eventReaders,
   pageLoad,
   install,
+  brokerLoss,
   killedLeader,
   frozenLeader,
   raftCommit,
   claimsThroughReverb,
+  soak,
 ]);
 
 export const PAGE_ROWS: readonly Row[] = ROWS.filter((row) => !INTERNAL_ROWS.has(row));
