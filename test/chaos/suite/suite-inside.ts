@@ -109,7 +109,7 @@ async function commitAll(faults: SuiteFaults) {
   return { recoveries, natsFaults };
 }
 
-/** As a table for docs/reference/benchmarks.md. */
+/** Prints one row for each kind of fault. */
 function printRecoveries(all: readonly Recovery[]): void {
   const range = (times: readonly number[]) =>
     [Math.min(...times), Math.max(...times)].map((ms) => (ms / 1_000).toFixed(1)).join(' to ');
