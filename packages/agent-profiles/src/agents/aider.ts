@@ -1,3 +1,4 @@
+import { RULE_FILES } from '../instruction-files.ts';
 import { splitCommand } from '../split-command.ts';
 import { type KnownAgent } from './known-agent.ts';
 
@@ -11,6 +12,8 @@ export const aider: KnownAgent = {
   providers: ['openai'],
   install: 'uv tool install --python 3.12 aider-chat',
   lacks: ['web_search', 'mcp_servers'],
+  // With --yes-always, aider adds each file that the prompt names, and the prompt names these.
+  guides: { files: RULE_FILES.map((name) => [name]), followsImports: true },
   start: ({ model, login }) => ({
     command: [
       ...splitCommand(

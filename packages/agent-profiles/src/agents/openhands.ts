@@ -8,6 +8,7 @@ export const openhands: KnownAgent = {
   providers: ['openai'],
   install: 'uv tool install --python 3.12 openhands',
   lacks: ['web_search'],
+  guides: { files: [['AGENTS.md']] },
   start: (choice) => ({
     // OpenHands asks before each action unless an argument says otherwise.
     command: ['openhands', 'acp'],
