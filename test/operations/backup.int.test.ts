@@ -38,7 +38,8 @@ beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'backup-'));
   database = await cloneDatabase();
   nats = await startNats();
-  sql = new pg.Pool({ connectionString: database.url, max: 1 });
+  // Dropping the database can end a connection that is still closing.
+  sql = new pg.Pool({ connectionString: database.url, max: 1 }).on('error', () => {});
   const connection = await connectAsSetup(nats.url);
   installation = {
     postgres: await localPostgresClient(database.url),

@@ -8,9 +8,9 @@ import { type DB, WorkWatch } from '../src/index.ts';
 test('a job without work sleeps until a row is due, it is woken, or the database gives no answer', async () => {
   await using database = await cloneDatabase();
   await using resources = new AsyncDisposableStack();
-  const db = new Kysely<DB>({
-    dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString: database.url }) }),
-  });
+  // Dropping the database can end a connection that is still closing.
+  const pool = new pg.Pool({ connectionString: database.url }).on('error', () => {});
+  const db = new Kysely<DB>({ dialect: new PostgresDialect({ pool }) });
   resources.defer(() => db.destroy());
   await sql`create table work (due_at int)`.execute(db);
   let now = 0;
