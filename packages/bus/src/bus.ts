@@ -34,6 +34,8 @@ const FLUSH_RETRY_MS = 50;
 /** Opens a connection to NATS. Waits for the first connection, and reconnects without limit after a loss. */
 export async function connectBus(options: BusOptions): Promise<Bus> {
   const connection = await openConnection(options);
+  // The server names the account of a user after its first PONG, so only the second one shows that the name has arrived.
+  if (options.auth !== undefined) await connection.flush().catch(() => undefined);
   // No check, because some processes use core NATS without JetStream.
   const jsm = await jetstreamManager(connection, { checkAPI: false });
   const bus = new Bus(connection, jsm, options);
@@ -68,13 +70,15 @@ export class Bus implements AsyncDisposable {
     this.#metrics = BusMetrics.of(registry);
     const serversConfigured = serverList(options.servers).length;
     const user = options.auth !== undefined && 'user' in options.auth ? options.auth.user : undefined;
+    // The answer is kept, because a reconnect or a change of the cluster replaces the server's information by one without the account.
+    let isReadOnly = isServiceUser(connection, user);
     this.#ensurer = {
       connection,
       jsm,
       log,
       serversConfigured,
       storageMib,
-      isReadOnly: () => isServiceUser(connection, user),
+      isReadOnly: () => (isReadOnly ||= isServiceUser(connection, user)),
       setup: new SetupWait(log, this.#closing.signal),
       signal: this.#closing.signal,
     };

@@ -1,4 +1,8 @@
 /** Services whose user may not create streams wait for the job that does. */
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Registry } from '@whoosh/lifecycle/telemetry';
 import { startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
@@ -13,18 +17,47 @@ const CONFIG = `accounts { WHOOSH { jetstream: enabled, users: [
   { user: council, password: p, permissions: { publish: [ ${READS}, "$SRV.>", "_INBOX_council.>" ], subscribe: [ "_INBOX_council.>", "$SRV.>" ] } }
 ] } }`;
 
+const options = (servers: string, user: string) =>
+  ({
+    servers,
+    service: user,
+    auth: { user, password: { reveal: () => 'p' } },
+    profile: 'service',
+    registry: new Registry(),
+  }) as const;
+
+/** A busy network delivers the server's lines one by one, so its PONG comes before the line that names the account. */
+async function* lineByLine(chunks: AsyncIterable<Buffer>) {
+  for await (const chunk of chunks)
+    for (const line of chunk.toString().split(/(?<=\r\n)/)) yield await delay(20, line);
+}
+
+test('a service does not try to create a stream, although the server names its account late, and only once', async () => {
+  await using nats = await startNats({ config: CONFIG });
+  await using network = createServer({ noDelay: true }, (client) =>
+    pipeline(client, connect(nats.port, '127.0.0.1'), lineByLine, client, () => undefined),
+  );
+  await once(network.listen(0, '127.0.0.1'), 'listening');
+  const { log, lines } = capturedLog();
+  const { port } = network.address() as AddressInfo;
+  await using service = await connectBus({ ...options(`127.0.0.1:${port}`, 'council'), log });
+  const waits = () => lines.filter(({ msg }) => msg.startsWith('waiting for the job setup')).length;
+  const ensured = service.ensureStreams(['WHOOSH_EVENTS']);
+  await until(() => waits() === 1);
+  await using setup = await connectBus({ ...options(nats.url, 'setup'), log });
+  await setup.ensureStreams(['WHOOSH_EVENTS']);
+  await ensured;
+  await setup[Symbol.asyncDispose]();
+  await nats.restart({ losesStore: true });
+  await until(() => waits() === 2);
+  expect(lines.filter(({ level }) => level === 'error')).toEqual([]);
+});
+
 test('a service waits until the job setup has created and marked the streams', async () => {
   await using nats = await startNats({ config: CONFIG });
   const { log, lines } = capturedLog();
   const open = (user: string): Promise<Bus> =>
-    connectBus({
-      servers: nats.url,
-      service: user,
-      auth: { user, password: { reveal: () => 'p' } },
-      profile: 'beat',
-      log,
-      registry: new Registry(),
-    });
+    connectBus({ ...options(nats.url, user), profile: 'beat', log });
   await using service = await open('council');
   const claimed = service.claimStreams(OURS);
   await until(() => lines.some(({ msg }) => msg === 'waiting for the job setup, which creates the streams'));
