@@ -164,6 +164,7 @@ await runWithResources(async (resources) => {
   for (const step of release ? [updateFromRelease] : STEPS) {
     await step(site).catch(async (cause: unknown) => {
       print(await site.sh('whoosh compose logs --tail 15').catch(String));
+      print(`FAILED: ${step.name}`);
       throw cause;
     });
     print(`passed: ${step.name}`);

@@ -51,6 +51,15 @@ test.each([
   expect(summary).toContain(`make ${part}: FAILED`);
 });
 
+test('the errors of failed parts are repeated at the end, although much output has followed them', async () => {
+  const { errors } = await simulateCi({ exitCodes: { test: 1, 'test-install': 1, 'test-k8s': 69 } });
+  expect(errors).toMatch(/make test\nAssertionError: in test\n1\n/);
+  expect(errors).toMatch(/make test-install\nAssertionError: in test-install\n/);
+  expect(errors).toMatch(/make test-k8s\nran test-k8s/);
+  expect(errors).not.toContain('\n1000\n');
+  expect((await simulateCi({})).errors).toBe('');
+});
+
 test('a part that hangs fails the run at the limit', async () => {
   expect(await simulateCi({ slowness: (part) => (part === 'test-install' ? 100 : 1) })).toMatchObject({
     code: 1,

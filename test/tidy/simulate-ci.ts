@@ -26,6 +26,8 @@ interface Host {
 
 interface SimulatedRun {
   readonly code: number;
+  /** What is repeated before the summary. */
+  readonly errors: string;
   readonly summary: string;
   readonly started: readonly string[];
   readonly seconds: number;
@@ -50,6 +52,7 @@ export function simulateCi({
       case $4 in affected) ${affected ? `printf '%s\\n' ${counts.join(' ')}; return` : 'return 1'} ;; ${cases.join(' ')} esac
       if (($2 > 0 && took > $2)); then took=$2 code=124; fi
       if [ -n "$flaky" ]; then bash -c 'echo "$0" >>"$TEST_FLAKY_FILE"' "$flaky"; fi
+      if ((code == 1)); then echo "AssertionError: in $4" >&2; seq 1000; fi
       echo "ran $4 until $((SECONDS += took))"
       return $code
     }
@@ -57,10 +60,13 @@ export function simulateCi({
   const options = { cwd: ROOT, env: { PATH: process.env['PATH'], CI: 'true' } };
   return new Promise((resolve) => {
     execFile('bash', ['--norc', '-c', script, 'bash', ...args], options, (error, out) => {
-      const parts = [...out.matchAll(/^ran (.+) until (\d+)$/gm)];
+      const [all = '', summary = ''] = out.split('All parts\n');
+      const [log = '', ...errors] = all.split(/(?=The last errors of)/);
+      const parts = [...log.matchAll(/^ran (.+) until (\d+)$/gm)];
       resolve({
         code: Number(error?.code ?? 0),
-        summary: out.split('All parts\n')[1] ?? '',
+        errors: errors.join(''),
+        summary,
         started: parts.map(([, name = '']) => name),
         seconds: Math.max(...parts.map((part) => Number(part[2]))),
       });
