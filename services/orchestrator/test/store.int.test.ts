@@ -121,13 +121,14 @@ test.each<[string, string, () => Promise<unknown>]>([
   ['open assignments', 'idx_assignments_open', () => assignments.open(100)],
   ['unfinished deployments', 'idx_deployments_unfinished', () => deployments.unfinished()],
   ['deployments that wait for a claim', 'idx_deployments_status', () => deployments.awaitingClaim()],
-  ['silent agents', 'idx_agents_present', () => agents.silentSince(['online', 'stale'], 0, 500)],
+  // Both indexes leave out the removed agents, and on a small table the planner takes either.
+  ['silent agents', 'idx_agents_(present|listed)', () => agents.silentSince(['online', 'stale'], 0, 500)],
   ['changed agents', 'idx_agents_updated_at', () => agents.changedSince(0)],
   ['offline agents of healthy deployments', 'idx_deployments_status', () => agents.offlineButDeployed()],
 ])('%s are found by the index %s', async (_name, index, query) => {
   statements.length = 0;
   await query();
-  expect(await planOf(statements.at(-1) ?? '')).toContain(index);
+  expect(await planOf(statements.at(-1) ?? '')).toMatch(new RegExp(index));
 });
 
 /** The plan that PostgreSQL would use if the table were too large to read as a whole. */
