@@ -114,7 +114,7 @@ bench-idle-stack: pack ## The processor time of an idle stack with its Docker En
 test-upgrade: ## Update a stack from an older version to the last commit while it works (FROM=commit)
 	$(NODE) test/upgrade/run.ts
 
-test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, dashboards and the trace of a task (needs prometheus and Go 1.26)
+test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, dashboards and the trace of a task (needs prometheus and Go 1.27)
 	$(NODE) test/observability/run.ts
 
 test-k8s: ## Apply deploy/k8s to a real Kubernetes API server, and run its containers as processes (needs Linux and micromamba)

@@ -1,6 +1,6 @@
 /**
- * Installs the packages of the lock file. One of them is Node 26 for this platform, which runs everything else. This
- * file runs on any Node >= 20 and before the packages exist, so it is plain JavaScript without dependencies.
+ * Installs the packages of the lock file. One of them is the pinned Node for this platform, which runs everything else.
+ * This file runs before the packages exist, and must tell an old Node so. That is why it is plain JavaScript without dependencies.
  *
  * `npm ci` deletes and reinstalls everything, so it only runs when the installed packages differ from the lock file. No
  * package's install script runs.
@@ -9,8 +9,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
-const nodeMajorMinimum = 20;
-const installedNodeMajor = 26;
+const nodeMajorMinimum = 26;
 const lineEveryMs = 5_000;
 const stamp = 'node_modules/.whoosh-installed';
 
@@ -36,7 +35,7 @@ if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== digest) {
   }
   if (!hasNode()) {
     fail(
-      `node_modules/.bin/node is missing or older than ${installedNodeMajor}. ` +
+      `node_modules/.bin/node is missing or older than ${nodeMajorMinimum}. ` +
         `Supported are Linux and macOS on x64 and arm64; this is ${process.platform}-${process.arch}.`,
     );
   }
@@ -58,7 +57,7 @@ function isInstalled(lock) {
 
 function hasNode() {
   const { status, stdout } = spawnSync('node_modules/.bin/node', ['--version'], { encoding: 'utf8' });
-  return status === 0 && Number(/^v(\d+)\./.exec(stdout)?.[1]) >= installedNodeMajor;
+  return status === 0 && Number(/^v(\d+)\./.exec(stdout)?.[1]) >= nodeMajorMinimum;
 }
 
 async function run(what, args) {

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Runs a command with the installed packages first on PATH, Node 26 among them. Called by make from
+# Runs a command with the installed packages first on PATH, the pinned Node among them. Called by make from
 # the root of the repository; relative paths only, since the folder's name may contain spaces.
 set -eu
 if ! command -v node >/dev/null 2>&1 || ! command -v npm >/dev/null 2>&1; then
-  echo "Node >= 20 with npm is needed: https://nodejs.org/en/download" >&2
+  echo "Node >= 26 with npm is needed: https://nodejs.org/en/download" >&2
   exit 1
 fi
 node packages/devkit/bootstrap.mjs

@@ -17,6 +17,7 @@ import {
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 
+/** `whoosh prove` runs in the CI jobs of other projects, whose Node can be older than ours. */
 const NODE_MAJOR_MIN = 20;
 const STEP_TIMEOUT_MS = 60 * 60_000;
 const platform = `${process.platform}-${process.arch}`;
@@ -48,7 +49,8 @@ export function installNodeInPackage(root) {
 /** The pinned package for this machine. Undefined when the running Node is new enough. */
 function wantedNode(root) {
   const { node } = JSON.parse(readFileSync(join(root, 'dist/package.json'), 'utf8'));
-  const [{ version }] = Object.values(node);
+  // The newest package differs between the platforms.
+  const { version } = node[platform] ?? Object.values(node)[0];
   if (process.versions.node.localeCompare(version, 'en', { numeric: true }) >= 0) return undefined;
   if (Number.parseInt(process.versions.node, 10) < NODE_MAJOR_MIN)
     throw new CannotStart(`This is Node ${process.versions.node}. Install Node ${NODE_MAJOR_MIN} or newer.`);

@@ -15,7 +15,7 @@ const run = promisify(execFile);
 const PULL_TIMEOUT_MS = 300_000;
 const BUILD_TIMEOUT_MS = 600_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
-const NPM_VERSION = '11.19.1';
+const NPM_VERSION = '11.21.3';
 /** The last one belongs to Node. */
 const DEBIAN_PACKAGES = 'ca-certificates,git,passwd,wget,libatomic1';
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';

@@ -20,7 +20,7 @@ const reasons = [
   ...(canBuildCollector()
     ? []
     : [
-        'the build of the OpenTelemetry Collector needs Go 1.26 or newer on PATH. Install it from https://go.dev/dl.',
+        'the build of the OpenTelemetry Collector needs Go 1.27 or newer on PATH. Install it from https://go.dev/dl.',
       ]),
 ];
 for (const reason of reasons) console.error(`NOT TESTED: alerts, dashboards and traces, because ${reason}`);

@@ -1,5 +1,5 @@
 /** Generates requests for one operation: about half are valid, each other one is wrong in one way. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { type Operation, type Parameter } from './api-document.ts';
 import { changeOneField, type KnownValues, ODD_TEXTS, valueOf } from './schema-values.ts';
 
@@ -56,7 +56,7 @@ const ODD_HEADERS: readonly Readonly<Record<string, string>>[] = [
 ];
 
 /** `known` has values of existing objects by the name of the parameter or field. */
-export function requestFor(operation: Operation, known: KnownValues): Arbitrary<FuzzRequest> {
+export function requestFor(operation: Operation, known: KnownValues): fc.Arbitrary<FuzzRequest> {
   const { method, path, parameters } = operation;
   return fc
     .record({
@@ -77,7 +77,7 @@ export function requestFor(operation: Operation, known: KnownValues): Arbitrary<
     }));
 }
 
-function roleFor({ needsToken }: Operation): Arbitrary<Role> {
+function roleFor({ needsToken }: Operation): fc.Arbitrary<Role> {
   if (!needsToken) return fc.constant('none');
   return fc.oneof(
     { weight: 3, arbitrary: fc.constant('admin' as const) },
@@ -91,18 +91,18 @@ function inPart(parameters: readonly Parameter[], part: Parameter['in']): Parame
   return parameters.filter((one) => one.in === part);
 }
 
-function mostly<T>(usual: Arbitrary<T>, odd: Arbitrary<T>): Arbitrary<T> {
+function mostly<T>(usual: fc.Arbitrary<T>, odd: fc.Arbitrary<T>): fc.Arbitrary<T> {
   return fc.oneof({ weight: 5, arbitrary: usual }, { weight: 1, arbitrary: odd });
 }
 
-function pathPart({ name, schema }: Parameter, known: KnownValues): Arbitrary<string> {
+function pathPart({ name, schema }: Parameter, known: KnownValues): fc.Arbitrary<string> {
   const odd = [...ODD_TEXTS.map(percentEncoded), '%2e%2e%2f%2e%2e', 'a%2Fb', '%E0%A4%A', '%', '..', ';'];
   const valid = valueOf(schema, known, name).map((value) => percentEncoded(String(value)));
   // Without this part, the path is the one of another operation.
   return mostly(valid, fc.constantFrom(...odd)).filter((part) => part !== '');
 }
 
-function queryOf(parameters: readonly Parameter[], known: KnownValues): Arbitrary<string> {
+function queryOf(parameters: readonly Parameter[], known: KnownValues): fc.Arbitrary<string> {
   // Only a page before has a valid cursor.
   const free = parameters.filter(({ name }) => name !== 'cursor');
   const required = free.filter((one) => one.required).map(({ name }) => name);
@@ -118,7 +118,10 @@ function queryOf(parameters: readonly Parameter[], known: KnownValues): Arbitrar
   return mostly(valid, odd).map((pairs) => (pairs.length === 0 ? '' : `?${pairs.join('&')}`));
 }
 
-function headersOf(parameters: readonly Parameter[], known: KnownValues): Arbitrary<Record<string, string>> {
+function headersOf(
+  parameters: readonly Parameter[],
+  known: KnownValues,
+): fc.Arbitrary<Record<string, string>> {
   const valid = fc.record(
     Object.fromEntries(
       parameters.map(({ name, schema }) => [
@@ -127,13 +130,13 @@ function headersOf(parameters: readonly Parameter[], known: KnownValues): Arbitr
       ]),
     ),
     { requiredKeys: [] },
-  ) as Arbitrary<Record<string, string>>;
+  ) as fc.Arbitrary<Record<string, string>>;
   return mostly(valid, fc.constantFrom(...ODD_HEADERS));
 }
 
 type Sent = Pick<FuzzRequest, 'body' | 'json'>;
 
-function bodyOf({ method, body }: Operation, known: KnownValues): Arbitrary<Sent> {
+function bodyOf({ method, body }: Operation, known: KnownValues): fc.Arbitrary<Sent> {
   if (method === 'GET' || method === 'DELETE') return fc.constant({ body: undefined });
   const odd = fc.constantFrom(...ODD_BODIES).map((text): Sent => ({ body: text }));
   if (body === undefined) return mostly(fc.constant<Sent>({ body: undefined }), odd);

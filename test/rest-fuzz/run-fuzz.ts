@@ -1,6 +1,6 @@
 /** Sends generated requests to a running gateway, and collects the responses that its OpenAPI document does not allow. */
 import { setTimeout as delay } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ApiDocument, type Operation, operationsOf } from './api-document.ts';
 import { ResponseChecker } from './check-response.ts';
 import { type FuzzRequest, requestFor, type Role } from './fuzz-request.ts';
@@ -39,7 +39,7 @@ export async function runFuzz(options: FuzzOptions): Promise<FuzzResult> {
       const [index, operation] = next;
       const counts = new Map<number, number>();
       statuses.set(`${operation.method} ${operation.path}`, counts);
-      for (const request of fc.sample(requestFor(operation, known), {
+      for (const request of await fc.sample(requestFor(operation, known), {
         seed: seed * SEEDS_PER_RUN + index,
         numRuns,
       })) {

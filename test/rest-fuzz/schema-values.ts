@@ -1,5 +1,5 @@
 /** Generates values for a JSON Schema, and values that differ from it in one place. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { type Schema } from './api-document.ts';
 
 /** Values of existing objects by the name of the parameter or field, so that requests reach more than a 404. */
@@ -50,14 +50,14 @@ const ODD_VALUES: readonly unknown[] = [
 ];
 
 /** Values that the schema allows. */
-export function valueOf(schema: Schema, known: KnownValues, name = ''): Arbitrary<unknown> {
+export function valueOf(schema: Schema, known: KnownValues, name = ''): fc.Arbitrary<unknown> {
   const value = plainValueOf(schema, known, name);
   const existing = known[name];
   if (existing === undefined || existing.length === 0 || schema['type'] !== 'string') return value;
   return fc.oneof({ weight: 3, arbitrary: fc.constantFrom(...existing) }, { weight: 1, arbitrary: value });
 }
 
-function plainValueOf(schema: Schema, known: KnownValues, name: string): Arbitrary<unknown> {
+function plainValueOf(schema: Schema, known: KnownValues, name: string): fc.Arbitrary<unknown> {
   if ('const' in schema) return fc.constant(schema['const']);
   if (Array.isArray(schema['enum'])) return fc.constantFrom(...(schema['enum'] as unknown[]));
   if (Array.isArray(schema['anyOf']))
@@ -97,7 +97,7 @@ function plainValueOf(schema: Schema, known: KnownValues, name: string): Arbitra
   }
 }
 
-function objectOf(schema: Schema, known: KnownValues): Arbitrary<unknown> {
+function objectOf(schema: Schema, known: KnownValues): fc.Arbitrary<unknown> {
   const properties = Object.entries((schema['properties'] ?? {}) as Record<string, Schema>);
   return fc.record(Object.fromEntries(properties.map(([key, one]) => [key, valueOf(one, known, key)])), {
     requiredKeys: (schema['required'] ?? []) as string[],
@@ -105,7 +105,7 @@ function objectOf(schema: Schema, known: KnownValues): Arbitrary<unknown> {
   });
 }
 
-function textOf(schema: Schema): Arbitrary<string> {
+function textOf(schema: Schema): fc.Arbitrary<string> {
   const minLength = numberIn(schema, 'minLength', 0);
   const maxLength = numberIn(schema, 'maxLength', 200);
   switch (schema['format']) {
@@ -133,7 +133,7 @@ function textOf(schema: Schema): Arbitrary<string> {
 }
 
 /** fast-check cannot generate texts for lookaheads. So this removes them, and filters with the complete pattern. */
-function matching(pattern: string, minLength: number, maxLength: number): Arbitrary<string> {
+function matching(pattern: string, minLength: number, maxLength: number): fc.Arbitrary<string> {
   const complete = new RegExp(pattern, 'u');
   return fc
     .stringMatching(new RegExp(withoutLookaheads(pattern), 'u'), { maxLength: Math.min(maxLength, 300) })
@@ -155,7 +155,7 @@ function withoutLookaheads(pattern: string): string {
 }
 
 /** Changes one field of an object: removes it, replaces its value, or adds an unknown one. */
-export function changeOneField(value: unknown): Arbitrary<unknown> {
+export function changeOneField(value: unknown): fc.Arbitrary<unknown> {
   if (typeof value !== 'object' || value === null) return fc.constantFrom(...ODD_VALUES);
   const keys = Object.keys(value);
   const added = fc.constantFrom('unexpected', 'id', 'role', '__proto__', 'constructor', 'a\0b', '\uD800', '');

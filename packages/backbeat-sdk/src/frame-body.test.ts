@@ -1,5 +1,5 @@
 import { backbeat } from '@whoosh/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameBody } from './frame-body.ts';
 import {
@@ -45,8 +45,8 @@ function byContract(payload: Uint8Array): backbeat.BeatFrame | undefined {
   }
 }
 
-test('equals the result of the contract, also for repeated and alternating bytes', () => {
-  fc.assert(
+test('equals the result of the contract, also for repeated and alternating bytes', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(anything, fc.integer({ min: 1, max: 3 })), { maxLength: 12 }),
       (messages) => {

@@ -1,5 +1,5 @@
 /** How a listener continues without frames and returns, for any tempo, change of tempo, silence and epoch. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BeatClock, type BeatClockEvent, type BeatClockFrame, SLEW_MAX } from './beat-clock.ts';
 
@@ -66,9 +66,9 @@ function beatOf(pulse: Pulse, index: number): { atMs: number; frame: BeatClockFr
 const tempo = fc.constantFrom(0.1, 2, 30, 60, 120, 600, 1_000);
 const factor = fc.double({ min: 1 / 1.1, max: 1.1, noNaN: true });
 
-test('makes its own beat after 1.5 beats without a frame, not earlier', () => {
+test('makes its own beat after 1.5 beats without a frame, not earlier', async () => {
   const scene = fc.record({ tempoBpm: tempo, stepAt: fc.nat(60), factor, withAt: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(
       scene,
       fc.integer({ min: 1, max: 60 }),
@@ -104,7 +104,7 @@ const LOCKED_BEATS = 30;
 /** Three beats until a late pulse is accepted, ten to move by half a beat, and one more. */
 const BACK_BEATS = 14;
 
-test('returns to the pulse by at most 5 % of a beat per beat, never backwards, without repeating an index', () => {
+test('returns to the pulse by at most 5 % of a beat per beat, never backwards, without repeating an index', async () => {
   const scene = fc.record({
     tempoBpm: tempo,
     stepAt: fc.integer({ min: 5, max: LOCKED_BEATS + 40 }),
@@ -119,7 +119,7 @@ test('returns to the pulse by at most 5 % of a beat per beat, never backwards, w
     fc.integer({ min: -490, max: 490 }).map((thousandths) => thousandths / 1_000),
   );
   let slewed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(scene, silenceBeats, parted, (pulse, silence, partedBeats) => {
       const listener = new Listener();
       const partedMs = (partedBeats * 60_000) / pulse.tempoBpm;
@@ -176,7 +176,7 @@ test('returns to the pulse by at most 5 % of a beat per beat, never backwards, w
   expect(slewed).toBeGreaterThan(0);
 });
 
-test('repeats no beat after a new epoch or a change of tempo', () => {
+test('repeats no beat after a new epoch or a change of tempo', async () => {
   const scene = fc.record({
     tempoBpm: fc.constantFrom(60, 120),
     stepAt: fc.integer({ min: 2, max: 40 }),
@@ -185,7 +185,7 @@ test('repeats no beat after a new epoch or a change of tempo', () => {
   });
   const silenceBeats = fc.double({ min: 0, max: 40, noNaN: true });
   const lost = fc.array(fc.boolean(), { minLength: 20, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(scene, scene, silenceBeats, lost, (old, young, silence, isLost) => {
       const listener = new Listener();
       for (let index = 0; index < LOCKED_BEATS; index += 1) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isPulseSilent, phaseAt, phaseLengths } from './bar.ts';
 import { barStartOf, windowIdOf } from './window-id.ts';
@@ -13,8 +13,8 @@ describe('a bar', () => {
     ]);
   });
 
-  test('consists of its phases in order, with at least one beat of review', () => {
-    fc.assert(
+  test('consists of its phases in order, with at least one beat of review', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000 }), fc.nat(), (barLength, seed) => {
         const lengths = phaseLengths(barLength);
         expect(lengths.planning + lengths.execution + lengths.review).toBe(barLength);
@@ -30,8 +30,8 @@ describe('a bar', () => {
     );
   });
 
-  test('can be found from any of its beats by the window id', () => {
-    fc.assert(
+  test('can be found from any of its beats by the window id', async () => {
+    await fc.assert(
       fc.property(
         fc.nat({ max: 1_000_000 }),
         fc.integer({ min: 1, max: 64 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BeatClock, type BeatClockEvent, type BeatClockFrame, SLEW_MAX } from './beat-clock.ts';
 
@@ -155,7 +155,7 @@ describe('the beat driver', () => {
     expect(beatClock.receive(frame(8), 500).map(({ kind }) => kind)).toEqual(['mode', 'beat']);
   });
 
-  test('emits rising indices without bursts under loss, delay, pauses, disconnections and tempo changes', () => {
+  test('emits rising indices without bursts under loss, delay, pauses, disconnections and tempo changes', async () => {
     const step = fc.record({
       loss: fc.constantFrom(0, 0, 0, 0.3, 1),
       beats: fc.integer({ min: 1, max: 30 }),
@@ -163,10 +163,10 @@ describe('the beat driver', () => {
       tempo: fc.constantFrom(1, 1, 1, 0.95, 1.1),
       withAt: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step, { minLength: 1, maxLength: 20 }),
-        fc.infiniteStream(evenly(0, 1)),
+        fc.iterator(evenly(0, 1), { minLength: Infinity }),
         (steps, chances) => {
           const listener = new Listener();
           let index = 0;

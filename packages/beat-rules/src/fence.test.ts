@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type FencePoint, checkFence } from './fence.ts';
 
@@ -35,9 +35,9 @@ describe('the fence', () => {
     expect(checkFence(last && point(last), point(frame))).toBe(verdict);
   });
 
-  test('accepts each index of an epoch once, and no lower term', () => {
+  test('accepts each index of an epoch once, and no lower term', async () => {
     const small = fc.nat({ max: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ epoch: fc.nat({ max: 2 }), term: small, index: small }), { maxLength: 60 }),
         (frames) => {

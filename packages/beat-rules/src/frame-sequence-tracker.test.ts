@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FrameSequenceTracker, type SequenceFrame } from './frame-sequence-tracker.ts';
 import { BeatClock, type BeatClockEvent, type BeatClockFrame } from './beat-clock.ts';
@@ -164,8 +164,8 @@ const forgeries = fc.array(fc.tuple(anyFrame, fc.integer({ min: 8, max: 14 })), 
 });
 
 describe('a beat clock among forged frames', () => {
-  test('makes at most three beats itself for each, repeats none, and returns to the true grid', () => {
-    fc.assert(
+  test('makes at most three beats itself for each, repeats none, and returns to the true grid', async () => {
+    await fc.assert(
       fc.property(forgeries, fc.boolean(), (forged, withAt) => {
         const listener = new Listener();
         const say = (index: number) => {
@@ -193,8 +193,8 @@ describe('a beat clock among forged frames', () => {
     );
   });
 
-  test('follows the pulse although the first frame was forged', () => {
-    fc.assert(
+  test('follows the pulse although the first frame was forged', async () => {
+    await fc.assert(
       fc.property(anyFrame, ({ ahead, phase, at, ...rest }) => {
         const listener = new Listener();
         listener.hear((4 + phase) * BEAT_MS, {
@@ -210,13 +210,13 @@ describe('a beat clock among forged frames', () => {
     );
   });
 
-  test('follows a new epoch after any silence and with lost frames', () => {
+  test('follows a new epoch after any silence and with lost frames', async () => {
     const scene = fc.record({
       silenceBeats: fc.double({ min: 0.05, max: 40, noNaN: true }),
       lost: fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }),
       tempoBpm: fc.constantFrom(2, 60, 120, 600),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(scene, ({ silenceBeats, lost, tempoBpm }) => {
         const listener = new Listener();
         for (let index = 0; index < 30; index += 1) listener.hear(index * BEAT_MS, frame(index));

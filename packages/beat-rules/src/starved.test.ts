@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BeatClock, type BeatClockEvent, type BeatClockFrame } from './beat-clock.ts';
 
@@ -49,8 +49,8 @@ function heardThrough(stalls: readonly Stall[], withAt: boolean, beats = BEATS) 
 const refused = ({ events }: ReturnType<typeof heardThrough>) =>
   events.filter(({ kind }) => kind === 'dropped').length;
 
-test('rejects no frame, jumps never and keeps its grid after one pause of the process', () => {
-  fc.assert(
+test('rejects no frame, jumps never and keeps its grid after one pause of the process', async () => {
+  await fc.assert(
     fc.property(evenly(5, 40), evenly(0.01, 10), fc.boolean(), (fromBeats, beats, withAt) => {
       const heard = heardThrough([{ fromBeats, beats }], withAt);
       expect(refused(heard)).toBe(0);
@@ -78,8 +78,8 @@ const stalls = (maxBeats: number) =>
     });
   });
 
-test('a process without CPU time accepts every frame soon after it runs again', () => {
-  fc.assert(
+test('a process without CPU time accepts every frame soon after it runs again', async () => {
+  await fc.assert(
     fc.property(stalls(3), fc.boolean(), (all, withAt) => {
       const last = all.at(-1) as Stall;
       const quietFrom = Math.ceil(last.fromBeats + last.beats) + RECOVERED_BEATS;

@@ -1,11 +1,11 @@
 import { uuidV7 } from '@whoosh/stdx';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CallError } from './errors.ts';
 import { checkedCursor, pageOfRows } from './pagination.ts';
 
-test('following the cursor returns every row once, newest first', () => {
-  fc.assert(
+test('following the cursor returns every row once, newest first', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 30 }), fc.integer({ min: 1, max: 10 }), (count, limit) => {
       const rows = Array.from({ length: count }, (_, at) => ({
         id: uuidV7(1_700_000_000_000 + at, new Uint8Array(10)),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readUcxlAddress, ucxlAddress } from './ucxl.ts';
 
@@ -30,9 +30,9 @@ test.for([
   expect(readUcxlAddress(text)).toBeUndefined();
 });
 
-test('every address that WHOOSH makes can be read', () => {
+test('every address that WHOOSH makes can be read', async () => {
   const path = fc.stringMatching(/^[A-Za-z0-9._/-]{1,200}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ minLength: 1, maxLength: 100 }), path, (project, written) => {
       const parts = { agent: 'agent:7', role: 'eng-lead', project, task: 't', path: written };
       expect(readUcxlAddress(ucxlAddress(parts))).toMatchObject({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compare, Hlc, LOGICAL_PER_MS, type Timestamp } from './index.ts';
 
@@ -106,13 +106,13 @@ describe('a hybrid logical clock', () => {
 });
 
 describe('properties', () => {
-  test('the order is total and equals that of tuples', () => {
+  test('the order is total and equals that of tuples', async () => {
     const timestamp = fc.record({
       wallMs: fc.integer({ min: 0, max: 3 }),
       logical: fc.integer({ min: 0, max: 3 }),
       node: fc.integer({ min: 0, max: 3 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(timestamp, timestamp, timestamp, (a, b, c) => {
         expect(compare(a, a)).toBe(0);
         expect(Math.sign(compare(a, b))).toBe(-Math.sign(compare(b, a)) + 0);
@@ -136,8 +136,8 @@ describe('properties', () => {
       { weight: 1, arbitrary: fc.constant(0) },
     ),
   });
-  test('a cause is smaller than its effect, whatever the physical clocks do', () => {
-    fc.assert(
+  test('a cause is smaller than its effect, whatever the physical clocks do', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: -400, max: 400 }), { minLength: 5, maxLength: 5 }),
         fc.array(step, { minLength: 1, maxLength: 120 }),
@@ -180,12 +180,12 @@ describe('properties', () => {
     );
   });
 
-  test('checked updates keep the clock within maxOffsetMs, and a rejected one changes nothing', () => {
+  test('checked updates keep the clock within maxOffsetMs, and a rejected one changes nothing', async () => {
     const remote = fc.record({
       aheadMs: fc.integer({ min: -2_000, max: 2_000 }),
       logical: fc.integer({ min: 0, max: 100 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(remote, { maxLength: 60 }),
         fc.integer({ min: 0, max: 1_000 }),
@@ -207,12 +207,12 @@ describe('properties', () => {
     );
   });
 
-  test('a restart with the stored bound never repeats a reading or goes back', () => {
+  test('a restart with the stored bound never repeats a reading or goes back', async () => {
     const run = fc.record({
       moves: fc.array(fc.integer({ min: -50, max: 900 }), { minLength: 1, maxLength: 30 }),
       jumpMs: fc.integer({ min: -5_000, max: 1_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(run, { minLength: 1, maxLength: 5 }), (runs) => {
         let durableMs = 0;
         let physicalMs = START_MS;

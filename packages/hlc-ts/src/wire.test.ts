@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   compare,
@@ -23,8 +23,8 @@ const fitting = fc.record({
 });
 
 describe('the wire form', () => {
-  test('decoding returns the encoded time within half a period of the reference', () => {
-    fc.assert(
+  test('decoding returns the encoded time within half a period of the reference', async () => {
+    await fc.assert(
       fc.property(fitting, fc.integer({ min: -HALF + 1, max: HALF - 1 }), (timestamp, offsetMs) => {
         const text = encodeWire(timestamp);
         expect(text).toMatch(PATTERN);
@@ -92,12 +92,12 @@ describe('the wire form', () => {
     }
   });
 
-  test('returns undefined for any other text', () => {
+  test('returns undefined for any other text', async () => {
     const almost = fc.string({
       unit: fc.constantFrom('0', 'f', 'G', ':', ' ', '-', '\n', 'é'),
       maxLength: 18,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), almost), (text) => {
         const isWire = /^[0-9a-fA-F]{4}:[0-9a-fA-F]{4}:[0-9a-fA-F]{4}$/.test(text);
         expect(decodeWire(text, 1_700_000_000_000) === undefined).toBe(!isWire);
@@ -118,8 +118,8 @@ describe('the wire form', () => {
 
 describe('the full form', () => {
   const any = fc.record({ wallMs: fc.integer({ min: 0, max: WALL_MS_MAX }), logical: node, node });
-  test('keeps all bits and sorts as text', () => {
-    fc.assert(
+  test('keeps all bits and sorts as text', async () => {
+    await fc.assert(
       fc.property(any, any, (a, b) => {
         expect(decodeFull(encodeFull(a))).toEqual(a);
         const [textA, textB] = [encodeFull(a), encodeFull(b)];

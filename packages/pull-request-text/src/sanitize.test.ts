@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import MarkdownIt from 'markdown-it';
 import { describe, expect, test } from 'vitest';
 import { codeBlock, codeSpan, sanitizeLine, sanitizeMarkdown } from './sanitize.ts';
@@ -142,7 +142,7 @@ describe('the text of an agent', () => {
     expect(sanitizeLine('x'.repeat(30), 20)).toBe(`${'x'.repeat(19)}…`);
   });
 
-  test('property: no text triggers an action or leaves a code block open', () => {
+  test('property: no text triggers an action or leaves a code block open', async () => {
     const parts = fc.constantFrom(
       'fixes ',
       '#',
@@ -163,7 +163,7 @@ describe('the text of an agent', () => {
       '[a](',
       ')',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(parts, { maxLength: 30 }), (words) => {
         const safe = sanitizeMarkdown(words.join(''));
         expect(prose(safe)).not.toMatch(ORDERS);

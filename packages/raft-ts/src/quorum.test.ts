@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { majorityValue, quorumValue, voteOutcome } from './quorum.ts';
 
@@ -14,8 +14,8 @@ function byCounting(voters: readonly number[], valueOf: (id: number) => number):
   return best;
 }
 
-test('the value of a majority is the largest that more than half have reached', () => {
-  fc.assert(
+test('the value of a majority is the largest that more than half have reached', async () => {
+  await fc.assert(
     fc.property(group, values, (voters, table) => {
       const valueOf = (id: number): number => table[id] ?? 0;
       expect(majorityValue(voters, valueOf)).toBe(byCounting(voters, valueOf));
@@ -23,8 +23,8 @@ test('the value of a majority is the largest that more than half have reached', 
   );
 });
 
-test('two groups agree on the lower of their values, and the order of the voters does not matter', () => {
-  fc.assert(
+test('two groups agree on the lower of their values, and the order of the voters does not matter', async () => {
+  await fc.assert(
     fc.property(group, group, values, (left, right, table) => {
       const valueOf = (id: number): number => table[id] ?? 0;
       const both = quorumValue([left, right], valueOf);
@@ -34,8 +34,8 @@ test('two groups agree on the lower of their values, and the order of the voters
   );
 });
 
-test('a vote is lost exactly when the voters left cannot win it any more', () => {
-  fc.assert(
+test('a vote is lost exactly when the voters left cannot win it any more', async () => {
+  await fc.assert(
     fc.property(
       group,
       fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 }),

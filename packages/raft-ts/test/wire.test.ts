@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Message } from '../src/index.ts';
 import { decodeMessage, encodeMessage } from '../src/node/codec.ts';
@@ -63,16 +63,16 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: fc.constant('readIndexReply' as const), ...head, context: fc.string(), index: number }),
 );
 
-test('every message is the same after encoding and decoding', () => {
-  fc.assert(
+test('every message is the same after encoding and decoding', async () => {
+  await fc.assert(
     fc.property(message, (each) => {
       expect(decodeMessage(encodeMessage(each))).toEqual(each);
     }),
   );
 });
 
-test('changed, cut or longer bytes give another message or none, never an exception', () => {
-  fc.assert(
+test('changed, cut or longer bytes give another message or none, never an exception', async () => {
+  await fc.assert(
     fc.property(message, fc.nat(), fc.nat(255), fc.nat(), (each, where, value, length) => {
       const encoded = encodeMessage(each);
       encoded[where % encoded.byteLength] = value;
@@ -83,7 +83,7 @@ test('changed, cut or longer bytes give another message or none, never an except
     }),
     { numRuns: 2_000 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
       decodeMessage(Buffer.from(noise));
     }),
@@ -91,8 +91,8 @@ test('changed, cut or longer bytes give another message or none, never an except
   );
 });
 
-test('frames are read from any parts of the stream, and a too long one is detected by its length', () => {
-  fc.assert(
+test('frames are read from any parts of the stream, and a too long one is detected by its length', async () => {
+  await fc.assert(
     fc.property(fc.array(bytes, { maxLength: 5 }), fc.integer({ min: 1, max: 9 }), (contents, size) => {
       const stream = Buffer.concat(contents.map((content) => frame(content)));
       const reader = new FrameReader(64);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   assert,
@@ -33,8 +33,8 @@ describe('Random', () => {
     expect(new Random(8).next()).not.toBe(new Random(7).next());
   });
 
-  test('int() stays inside its bounds and reaches both', () => {
-    fc.assert(
+  test('int() stays inside its bounds and reaches both', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: -1000, max: 1000 }), fc.nat(20), (seed, min, span) => {
         const random = new Random(seed);
         const seen = new Set(Array.from({ length: 500 }, () => random.int(min, min + span)));
@@ -44,8 +44,8 @@ describe('Random', () => {
     );
   });
 
-  test('shuffle() keeps the elements, pick() takes one of them', () => {
-    fc.assert(
+  test('shuffle() keeps the elements, pick() takes one of them', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.array(fc.integer(), { minLength: 1 }), (seed, elements) => {
         const random = new Random(seed);
         const shuffled = random.shuffle(elements);
@@ -65,8 +65,8 @@ describe('Random', () => {
 describe('backoffMs', () => {
   const backoff = { baseMs: 100, maxMs: 10_000 };
 
-  test('never exceeds the ceiling, which grows up to the limit and stays there', () => {
-    fc.assert(
+  test('never exceeds the ceiling, which grows up to the limit and stays there', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5000 }),
         fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
@@ -117,8 +117,8 @@ describe('parseDurationMs', () => {
 describe('uuidV7', () => {
   const bytes = fc.uint8Array({ minLength: 10, maxLength: 16 });
 
-  test('is version 7, and later ids sort later', () => {
-    fc.assert(
+  test('is version 7, and later ids sort later', async () => {
+    await fc.assert(
       fc.property(
         fc.nat({ max: 2 ** 45 }),
         fc.integer({ min: 1, max: 2 ** 40 }),
@@ -147,8 +147,8 @@ describe('uuidV7', () => {
 });
 
 describe('canonicalJson', () => {
-  test('does not depend on the order of keys, at any depth', () => {
-    fc.assert(
+  test('does not depend on the order of keys, at any depth', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
         const reversed = Object.fromEntries(Object.entries(value).toReversed());
         expect(canonicalJson(reversed)).toBe(canonicalJson(value));
@@ -165,8 +165,8 @@ describe('canonicalJson', () => {
 describe('truncateUtf8', () => {
   const text = fc.string({ unit: 'grapheme-composite' });
 
-  test('gives a prefix that fits, and the whole when it fits', () => {
-    fc.assert(
+  test('gives a prefix that fits, and the whole when it fits', async () => {
+    await fc.assert(
       fc.property(text, fc.nat(60), (whole, bytesMax) => {
         const cut = truncateUtf8(whole, bytesMax);
         expect(whole.startsWith(cut.text)).toBe(true);

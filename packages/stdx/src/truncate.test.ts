@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pathList } from './path-list.ts';
 import { truncatePublishable } from './publishable.ts';
@@ -27,9 +27,9 @@ test('control characters do not count for a text that is published', () => {
   expect(truncatePublishable('\u001b[31mabcde', 4)).toBe('abc…');
 });
 
-test('no cut splits a surrogate pair', () => {
+test('no cut splits a surrogate pair', async () => {
   const texts = fc.string({ unit: fc.constantFrom('a', '😀'), minLength: 70, maxLength: 120 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.integer({ min: 40, max: 69 }), (text, max) => {
       for (const cut of [truncate, truncateAfter, truncateCodePoints, excerpt, shorten])
         expect(cut(text, max)).not.toMatch(/[\p{Cs}\ufffd]/u);

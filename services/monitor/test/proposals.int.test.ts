@@ -49,7 +49,8 @@ const fileOf = ({ head }: GiteaPull) => environment.dev.readFile(REPO, '.whoosh.
 
 test('the same file has one pull request, and another file replaces it', async () => {
   const id = await endedRun({});
-  const both = await Promise.all([propose(id), propose(await endedRun({}))]);
+  const other = await endedRun({});
+  const both = await Promise.all([propose(id), propose(other)]);
   const [{ number }] = both;
   expect(both.map((one) => one.number)).toEqual([number, number]);
   expect(both.filter((one) => one.is_new)).toHaveLength(1);

@@ -1,6 +1,6 @@
 /** Agents, deployments and inputs for the tests of the domain. */
 import { type AgentProfile } from '@whoosh/agent-profiles';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Agent,
   type AgentInput,

@@ -1,7 +1,7 @@
 import { windowIdOf } from '@whoosh/beat-rules';
 import { backbeat } from '@whoosh/contracts';
 import { windowClose } from '@whoosh/contracts/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readClaim, readEntry } from './claim-decoder.ts';
 
@@ -16,7 +16,7 @@ const claim = {
 };
 
 describe('the decoder', () => {
-  test('agrees with the contract for every combination of fields', () => {
+  test('agrees with the contract for every combination of fields', async () => {
     const odd = fc.constantFrom<unknown>(
       undefined,
       null,
@@ -61,7 +61,7 @@ describe('the decoder', () => {
         ]),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shape, (body) => {
         const json: unknown = JSON.parse(JSON.stringify(body));
         expect(readClaim(encode(body), 'a').ok).toBe(
@@ -72,8 +72,8 @@ describe('the decoder', () => {
     );
   });
 
-  test('never throws', () => {
-    fc.assert(
+  test('never throws', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.string(), (payload, subject) => {
         readEntry(subject, payload, { sequence: 1, storedAtMs: 0 });
         readEntry(`backbeat.c.claim.${subject}`, payload, { sequence: 1, storedAtMs: 0 });

@@ -1,5 +1,5 @@
 import { backbeat } from '@whoosh/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readBySchema, readClaim } from './claim-decoder.ts';
 import { ClaimScanner } from './claim-scanner.ts';
@@ -115,8 +115,8 @@ const verdict = (payload: Uint8Array): unknown => {
 };
 
 describe('the scanner', () => {
-  test('agrees with the contract for every claim', () => {
-    fc.assert(
+  test('agrees with the contract for every claim', async () => {
+    await fc.assert(
       fc.property(claimText, (body) => {
         expect(verdict(bytesOf(body))).toEqual(byContract(bytesOf(body)));
       }),
@@ -124,13 +124,13 @@ describe('the scanner', () => {
     );
   });
 
-  test('agrees with the contract for every mutated claim', () => {
+  test('agrees with the contract for every mutated claim', async () => {
     // Making a claim takes most of the time, so each one serves ten cases.
     const cases = fc.array(fc.array(mutation, { minLength: 1, maxLength: 3 }), {
       minLength: 10,
       maxLength: 10,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(claimText, cases, (body, all) => {
         for (const mutations of all) {
           const payload = bytesOf(mutations.reduce(mutated, body));
@@ -161,7 +161,7 @@ describe('the scanner', () => {
     expect(verdict(whole)).toMatchObject({ state: 'blocked', beatsLeft: 3 });
   });
 
-  test('reads the form that agents send', () => {
+  test('reads the form that agents send', async () => {
     const plain = fc.record({
       type: fc.constant('backbeat.statusclaim.v1'),
       agent_id: fc.constant(AGENT),
@@ -175,7 +175,7 @@ describe('the scanner', () => {
       hlc: fc.tuple(hex4, hex4, hex4).map((parts) => parts.join(':')),
       state: fc.constantFrom(...backbeat.CLAIM_STATES),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(plain, (body) => {
         fc.pre(body.progress === undefined || body.progress < 0.9999999999999999 || body.progress === 1);
         expect(scanner.scan(bytesOf(JSON.stringify(body)), AGENT, 0)).toBeDefined();

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseAckSubject } from './parse-ack-subject.ts';
 
-test('reads every form of the subject', () => {
+test('reads every form of the subject', async () => {
   const sequence = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
   const ms = fc.integer({ min: 1_000_000_000_000, max: 4_000_000_000_000 });
   const form = fc.constantFrom(
@@ -10,7 +10,7 @@ test('reads every form of the subject', () => {
     ['$JS.ACK._.h4sh.S.c', ''],
     ['$JS.ACK.d.h4sh.S.c', '.r4nd0m'],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       form,
       sequence,

@@ -12,13 +12,11 @@ export async function compileC(name: string, directory: string): Promise<string>
   const program = join(directory, name);
   for (const compiler of COMPILERS) {
     try {
-      await run(compiler, ['-O2', '-o', program, source]);
+      await run(compiler, ['-std=gnu23', '-O2', '-o', program, source]);
       return program;
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw cause;
     }
   }
-  throw new Error(
-    `${name}.c needs a C compiler (${COMPILERS.join(', ')}): install one, on Debian \`apt-get install gcc libc6-dev\``,
-  );
+  throw new Error(`${name}.c needs a compiler for C23 (${COMPILERS.join(', ')}), such as GCC 16`);
 }

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <time.h>
 
-#define NS_PER_S 1000000000LL
+constexpr long long NS_PER_S = 1'000'000'000;
 
-static long long now_ns(void) {
+static long long now_ns() {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return now.tv_sec * NS_PER_S + now.tv_nsec;
@@ -17,7 +17,7 @@ static long long now_ns(void) {
 
 static void sleep_until(long long at_ns) {
   struct timespec at = {at_ns / NS_PER_S, at_ns % NS_PER_S};
-  while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &at, NULL) != 0) {
+  while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &at, nullptr) != 0) {
   }
 }
 

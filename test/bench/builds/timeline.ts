@@ -17,13 +17,11 @@ export async function describeTimeline(
         entries.push({ at, text: `  ${[kind, status, title].filter(Boolean).join(' ')}` });
     }
   }
-  return (
-    entries
-      .map(({ at, text }) => ({ seconds: (Date.parse(at) - startedMs) / 1_000, text }))
-      // The transcript of a reused host also has earlier tasks.
-      .filter(({ seconds }) => seconds > -1)
-      .sort((a, b) => a.seconds - b.seconds)
-      .map(({ seconds, text }) => `${seconds.toFixed(1).padStart(7)} s ${text}`)
-      .join('\n')
-  );
+  return entries
+    .map(({ at, text }) => ({ seconds: (Date.parse(at) - startedMs) / 1_000, text }))
+    // The transcript of a reused host also has earlier tasks.
+    .filter(({ seconds }) => seconds > -1)
+    .sort((a, b) => a.seconds - b.seconds)
+    .map(({ seconds, text }) => `${seconds.toFixed(1).padStart(7)} s ${text}`)
+    .join('\n');
 }

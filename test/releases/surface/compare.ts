@@ -1,4 +1,5 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { type Direction, FORMS, LOWER_LIMITS, type Shape, type Surface, UPPER_LIMITS } from './shape.ts';
 
 const SAMPLE_TEXTS = 1_000;
@@ -117,7 +118,9 @@ function keepsTexts({ patterns = [], enum: values }: Shape, pattern: string): bo
       size: 'max',
       maxLength: SAMPLE_CHARACTERS_MAX,
     });
-    return fc.sample(texts, { seed: 1, numRuns: SAMPLE_TEXTS }).every(matches);
+    // `fc.sample` is asynchronous, and the comparison is not.
+    const random = new fc.Random(xoroshiro128plus(1));
+    return Array.from({ length: SAMPLE_TEXTS }, () => texts.generate(random, undefined).value).every(matches);
   } catch {
     // The generator knows no lookahead, so any change of such a pattern counts as narrower.
     return false;

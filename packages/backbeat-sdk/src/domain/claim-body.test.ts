@@ -1,5 +1,5 @@
 import { backbeat } from '@whoosh/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ClaimInput, type ClaimProblem, writeClaim } from './claim-body.ts';
 
@@ -103,7 +103,7 @@ test('reports all problems at once, up to twenty', () => {
   );
 });
 
-test('turns any input into a claim that the reading schema accepts, or into named problems', () => {
+test('turns any input into a claim that the reading schema accepts, or into named problems', async () => {
   const loose = fc.record(
     {
       state: fc.oneof(fc.constantFrom(...backbeat.CLAIM_STATES, 'done'), fc.anything()),
@@ -117,7 +117,7 @@ test('turns any input into a claim that the reading schema accepts, or into name
     },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(loose, fc.anything()), fc.boolean(), (input, degraded) => {
       const claim = writeClaim(input as ClaimInput, { ...FRAME, degraded });
       if (!claim.ok) {

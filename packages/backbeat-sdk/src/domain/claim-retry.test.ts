@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { answerWithinMs, CLAIM_RETRY_MAX_MS, nextTryMs } from './claim-retry.ts';
 
-test('retries until 15 s have passed, and leaves time for the last answer', () => {
-  fc.assert(
+test('retries until 15 s have passed, and leaves time for the last answer', async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0, max: 1e9, noNaN: true }),
-      fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
-      fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })),
+      fc.iterator(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), { minLength: Infinity }),
+      fc.iterator(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: Infinity }),
       (dueMs, chances, delays) => {
         const giveUpAtMs = dueMs + CLAIM_RETRY_MAX_MS;
         let startMs = dueMs;

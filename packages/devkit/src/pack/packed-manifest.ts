@@ -20,8 +20,7 @@ export interface PackedManifest extends Omit<SourceManifest, 'exports'> {
   readonly exports: Readonly<Record<string, { readonly types: string; readonly default: string }>>;
 }
 
-/** The oldest Node with explicit resource management, which the compiled code uses. */
-const NODE = '>=24';
+const NODE = '>=26';
 
 /**
  * @param versions those of our own packages that are published beside it

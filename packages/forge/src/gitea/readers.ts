@@ -35,12 +35,12 @@ export async function checkReader(scope: RepositoryScope, name: string | null): 
 async function checkTeams(scope: RepositoryScope, login: string): Promise<ReadAccess> {
   const { api } = scope;
   const user = encodeURIComponent(login);
+  const teamsPath = await scope.path('teams');
+  const permissionPath = await scope.path(`collaborators/${user}/permission`);
   const [teams, direct] = await Promise.all([
     // Gitea rejects the request when a user owns the repository.
-    api.listUnpaged(await scope.path('teams'), TeamDocument).catch(recover([], 'rejected')),
-    api
-      .get(await scope.path(`collaborators/${user}/permission`), z.object({ permission: z.string() }))
-      .catch(hidden),
+    api.listUnpaged(teamsPath, TeamDocument).catch(recover([], 'rejected')),
+    api.get(permissionPath, z.object({ permission: z.string() })).catch(hidden),
   ]);
   if (direct?.permission === 'none') return 'denied';
   if (direct?.permission === 'admin' || direct?.permission === 'owner') return 'granted';

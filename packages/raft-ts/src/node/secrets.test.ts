@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { code, type Introduction, type Proofs } from './handshake.ts';
 import { agreedSecret, answeredSecret, proofsUnder, type Secrets } from './secrets.ts';
@@ -52,8 +52,8 @@ describe('during a rotation of the secret', () => {
     expect(spoken(row.dialer, row.listener)).toBe(row.under);
   });
 
-  test('two nodes connect with a secret that both know and one has as its present one, in both directions or not at all', () => {
-    fc.assert(
+  test('two nodes connect with a secret that both know and one has as its present one, in both directions or not at all', async () => {
+    await fc.assert(
       fc.property(secrets, secrets, (dialer, listener) => {
         const known = [dialer.current, dialer.previous].filter(
           (each) => each === listener.current || each === listener.previous,
@@ -79,8 +79,8 @@ describe('an attacker without a secret', () => {
   const put = (given: Proofs, what: 'current' | 'previous' | Buffer): Buffer | undefined =>
     typeof what === 'string' ? given[what] : what;
 
-  test('who changes the proofs can only prevent the connection', () => {
-    fc.assert(
+  test('who changes the proofs can only prevent the connection', async () => {
+    await fc.assert(
       fc.property(
         secrets,
         secrets,

@@ -91,9 +91,9 @@ export class Checkout {
     await this.#files.remove(join(this.#gitFolder, 'index.lock')).catch(() => undefined);
     const [known, origin] = await Promise.all([
       this.#find(`${commit}^{tree}`),
-      (await this.#hasOwnConfig())
-        ? 'unchanged'
-        : this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
+      this.#hasOwnConfig().then((isOwn) =>
+        isOwn ? 'unchanged' : this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
+      ),
     ]);
     if (known !== undefined && origin !== '') return;
     await this.#files.remove(this.#gitFolder);

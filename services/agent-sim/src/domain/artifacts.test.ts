@@ -1,6 +1,6 @@
 import { councils } from '@whoosh/contracts';
 import { readPlan } from '@whoosh/repository-rules/plans';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ArtifactKind, draft, kindsOf } from './artifacts.ts';
 import { type Brief, ITEM_CHARACTERS_MAX, ITEMS_MAX, readBrief } from './brief.ts';
@@ -61,12 +61,12 @@ test('a brief without any structure still has a goal', () => {
   expect(readBrief('Design brief', '').goals).toEqual(['Untitled project']);
 });
 
-test('limits any text and removes control characters', () => {
+test('limits any text and removes control characters', async () => {
   const hostile = fc.string({ unit: 'binary', maxLength: 2_000 });
   const lines = fc.array(
     fc.oneof(hostile, fc.constantFrom('# Goals', '- ', '```', '## Scope', '1. x', '**A**')),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(hostile, lines, (title, parts) => {
       const read = readBrief(title, parts.join('\n'));
       expect(read.goals.length).toBeGreaterThan(0);
@@ -87,13 +87,13 @@ const planOf = (read: Brief, earlier = {}) => ({
   ...earlier,
 });
 
-test('the plan for any brief is valid, has no test, and leaves each criterion to a person', () => {
+test('the plan for any brief is valid, has no test, and leaves each criterion to a person', async () => {
   const text = fc.string({ unit: 'grapheme', maxLength: 300 });
   const section = fc.tuple(
     fc.constantFrom('Goals', 'Scope', 'Acceptance', 'Constraints', 'Out of scope', 'Notes'),
     fc.array(text, { maxLength: 6 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.array(section, { maxLength: 6 }), (title, sections) => {
       const written = sections.map(([name, items]) => `## ${name}\n${items.map((i) => `- ${i}`).join('\n')}`);
       const { plan, problems } = readPlan(planOf(readBrief(title, written.join('\n\n'))));

@@ -1,5 +1,5 @@
 import { councils } from '@whoosh/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isPollDue, type LastPoll, POLL_AT_LEAST_EVERY_MS, POLLS_PER_BAR_MAX } from './poll-schedule.ts';
 
@@ -55,12 +55,12 @@ describe('the council is read', () => {
     expect(looks).toHaveLength(POLLS_PER_BAR_MAX);
   });
 
-  test('an agent that is free on any beat after the downbeat reads the newest phase', () => {
+  test('an agent that is free on any beat after the downbeat reads the newest phase', async () => {
     const barArbitrary = fc.record({
       storedOn: fc.integer({ min: 0, max: BAR - 1 }),
       free: fc.uniqueArray(fc.integer({ min: 0, max: BAR - 1 })),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(barArbitrary, { minLength: 1, maxLength: 8 }), (bars) => {
         const phases: Phase[] = ['critique', 'revise', 'vote', 'propose'];
         let last: LastPoll | undefined;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { backbeat } from '@whoosh/contracts';
 import { Random } from '@whoosh/stdx';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { Workload } from './workload.ts';
@@ -36,8 +36,8 @@ test('the same seed gives the same claims, another seed does not', () => {
   expect(run(2, 200)).not.toEqual(run(1, 200));
 });
 
-test('every claim obeys the contract', () => {
-  fc.assert(
+test('every claim obeys the contract', async () => {
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       for (const sent of run(seed, 60)) {
         if (sent === undefined) continue;
@@ -67,8 +67,8 @@ describe('an honest agent', () => {
     failed: ['idle', 'planning', 'helping'],
   };
 
-  test('goes from planning over execution and review to its end, beat by beat', () => {
-    fc.assert(
+  test('goes from planning over execution and review to its end, beat by beat', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         let last = 'start';
         for (const sent of run(seed, 150, honest)) {

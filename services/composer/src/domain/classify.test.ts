@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { priorityOf, taskType } from './classify.ts';
 import { readable } from './task-text.ts';
@@ -87,7 +87,7 @@ test.for([
   expect(priorityOf(readable({ title: '', body, labels }))).toBe(priority);
 });
 
-test('any text gets the same type each time, in bounded time', () => {
+test('any text gets the same type each time, in bounded time', async () => {
   const text = fc.record({
     title: fc.string(),
     body: fc.oneof(
@@ -97,7 +97,7 @@ test('any text gets the same type each time, in bounded time', () => {
     ),
     labels: fc.array(fc.string(), { maxLength: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (one) => {
       expect(taskType(readable(one))).toEqual(taskType(readable(one)));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson } from '@whoosh/stdx';
 import { describe, expect, test } from 'vitest';
 import { changeHolder } from './change-holder.ts';
@@ -316,22 +316,28 @@ const settings = fc.record({
   size: fc.constantFrom({ min: 1, max: 3 }, { min: 2, max: 3 }, { min: 1, max: 1 }),
 });
 
-test('the same task and agents, in any order, give the same decision byte for byte', () => {
-  fc.assert(
-    fc.property(text, agents, settings, fc.infiniteStream(fc.nat()), (task, crew, chosen, keys) => {
-      const shuffled = crew
-        .map((one) => ({ one, key: keys.next().value ?? 0 }))
-        .toSorted((a, b) => a.key - b.key)
-        .map(({ one }) => one);
-      expect(JSON.stringify(decision(task, shuffled, chosen))).toBe(
-        JSON.stringify(decision(task, crew, chosen)),
-      );
-    }),
+test('the same task and agents, in any order, give the same decision byte for byte', async () => {
+  await fc.assert(
+    fc.property(
+      text,
+      agents,
+      settings,
+      fc.iterator(fc.nat(), { minLength: Infinity }),
+      (task, crew, chosen, keys) => {
+        const shuffled = crew
+          .map((one) => ({ one, key: keys.next().value ?? 0 }))
+          .toSorted((a, b) => a.key - b.key)
+          .map(({ one }) => one);
+        expect(JSON.stringify(decision(task, shuffled, chosen))).toBe(
+          JSON.stringify(decision(task, crew, chosen)),
+        );
+      },
+    ),
   );
 });
 
-test('computing a stored decision again gives the same bytes', () => {
-  fc.assert(
+test('computing a stored decision again gives the same bytes', async () => {
+  await fc.assert(
     fc.property(text, agents, settings, (task, crew, chosen) => {
       const made = decision(task, crew, chosen);
       const stored = JSON.parse(canonicalJson(made)) as typeof made;
@@ -340,8 +346,8 @@ test('computing a stored decision again gives the same bytes', () => {
   );
 });
 
-test('any agents and settings give a valid team', () => {
-  fc.assert(
+test('any agents and settings give a valid team', async () => {
+  await fc.assert(
     fc.property(text, agents, settings, (task, crew, chosen) => {
       const made = decision(task, crew, chosen);
       expect(made.team.members.length).toBeGreaterThanOrEqual(Math.min(chosen.size.min, chosen.size.max));

@@ -1,7 +1,7 @@
 /** A team, an agent per round and the monitor, connected by events that arrive late, repeated and in any order between entities. */
 import { type tasks } from '@whoosh/contracts';
 import { Random } from '@whoosh/stdx';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { analyse } from './analysis.ts';
 import { BLOCKING_REVIEWS_MAX } from './rounds.ts';
@@ -135,8 +135,8 @@ class Simulation {
   }
 }
 
-test('whatever the order of the events, the team rests with a person, an executor has read all feedback, and the last commit has one review', () => {
-  fc.assert(
+test('whatever the order of the events, the team rests with a person, an executor has read all feedback, and the last commit has one review', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1 }), fc.boolean(), (seed, hasReviewer) => {
       const simulation = new Simulation(seed, hasReviewer);
       simulation.run();

@@ -1,5 +1,5 @@
 import { tasks } from '@whoosh/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { analyse } from './analysis.ts';
 import { REVIEW_ROUNDS_MAX, ROUNDS_PER_ATTEMPT_MAX } from './rounds.ts';
@@ -384,8 +384,8 @@ const inputSequence = fc
   .tuple(fc.constantFrom(compose(alone), compose(pair), compose(empty)), fc.array(input, { maxLength: 40 }))
   .map(([first, rest]) => [first, ...rest]);
 
-test('a team keeps its rules, and a replay of its inputs gives the same team', () => {
-  fc.assert(
+test('a team keeps its rules, and a replay of its inputs gives the same team', async () => {
+  await fc.assert(
     fc.property(inputSequence, (inputs) => {
       let team: Team | undefined;
       const stored: TeamInput[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CORE_ROLES } from './core-seats.ts';
 import { type Council, isEnded, newestArtifacts } from './council.ts';
@@ -109,12 +109,12 @@ function statesOf(
   return states;
 }
 
-test('claims in any order give each seat one holder, and every rejection names it', () => {
+test('claims in any order give each seat one holder, and every rejection names it', async () => {
   const claims = fc.shuffledSubarray(
     ROLES.flatMap((role) => ['pm', 'eng', 'qa', 'ux', 'other'].map((agentId) => claimInput(role, agentId))),
     { minLength: 1 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(claims, (order) => {
       let council = replay(beginning);
       const winners = new Map<string, string>();
@@ -139,8 +139,8 @@ test('claims in any order give each seat one holder, and every rejection names i
   );
 });
 
-test('any inputs keep the rules about seats, votes and ratified artifacts', () => {
-  fc.assert(
+test('any inputs keep the rules about seats, votes and ratified artifacts', async () => {
+  await fc.assert(
     fc.property(anyInputs, (inputs) => {
       for (const { before, now, input: applied } of statesOf(inputs)) {
         const holders = now.seats.flatMap(({ status, agentId }) => (status === 'claimed' ? [agentId] : []));
@@ -165,8 +165,8 @@ test('any inputs keep the rules about seats, votes and ratified artifacts', () =
   );
 });
 
-test('a replay of the inputs that changed something gives the same council', () => {
-  fc.assert(
+test('a replay of the inputs that changed something gives the same council', async () => {
+  await fc.assert(
     fc.property(anyInputs, (inputs) => {
       const states = statesOf(inputs);
       const stored = states.filter(({ before, now }) => before !== now).map(({ input: applied }) => applied);
@@ -176,15 +176,14 @@ test('a replay of the inputs that changed something gives the same council', () 
   );
 });
 
-test('the generated inputs lead to every status', () => {
-  const ends = new Set(
-    fc.sample(anyInputs, { numRuns: 1_000, seed: 7 }).map((inputs) => replay(inputs)?.status),
-  );
+test('the generated inputs lead to every status', async () => {
+  const samples = await fc.sample(anyInputs, { numRuns: 1_000, seed: 7 });
+  const ends = new Set(samples.map((inputs) => replay(inputs)?.status));
   expect(ends).toEqual(new Set(['forming', 'active', 'completed', 'failed', 'cancelled']));
 });
 
-test('every transition increases the revision by one', () => {
-  fc.assert(
+test('every transition increases the revision by one', async () => {
+  await fc.assert(
     fc.property(anyInputs, (inputs) => {
       let council: Council | undefined;
       for (const one of inputs) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { localBeat, localGrid, msUntilNextBar } from './local-grid.ts';
 
@@ -18,8 +18,8 @@ test('60 beats per minute give one beat per second', () => {
   expect(msUntilNextBar(localGrid(60, 4), 7_500)).toBe(500);
 });
 
-test('beats never decrease, and each beat is within its bar', () => {
-  fc.assert(
+test('beats never decrease, and each beat is within its bar', async () => {
+  await fc.assert(
     fc.property(grids, instants, fc.nat(1_000_000), (grid, now, laterMs) => {
       const beat = localBeat(grid, now);
       expect(localBeat(grid, now + laterMs).index).toBeGreaterThanOrEqual(beat.index);
@@ -29,8 +29,8 @@ test('beats never decrease, and each beat is within its bar', () => {
   );
 });
 
-test('the wait for the next bar ends in the next bar', () => {
-  fc.assert(
+test('the wait for the next bar ends in the next bar', async () => {
+  await fc.assert(
     fc.property(grids, instants, (grid, now) => {
       const waitMs = msUntilNextBar(grid, now);
       expect(waitMs).toBeGreaterThanOrEqual(0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as z from 'zod';
 import { describe, expect, test } from 'vitest';
 import { coerceTexts } from './coerce.ts';
@@ -80,9 +80,9 @@ test.each([
 describe('the ring of events', () => {
   const frame = (id: number) => ({ id, event: 'e', data: 'x'.repeat(10) });
 
-  test('returns all events after a sequence, or undefined when some are missing', () => {
+  test('returns all events after a sequence, or undefined when some are missing', async () => {
     const sequences = fc.uniqueArray(fc.integer({ min: 11, max: 200 }), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         sequences,
         fc.integer({ min: 0, max: 200 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { pushProblem, PUSH_HEAD_BYTES_MAX, readPushHead, rejectedPush } from './git-push.ts';
 
@@ -56,14 +56,14 @@ describe('a push', () => {
     expect(verdict(whole)).toBeUndefined();
   });
 
-  test('is allowed only when every command names the branch, for any bytes', () => {
+  test('is allowed only when every command names the branch, for any bytes', async () => {
     const ref = fc.constantFrom(REF, 'refs/heads/main', 'refs/for/main', `${REF}\n`, `${REF}\0push-options`);
     const line = fc.oneof(
       fc.tuple(fc.constantFrom(A, NONE), fc.constantFrom(B, NONE), ref).map((parts) => parts.join(' ')),
       fc.constantFrom(`shallow ${A}`, 'push-cert\0', ''),
       fc.string({ maxLength: 100 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 4 }), (lines) => {
         if (verdict(push(...lines)) !== undefined) return;
         const commands = lines.filter((one) => !one.startsWith('shallow '));

@@ -74,7 +74,7 @@ export async function readSummary(
       .orderBy('model')
       .limit(usage.UNKNOWN_PRICES_MAX)
       .execute(),
-    readBudgets(db, limits, await visibleBudgets(db, owners, filter, now)),
+    visibleBudgets(db, owners, filter, now).then((visible) => readBudgets(db, limits, visible)),
   ]);
   return {
     ...usageView(all),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ReceivedBeat, ReceivedGrid, readBeat } from './received-grid.ts';
 
@@ -73,9 +73,9 @@ test.each([3, 8, 40, 400])(
   },
 );
 
-test('rejects no true frame and keeps the grid after any pauses', () => {
+test('rejects no true frame and keeps the grid after any pauses', async () => {
   const pause = fc.record({ from: fc.nat(60_000), forMs: fc.nat(20_000) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(pause, { maxLength: 6 }),
       fc.constantFrom(37, 120, 500, 1_000),

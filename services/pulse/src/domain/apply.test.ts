@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { apply } from './apply.ts';
 import { decodeEntry, encodeEntry, type Entry } from './entry.ts';
@@ -181,8 +181,8 @@ const anyEntry = fc.oneof(
   fc.constant({ type: 'ramp_cancel' as const }),
 );
 
-test('with any proposals, reserved beats never move, and the tempo changes by one step at downbeats', () => {
-  fc.assert(
+test('with any proposals, reserved beats never move, and the tempo changes by one step at downbeats', async () => {
+  await fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 60 }), (entries) => {
       let schedule = play([INIT]).schedule;
       let sung: { index: number; at: number; tempo: number } | undefined;
@@ -217,8 +217,8 @@ test('with any proposals, reserved beats never move, and the tempo changes by on
   );
 });
 
-test('the next beat after a time is right with any planned change', () => {
-  fc.assert(
+test('the next beat after a time is right with any planned change', async () => {
+  await fc.assert(
     fc.property(
       fc.array(anyEntry, { maxLength: 30 }),
       fc.double({ min: 0, max: 200_000, noNaN: true }),

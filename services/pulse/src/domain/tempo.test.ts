@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { absoluteRange, isOneStep, isWithin, roundTempo, stepRange, towards } from './tempo.ts';
 
@@ -22,10 +22,10 @@ describe('limits', () => {
     expect(absoluteRange({ minBpm: 0.15, maxBpm: 99.99 }, 1)).toEqual({ minBpm: 0.2, maxBpm: 99.9 });
   });
 
-  test('keep a bar within two hours', () => {
+  test('keep a bar within two hours', async () => {
     expect(absoluteRange(FREE, 10_000).minBpm).toBe(83.4);
     expect(absoluteRange(FREE, 240).minBpm).toBe(2);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000 }), (barLength) => {
         const { minBpm } = absoluteRange(FREE, barLength);
         return (barLength * 60) / minBpm <= 7_200.000_001;
@@ -34,8 +34,8 @@ describe('limits', () => {
   });
 });
 
-test('a step is at most a tenth of the tempo, or a tenth of a beat per minute', () => {
-  fc.assert(
+test('a step is at most a tenth of the tempo, or a tenth of a beat per minute', async () => {
+  await fc.assert(
     fc.property(tempo, (bpm) => {
       const { minBpm, maxBpm } = stepRange(bpm, FREE, 1);
       const step = Math.max(bpm * 0.1, 0.1) + 1e-9;
@@ -44,8 +44,8 @@ test('a step is at most a tenth of the tempo, or a tenth of a beat per minute', 
   );
 });
 
-test('the range of a step is never empty, even after a change of the limits', () => {
-  fc.assert(
+test('the range of a step is never empty, even after a change of the limits', async () => {
+  await fc.assert(
     fc.property(tempo, tempo, tempo, fc.integer({ min: 1, max: 10_000 }), (bpm, one, other, barLength) => {
       const limits = { minBpm: Math.min(one, other), maxBpm: Math.max(one, other) };
       const absolute = absoluteRange(limits, barLength);
@@ -57,8 +57,8 @@ test('the range of a step is never empty, even after a change of the limits', ()
   );
 });
 
-test('a ramp reaches its target by allowed steps in one direction', () => {
-  fc.assert(
+test('a ramp reaches its target by allowed steps in one direction', async () => {
+  await fc.assert(
     fc.property(tempo, tempo, (from, target) => {
       let at = from;
       for (let steps = 0; at !== target; steps += 1) {

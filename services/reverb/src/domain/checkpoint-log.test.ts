@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CheckpointLog } from './checkpoint-log.ts';
 
@@ -36,9 +36,9 @@ describe('a checkpoint', () => {
   });
 });
 
-test('a reader that starts at the newest checkpoint finds all messages behind its marker', () => {
+test('a reader that starts at the newest checkpoint finds all messages behind its marker', async () => {
   const write = fc.record({ writer: fc.nat(2), lag: fc.nat(40), late: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 40 }), (writes) => {
       const stream: ReturnType<typeof position>[] = [];
       const logs = [0, 1, 2].map(() => new CheckpointLog(0));

@@ -1,6 +1,6 @@
 import { backbeat } from '@whoosh/contracts';
 import { numbersOf, referenceReports } from '@whoosh/testkit/reference-model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   BEAT_MS,
@@ -304,8 +304,8 @@ describe('the aggregator', () => {
     return stream;
   }
 
-  test('agrees with the reference model', () => {
-    fc.assert(
+  test('agrees with the reference model', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 120 }), (steps) => {
         const { messages } = write(steps);
         expect(fold(messages).map(({ report }) => numbersOf(report))).toEqual(referenceReports(messages));
@@ -314,8 +314,8 @@ describe('the aggregator', () => {
     );
   });
 
-  test('creates the same reports after a restart from any checkpoint', () => {
-    fc.assert(
+  test('creates the same reports after a restart from any checkpoint', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 120 }), fc.nat(), (steps, seed) => {
         const { messages } = write(steps);
         const windows = fold(messages);

@@ -1,6 +1,6 @@
 import { backbeat } from '@whoosh/contracts';
 import { numbersOf, referenceReports } from '@whoosh/testkit/reference-model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fold, issuesOf, reportsOf, WrittenStream } from '../../test/written-stream.ts';
 import { type BookCheckpoint } from './checkpoint.ts';
@@ -105,9 +105,9 @@ const anyClaim = fc.record({
   ),
 });
 
-test('the reports equal those of the reference model, also after a restart from a checkpoint', () => {
+test('the reports equal those of the reference model, also after a restart from a checkpoint', async () => {
   const anyBeats = fc.array(fc.array(anyClaim, { maxLength: 4 }), { minLength: 12, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyBeats, (beats) => {
       const stream = new WrittenStream();
       for (const [beat, claims] of beats.entries()) {

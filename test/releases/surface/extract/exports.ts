@@ -1,4 +1,5 @@
 import { join, posix } from 'node:path';
+import { createFileSystemLayer } from 'typescript/fs';
 import {
   API,
   type Checker,
@@ -9,7 +10,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { type Entry, fieldName, objectShape, type Shape, type Surface, unionShape } from '../shape.ts';
 import { type Checkout } from './checkout.ts';
 
@@ -29,12 +30,10 @@ export async function extractExports(checkout: Checkout): Promise<Surface> {
   const entryPoints = packedEntryPoints(checkout);
   const config = join(checkout.root, 'tsconfig.surface.json');
   const text = JSON.stringify({ extends: './tsconfig.base.json', files: [...entryPoints.values()] });
-  const api = new API({
-    cwd: checkout.root,
-    fs: { readFile: (file) => (file === config ? text : undefined) },
-  });
+  const api = new API({ cwd: checkout.root });
   try {
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config);
+    const fileSystem = createFileSystemLayer([[config, text]]);
+    const project = api.createSnapshot({ openProjects: [config], fileSystem }).getConfiguredProject(config);
     if (project === undefined) throw new Error(`The compiler cannot open ${checkout.root}.`);
     const reader = new ExportReader(project.checker);
     for (const [name, file] of entryPoints) {

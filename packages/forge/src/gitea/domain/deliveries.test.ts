@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { giteaWebhooks } from './deliveries.ts';
 import { signatureOf } from './signatures.ts';
@@ -90,8 +90,8 @@ describe('rejects a delivery', () => {
   });
 });
 
-test('returns unauthenticated for every wrong signature', () => {
-  fc.assert(
+test('returns unauthenticated for every wrong signature', async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^[0-9a-f]{64}$/), (signature) => {
       fc.pre(signature !== good.signature);
       expect(verify({ signature })).toMatchObject({ code: 'unauthenticated' });

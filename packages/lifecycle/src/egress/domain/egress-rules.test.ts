@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decideEgress, type EgressMode, parseHostList, parseHostRule } from './egress-rules.ts';
 import { parseAuthority } from './target.ts';
@@ -75,11 +75,11 @@ test('every line of the list of registries is a host rule', () => {
   expect(registries.map(({ text }) => text)).toEqual(lines);
 });
 
-test('a host is allowed only when a rule names it or a domain above it', () => {
+test('a host is allowed only when a rule names it or a domain above it', async () => {
   const label = fc.stringMatching(/^[a-z0-9-]{1,5}$/);
   const name = fc.array(label, { minLength: 2, maxLength: 5 }).map((labels) => labels.join('.'));
   const rules = fc.array(fc.tuple(fc.constantFrom('', '*.'), name).map(([star, host]) => star + host));
-  fc.assert(
+  await fc.assert(
     fc.property(rules, name, label, (texts, base, sub) => {
       const own = texts.flatMap((text) => parseHostRule(text) ?? []);
       for (const host of [base, `${sub}.${base}`]) {

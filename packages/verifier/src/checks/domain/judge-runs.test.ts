@@ -1,6 +1,6 @@
 /** A model of a test suite prints what a runner would, and the properties compare the verdict with what really happened in the model. */
 import { isPassed, isSetupProblem } from '@whoosh/contracts/check-verdicts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeRuns } from './judge-runs.ts';
 import { outcomeOf } from './outcome.ts';
@@ -91,9 +91,9 @@ function judge({ runner, isGuessed, lint }: Plan, head: Suite, base: Suite) {
   return judgeRuns([tests, linter], side(head), side(base)).results;
 }
 
-test('green needs a runner that has ended, a passed test, and no failure that the base lacks', () => {
+test('green needs a runner that has ended, a passed test, and no failure that the base lacks', async () => {
   let green = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(plan, sides, (how, [head, base]) => {
       if (!judge(how, head, base).every(isPassed)) return true;
       green += 1;
@@ -109,8 +109,8 @@ test('green needs a runner that has ended, a passed test, and no failure that th
   expect(green).toBeGreaterThan(RUNS.numRuns / 20);
 });
 
-test('a change gets no blame and no turn for what the base does too, and what is not passed has a cause', () => {
-  fc.assert(
+test('a change gets no blame and no turn for what the base does too, and what is not passed has a cause', async () => {
+  await fc.assert(
     fc.property(plan, suite, (how, both) => {
       const results = judge(how, both, both);
       expect(results.filter(({ status }) => status === 'failed')).toEqual([]);
@@ -120,8 +120,8 @@ test('a change gets no blame and no turn for what the base does too, and what is
   );
 });
 
-test('a new test that lacks the same database as the base is a problem of the setup', () => {
-  fc.assert(
+test('a new test that lacks the same database as the base is a problem of the setup', async () => {
+  await fc.assert(
     fc.property(plan, fc.array(state, { maxLength: 3 }), (how, others) => {
       const tests: State[] = ['database', ...others];
       const [result] = judge(how, { tests: [...tests, 'database'], end: 'normal' }, { tests, end: 'normal' });
@@ -131,8 +131,8 @@ test('a new test that lacks the same database as the base is a problem of the se
   );
 });
 
-test('no failure of the base excuses a test that passes there and fails with the change', () => {
-  fc.assert(
+test('no failure of the base excuses a test that passes there and fails with the change', async () => {
+  await fc.assert(
     fc.property(knownRunner, suite.filter(hasEnded), state.filter(fails), (how, { tests, end }, broken) => {
       const [result] = judge(how, { tests: [broken, ...tests], end }, { tests: ['pass', ...tests], end });
       expect(result?.status).toBe('failed');

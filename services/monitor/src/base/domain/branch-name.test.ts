@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { branchName } from './branch-name.ts';
 
@@ -19,8 +19,8 @@ describe('the name of a branch', () => {
     expect(branchName(7, title, attempt)).toBe(name);
   });
 
-  test('property: git accepts it, and two attempts or issues never share it', () => {
-    fc.assert(
+  test('property: git accepts it, and two attempts or issues never share it', async () => {
+    await fc.assert(
       fc.property(anyText, fc.integer({ min: 1, max: 99 }), (title, attempt) => {
         const name = branchName(7, title, attempt);
         expect(name).toMatch(/^whoosh\/7(-[a-z0-9]+)*(\.[0-9]+)?$/);

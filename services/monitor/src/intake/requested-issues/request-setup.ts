@@ -81,9 +81,9 @@ export async function requestSetup(
     return startedSetup(await createIssue(deps, repository, await requestedIssueStore.get(db, id), true));
   } catch (error) {
     // After any other error, the job for requested issues continues.
-    if (
-      !(error instanceof ForgeError && isForgeError(error, 'forbidden', 'rejected', 'archived', 'not_found'))
-    )
+    if (!(
+      error instanceof ForgeError && isForgeError(error, 'forbidden', 'rejected', 'archived', 'not_found')
+    ))
       throw error;
     await requestedIssueStore.failed(db, id);
     return refusedSetup(

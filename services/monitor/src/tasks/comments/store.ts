@@ -133,50 +133,48 @@ export async function unposted(db: Connection, now: Instant, limit: number): Pro
 }
 
 export function unpostedQuery(db: Connection, now: Instant, limit: number) {
-  return (
-    db
-      .selectFrom('issue_comments as comment')
-      .innerJoin('tasks as task', 'task.id', 'comment.task_id')
-      .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
-      .select([
-        'comment.task_id',
-        'comment.attempt',
-        'comment.milestone',
-        'comment.body',
-        'comment.body_sha256',
-        'comment.notice',
-        'comment.gitea_comment_id',
-        'comment.failures',
-        'comment.pull_request',
-      ])
-      .select(['repository.gitea_id', 'task.number'])
-      .select(
-        sql<
-          SiblingRow[]
-        >`(select coalesce(jsonb_agg(other order by other.created_at desc, other.milestone), '[]') from issue_comments as other
+  return db
+    .selectFrom('issue_comments as comment')
+    .innerJoin('tasks as task', 'task.id', 'comment.task_id')
+    .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
+    .select([
+      'comment.task_id',
+      'comment.attempt',
+      'comment.milestone',
+      'comment.body',
+      'comment.body_sha256',
+      'comment.notice',
+      'comment.gitea_comment_id',
+      'comment.failures',
+      'comment.pull_request',
+    ])
+    .select(['repository.gitea_id', 'task.number'])
+    .select(
+      sql<
+        SiblingRow[]
+      >`(select coalesce(jsonb_agg(other order by other.created_at desc, other.milestone), '[]') from issue_comments as other
           where other.task_id = comment.task_id and other.attempt = comment.attempt and other.pull_request is not distinct from comment.pull_request
             and (other.milestone ~ ${PROGRESS_TOPICS.source} or other.notice ->> 'code' = 'progress'))`.as(
-          'siblings',
-        ),
-      )
-      // The same condition as that of the index.
-      .where(sql<boolean>`comment.posted_sha256 is distinct from comment.body_sha256`)
-      .where((where) =>
-        where.or([
-          where('comment.retry_at', 'is', null),
-          isRowDue('comment.retry_at', now, reconcileWaitMs('comment.failures')),
-        ]),
-      )
-      .where(
-        sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
+        'siblings',
+      ),
+    )
+    // The same condition as that of the index.
+    .where(sql<boolean>`comment.posted_sha256 is distinct from comment.body_sha256`)
+    .where((where) =>
+      where.or([
+        where('comment.retry_at', 'is', null),
+        isRowDue('comment.retry_at', now, reconcileWaitMs('comment.failures')),
+      ]),
+    )
+    .where(
+      sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
             or ((comment.notice ->> 'code' in ('unqueued', 'step_ended') or comment.body = ${UNQUEUED_COMMENT}) and comment.gitea_comment_id is not null))`,
-      )
-      .where('task.number', 'is not', null)
-      .where('task.removed_at', 'is', null)
-      .orderBy('comment.created_at')
-      .orderBy('comment.milestone')
-      .limit(limit)
-  );
+    )
+    .where('task.number', 'is not', null)
+    .where('task.removed_at', 'is', null)
+    .orderBy('comment.created_at')
+    .orderBy('comment.milestone')
+    .limit(limit);
 }
 
 export async function posted(

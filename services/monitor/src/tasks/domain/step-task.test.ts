@@ -1,5 +1,5 @@
 import { tasks } from '@whoosh/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RAW_ISSUE } from '../../../test/raw-issue.ts';
 import { normalise, type Content, type RawContent } from './content.ts';
@@ -355,7 +355,7 @@ describe('the states of a task', () => {
     if (attempt !== undefined) expect(played.task?.attempt).toBe(attempt);
   });
 
-  test('property: readings in any order, also repeated, end in the newest one', () => {
+  test('property: readings in any order, also repeated, end in the newest one', async () => {
     const history = fc.array(
       fc.record({
         title: fc.constantFrom('Design Brief: a', 'Design Brief: b', 'c'),
@@ -364,7 +364,7 @@ describe('the states of a task', () => {
       }),
       { minLength: 1, maxLength: 6 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(history, fc.array(fc.nat(20), { maxLength: 20 }), (versions, sequence) => {
         const readings = versions.map((version, index) =>
           content({

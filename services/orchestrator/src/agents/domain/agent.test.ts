@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { newAgent, noDeployment, profile, registration } from '../../../test/domain-fixtures.ts';
 import { type Agent, type AgentInput, type Origin, stepAgent } from './agent.ts';
@@ -115,8 +115,8 @@ const inputs: fc.Arbitrary<AgentInput> = fc.oneof(
   instants.map((at) => ({ type: 'heartbeat' as const, at, activity: undefined })),
 );
 
-test('revisions have no gap, transitions chain, and the epoch never falls', () => {
-  fc.assert(
+test('revisions have no gap, transitions chain, and the epoch never falls', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(fresh, deployed), fc.array(inputs), (first, list) => {
       let agent = first;
       for (const input of list) {
@@ -135,8 +135,8 @@ test('revisions have no gap, transitions chain, and the epoch never falls', () =
   );
 });
 
-test('a repeated input gives no second event', () => {
-  fc.assert(
+test('a repeated input gives no second event', async () => {
+  await fc.assert(
     fc.property(fc.array(inputs), inputs, (list, input) => {
       const once = stepAgent(after(...list), input).state;
       expect(stepAgent(once, input).transitions).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { begun, newDeployment, wantedSeat } from '../../../test/domain-fixtures.ts';
 import { type Deployment, type DeploymentInput, isUnderWay } from './deployment.ts';
@@ -162,10 +162,10 @@ test('a running agent keeps its place when the maximum is lowered', () => {
   expect(stepsOf(running, 1)).toEqual({});
 });
 
-test('whatever runs, stops or is busy, the maximum holds', () => {
+test('whatever runs, stops or is busy, the maximum holds', async () => {
   const histories = [[], ['begun'], ['begun', 'seen_running'], ['begun', 'seen_running', 'unwanted']];
   const one = fc.tuple(fc.constantFrom(...histories), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(one, { maxLength: 12 }), fc.integer({ min: 1, max: 6 }), (all, max) => {
       const deployments = all.map(([inputs], at) => ofTeam(`d${at}`, `t${at}`, ...inputs));
       const busy = new Set(all.flatMap(([, isBusy], at) => (isBusy ? [`d${at}`] : [])));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyDeploymentInput, begun, newDeployment } from '../../../test/domain-fixtures.ts';
 import { type Deployment, type DeploymentInput, stepDeployment } from './deployment.ts';
@@ -122,8 +122,8 @@ describe('a deployment', () => {
   });
 });
 
-test('a deployment that is no longer desired never runs again, after any inputs', () => {
-  fc.assert(
+test('a deployment that is no longer desired never runs again, after any inputs', async () => {
+  await fc.assert(
     fc.property(fc.array(anyDeploymentInput), fc.array(anyDeploymentInput), (before, later) => {
       const end = [...before, unwanted, ...later].reduce(
         (deployment, input) => stepDeployment(deployment, input).state,
@@ -134,8 +134,8 @@ test('a deployment that is no longer desired never runs again, after any inputs'
   );
 });
 
-test('revisions have no gap, transitions chain, and no generation is used twice', () => {
-  fc.assert(
+test('revisions have no gap, transitions chain, and no generation is used twice', async () => {
+  await fc.assert(
     fc.property(fc.array(anyDeploymentInput, { maxLength: 40 }), (inputs) => {
       let deployment = fresh;
       const generations: number[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyDeploymentInput, begun, newDeployment, wantedSeat } from '../../../test/domain-fixtures.ts';
 import { type Observed } from '../../runtime/domain/observed.ts';
@@ -89,8 +89,8 @@ const outages: fc.Arbitrary<Outage | undefined> = fc.option(
   { nil: undefined },
 );
 
-test('P6: one pass converges', () => {
-  fc.assert(
+test('P6: one pass converges', async () => {
+  await fc.assert(
     fc.property(contexts, silentOnes, outages, (before, silent, outage) => {
       const after = carryOut(before, plan({ ...before, silent, outage, now: NOW }));
       expect(plan({ ...after, silent, outage, now: NOW })).toEqual([]);
@@ -99,8 +99,8 @@ test('P6: one pass converges', () => {
   );
 });
 
-test('P1, P2, P3: afterwards each attempt under way has exactly one agent, and there are no others', () => {
-  fc.assert(
+test('P1, P2, P3: afterwards each attempt under way has exactly one agent, and there are no others', async () => {
+  await fc.assert(
     fc.property(contexts, silentOnes, (before, silent) => {
       const after = carryOut(before, plan({ ...before, silent, now: NOW }));
       const expected = after.deployments
@@ -113,8 +113,8 @@ test('P1, P2, P3: afterwards each attempt under way has exactly one agent, and t
   );
 });
 
-test('P1: a new agent starts only after all older ones of the deployment are removed', () => {
-  fc.assert(
+test('P1: a new agent starts only after all older ones of the deployment are removed', async () => {
+  await fc.assert(
     fc.property(contexts, (before) => {
       for (const { deploymentId, steps } of plan({ ...before, now: NOW })) {
         const begins = steps.findIndex(({ type }) => type === 'begin');

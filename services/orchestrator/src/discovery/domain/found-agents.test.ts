@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   agentsOfAddresses,
@@ -85,9 +85,9 @@ test.for([
   });
 });
 
-test('registered and found agents together count each agent once', () => {
+test('registered and found agents together count each agent once', async () => {
   const addresses = fc.uniqueArray(fc.integer({ min: 2, max: 254 }), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(addresses, addresses, (running, registered) => {
       const text = (part: number) => `10.0.1.${part}`;
       const found = agentsOfAddresses(running.map(text), 'chorus', 0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { LOOKUP_INTERVAL_MS, UnknownAgents } from './unknown-agents.ts';
@@ -69,14 +69,14 @@ describe('an unknown agent', () => {
   });
 });
 
-test('each agent that keeps sending claims is looked up, however many others there are', () => {
+test('each agent that keeps sending claims is looked up, however many others there are', async () => {
   const schedule = fc.record({
     early: fc.integer({ min: 0, max: 60 }),
     newEachRound: fc.integer({ min: 0, max: 3 }),
     turns: fc.integer({ min: 4, max: 8 }),
     roundMs: fc.integer({ min: 100, max: 20_000 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(schedule, ({ early, newEachRound, turns, roundMs }) => {
       const unknown = new UnknownAgents(10_000);
       const speaking = new Set(Array.from({ length: early }, (_, i) => `early ${i}`));

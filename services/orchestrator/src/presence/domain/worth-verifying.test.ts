@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { isWorthVerifying } from './worth-verifying.ts';
@@ -32,8 +32,8 @@ describe('a claim is worth verifying', () => {
   });
 });
 
-test('one repeated claim is verified every five seconds', () => {
-  fc.assert(
+test('one repeated claim is verified every five seconds', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 1_500 }), { maxLength: 300 }), (pauses) => {
       let last = accepted;
       let now = accepted.at;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Gate } from './gates.ts';
 import { type ScalingInput, type ScalingOperation, stepScaling, waveSizes } from './operation.ts';
@@ -83,9 +83,9 @@ test('the reason names the wave and the gate', () => {
   expect(after(START, checked('fail')).reason).toBe('wave 1 of 3 was rolled back: kaching: it says so');
 });
 
-test('waves contain all agents, and none is larger than allowed', () => {
+test('waves contain all agents, and none is larger than allowed', async () => {
   expect(waveSizes(12, { size: 5, canary: true })).toEqual([1, 5, 5, 1]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 200 }),
       fc.integer({ min: 1, max: 50 }),

@@ -5,7 +5,7 @@ import { type RefusalReason } from '../../../repositories/access/domain/refusal.
 import { normalise, type Content, type RawContent } from '../../../tasks/domain/content.ts';
 import { issueText, type IssueText, type KnownText } from '../../../tasks/domain/issue-text.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   checkTrigger,
   checkText,
@@ -95,7 +95,7 @@ describe('a label is a trigger', () => {
     expect(trigger).toMatchObject({ kind: 'work', refused: { label: 'chorus-entrypoint', user: 'reader' } });
   });
 
-  test('property: without an entry by a writer, no timeline starts work', () => {
+  test('property: without an entry by a writer, no timeline starts work', async () => {
     const event = fc.oneof(
       fc.record({
         type: fc.constantFrom('label_set' as const, 'label_removed' as const),
@@ -107,7 +107,7 @@ describe('a label is a trigger', () => {
     );
     const labels = fc.subarray(['bzzz-task', 'chorus-entrypoint', 'bug']);
     const title = fc.constantFrom('Design Brief: x', 'Fix it');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event), labels, title, (timeline, names, text) => {
         const issue = content({ labels: names, title: text });
         expect(checkTrigger(issue, dated(timeline), REFUSALS).kind).toBe('other');
@@ -115,7 +115,7 @@ describe('a label is a trigger', () => {
     );
   });
 
-  test('property: a trigger that was accepted names only users who may start work', () => {
+  test('property: a trigger that was accepted names only users who may start work', async () => {
     const user = fc.constantFrom('reader', 'writer', 'owner');
     const event = fc.oneof(
       fc.record({
@@ -126,7 +126,7 @@ describe('a label is a trigger', () => {
       }),
       fc.record({ type: fc.constant('reopened' as const), user }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event).map(dated), (timeline) => {
         const isAccepted = checkTrigger(content(), timeline, REFUSALS).kind === 'work';
         const users = triggeringUsers(content(), timeline);
