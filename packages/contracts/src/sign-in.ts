@@ -14,7 +14,9 @@ export const SESSION_TOKEN_PREFIX = 'whoosh_session_';
 const PageAddress = z
   .url({ protocol: /^https?$/, error: 'must be an http(s) address' })
   .max(2_000)
-  .regex(/^[^?#@]*$/, 'must have no query, fragment or user');
+  .regex(/^[^?#@]*$/, 'must have no query, fragment or user')
+  // The format `uri` of JSON Schema would reject addresses that we accept, such as one with an umlaut.
+  .meta({ format: undefined });
 
 export const SignInState = z.object({
   address: z
