@@ -172,7 +172,7 @@ export interface MachineFacts {
   readonly etc?: readonly string[];
   /** A folder with one of these paths holds nothing but an installation. */
   readonly installationSigns?: readonly string[];
-  /** These paths in an installation are links into another one. */
+  /** Globs of the paths in an installation that can lead into another one. */
   readonly installationLinks?: readonly string[];
   /** A program anywhere below a folder with this name needs the whole folder. */
   readonly installationFolder?: string;

@@ -72,7 +72,7 @@ export const python: PartialEcosystem = {
     mainProgram: 'python3',
     etc: ['python*([0-9.])'],
     installationSigns: ['pyvenv.cfg'],
-    installationLinks: ['bin/python'],
+    installationLinks: ['bin/python', 'versions/*/bin/python'],
   },
   home: {
     folders: { PYTHONUSERBASE: '.local' },

@@ -17,6 +17,13 @@ test("of the user's home, a sandbox gets the programs of the PATH with their ins
     'npm/node_modules/pi/cli.js',
     'notes/agent.js',
     'notes/diary',
+    'my gcc/bin/gcc',
+    'my gcc/libexec/cc1',
+    'my gcc/license-key',
+    'zig/bin/zig',
+    '.pyenv/versions/list',
+    'python/bin/python',
+    'python/lib/os.py',
   ];
   for (const path of paths) {
     mkdirSync(dirname(join(home, path)), { recursive: true });
@@ -24,10 +31,14 @@ test("of the user's home, a sandbox gets the programs of the PATH with their ins
   }
   symlinkSync(join(home, 'pipx/aider/bin/aider'), join(home, '.local/bin/aider'));
   symlinkSync(join(home, 'npm/node_modules/pi/cli.js'), join(home, '.local/bin/pi'));
+  symlinkSync(join(home, 'gone'), join(home, '.local/bin/broken'));
+  symlinkSync(join(home, 'python'), join(home, '.pyenv/versions/3.15'));
+  writeFileSync(join(home, '.local/bin/cc'), `#!/bin/sh\nexec "${home}/my gcc/bin/gcc" "$@"\n`);
+  writeFileSync(join(home, '.local/bin/zig'), `#!/bin/sh\nexec ${home}/zig/bin/zig ${home}/notes/diary\n`);
   const { mounts } = findMachineFiles({
     path: ['.', home, join(home, '.cargo/bin'), join(home, '.local/bin')],
     programs: [join(home, 'notes/agent.js')],
-    paths: [],
+    paths: [join(home, '.pyenv')],
     privateFolders: [home],
   });
   const isShown = (path: string) =>
@@ -36,5 +47,6 @@ test("of the user's home, a sandbox gets the programs of the PATH with their ins
     '.cargo/credentials',
     '.local/share/whoosh/token',
     'notes/diary',
+    'my gcc/license-key',
   ]);
 });

@@ -1,5 +1,14 @@
 /** Finds the files of this machine that programs need, and no others. */
-import { existsSync, globSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { MACHINE } from '@whoosh/ecosystems';
 import { isInside } from '../backend.ts';
@@ -19,6 +28,9 @@ const CERTIFICATES = [
   'pki/tls/cert.pem',
   'pki/tls/openssl.cnf',
 ];
+/** Matches the program in a line such as `exec /opt/gcc/bin/gcc "$@"`. */
+const WRAPPED = /^\s*exec\s+(?:(["'])(\/.+?)\1|(\/\S+))/gm;
+const WRAPPER_BYTES_MAX = 2_048;
 
 export interface MachineFiles {
   readonly mounts: readonly Mount[];
@@ -38,7 +50,7 @@ export interface Wanted {
 }
 
 /**
- * Starts with the system's folders. Each folder of the PATH, and each wanted or linked program, adds the installation around it. A folder that
+ * Starts with the system's folders. Each folder of the PATH, and each wanted, linked or wrapped program, adds the installation around it. A folder that
  * contains a private one is never added.
  */
 export function findMachineFiles(wanted: Wanted): MachineFiles {
@@ -47,19 +59,20 @@ export function findMachineFiles(wanted: Wanted): MachineFiles {
   const named = readdirSync('/etc').filter((name) => IN_ETC.test(name));
   const inEtc = [...named, ...CERTIFICATES, ...globSync(MACHINE.etc, { cwd: '/etc' })];
   const system = [...TOP, ...inEtc.map((name) => `/etc/${name}`)].filter((each) => existsSync(each));
-  const folders = existing(path).filter((folder) => statSync(folder).isDirectory() && !isInTop(folder));
-  // Some installers put only a link on the PATH.
-  const linked = folders
-    .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
-    .filter(isLink);
-  const files = existing([...programs, ...linked]).filter((file) => statSync(file).isFile());
+  const folders = existing(path).filter((folder) => statSync(folder).isDirectory());
+  const started = [...new Set(folders.map((folder) => realpathSync.native(folder)))].flatMap((folder) =>
+    readdirSync(folder).flatMap((name) => programsBehind(join(folder, name))),
+  );
+  const files = existing([...programs, ...started]).filter((file) => statSync(file).isFile());
   const installed = [
-    ...folders.flatMap(installationOf),
+    ...folders.filter((folder) => !isInTop(folder)).flatMap(installationOf),
     ...files.flatMap((file) => [file, ...(isInInstallation(file) ? installationOf(dirname(file)) : [])]),
   ];
   // One installation can build on another, as a virtual environment does.
   const underlying = existing(
-    installed.flatMap((folder) => MACHINE.installationLinks.map((link) => join(folder, link))),
+    existing([...installed, ...paths]).flatMap((cwd) =>
+      globSync(MACHINE.installationLinks, { cwd, followSymlinks: true }).map((link) => join(cwd, link)),
+    ),
   ).flatMap((file) => installationOf(dirname(file)));
   const hidden = existing(privateFolders);
   const trusted = linkTargets([...CERTIFICATES.map((name) => `/etc/${name}`), ...certificates]);
@@ -71,6 +84,22 @@ export function findMachineFiles(wanted: Wanted): MachineFiles {
     ...hidden.filter((each) => each !== '/').map((each): Mount => ({ path: each, access: 'hide' })),
   ];
   return { links, mounts };
+}
+
+/** Some installers put only a link or a short script on the PATH. Returns what it starts outside of the system's folders. */
+function programsBehind(file: string): string[] {
+  try {
+    const stats = statSync(file);
+    const text = stats.isFile() && stats.size <= WRAPPER_BYTES_MAX ? readFileSync(file, 'utf8') : '';
+    const wrapped = text.startsWith('#!')
+      ? [...text.matchAll(WRAPPED)].flatMap((match) => match[2] ?? match[3] ?? [])
+      : [];
+    const linked = isLink(file) ? [resolve(dirname(file), readlinkSync(file))] : [];
+    return [...linked, ...wrapped].filter((each) => existsSync(each) && !isInTop(realpathSync.native(each)));
+  } catch {
+    // The link is broken, or the user may not read the file. Then it does not run outside of a sandbox either.
+    return [];
+  }
 }
 
 /**
