@@ -1,7 +1,8 @@
 /** Loads a file for the browser that takes screenshots. The client chooses only the address, so no cookie or body can leave. */
 import { once } from 'node:events';
 import { type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
-import { isIP } from 'node:net';
+import { isIP, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { connect } from 'node:tls';
 import { type Asset } from './domain/assets.ts';
@@ -19,12 +20,8 @@ export async function forwardAsset(
 ): Promise<void> {
   const socket = await dial(target);
   response.once('close', () => socket.destroy());
-  const { host } = target;
   const upstream = requestHttp({
-    createConnection: () =>
-      url.protocol === 'https:'
-        ? connect({ socket, host, ...(!isIP(host) && { servername: host }) })
-        : socket,
+    createConnection: () => (url.protocol === 'https:' ? startTls(socket, target.host) : socket),
     path: url.pathname + url.search,
     headers: {
       host: url.host,
@@ -42,4 +39,11 @@ export async function forwardAsset(
   });
   response.writeHead(answer.statusCode ?? 502, [...kept, 'whoosh-asset', 'forwarded']);
   await pipeline(answer, response);
+}
+
+/** Node's HTTP client rejects a socket with unread bytes, and the handshake of a fast host is such. So it gets a plain stream. */
+function startTls(socket: Socket, host: string): Duplex {
+  const secure = connect({ socket, host, ...(!isIP(host) && { servername: host }) });
+  // @types/node lacks this documented form.
+  return Duplex.from({ readable: secure, writable: secure } as never);
 }
