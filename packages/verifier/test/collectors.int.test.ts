@@ -53,7 +53,10 @@ test('Vitest: the lines are those of the TypeScript source, without its types', 
     'abs.test.ts': `import { abs } from './abs';\ntest('abs', () => void abs(1));`,
   };
   const line = `"${import.meta.dirname}/../../../node_modules/.bin/vitest" run --globals`;
-  expect(await measure(checksOf([line]), files, ['abs.ts'])).toEqual([[{ run: [4, 6], missed: [5] }]]);
+  const lines = [line, `${line} --pool=threads`, `${line} --no-isolate`];
+  expect(await measure(checksOf(lines), files, ['abs.ts'])).toEqual(
+    lines.map(() => [{ run: [4, 6], missed: [5] }]),
+  );
 });
 
 test('Python: the collector is brought, and survives a script that sets PYTHONPATH', async () => {

@@ -35,6 +35,10 @@ interface Context extends Settings {
   readonly runBefore: (owner: object, method: string, listener: (args: unknown[]) => void) => void;
 }
 
+interface VitestWorker {
+  readonly evaluatedModules?: { getModuleById(id: string): { meta?: { sourceMap?: string } } | undefined };
+}
+
 type Ask = (method: string, parameters?: object) => { result: Script[]; scriptSource: string };
 
 const PARTS = { followChildren, openRecorder, openCounters, prefixAssignments, shellWord };
@@ -209,7 +213,7 @@ function openCounters(context: Context, parts: typeof PARTS, waits: boolean): ()
 
 /** Returns a function that records the scripts that can come from a measured file. Each text is stored once for all processes. */
 function openRecorder(
-  { load, checkout, folder, names, record }: Context,
+  { load, checkout, folder, names, record, runBefore }: Context,
   ask: Ask,
 ): (scripts: readonly Script[]) => void {
   const { existsSync, readFileSync, writeFileSync } = load('fs');
@@ -227,6 +231,16 @@ function openRecorder(
     const file = url ? resolve(dirname(path), load('querystring').unescape(url)) : `${path}.map`;
     return existsSync(file) ? { map: readFileSync(file, 'utf8'), base: dirname(file) } : undefined;
   };
+  // Vitest 5.1.2 keeps the source map in the state of its worker, and no longer in the text that it runs.
+  const mapsOfVitest = new Map<string, string | undefined>();
+  runBefore(load('vm'), 'runInThisContext', ([, options]) => {
+    const { filename = '' } = Object(options) as { filename?: string };
+    const { evaluatedModules: modules } = Object(
+      Reflect.get(globalThis, '__vitest_worker__'),
+    ) as VitestWorker;
+    const module = modules && modules.getModuleById(filename);
+    if (module && module.meta) mapsOfVitest.set(filename, module.meta.sourceMap);
+  });
   const wanted = new Map<string, boolean>();
   const isWanted = (path: string): boolean => {
     const isNamed = names.includes(basename(path));
@@ -240,9 +254,9 @@ function openRecorder(
     let isDebugging = false;
     try {
       for (const { scriptId, url, functions } of scripts) {
-        const path = url.startsWith('file:///')
-          ? load('querystring').unescape(url.slice('file://'.length)).replace(/\?.*/, '')
-          : url;
+        const isUrl = url.startsWith('file:///');
+        const id = isUrl ? load('querystring').unescape(url.slice('file://'.length)) : url;
+        const path = isUrl ? id.replace(/\?.*/, '') : id;
         if (!wanted.has(path)) wanted.set(path, path.startsWith('/') && isWanted(path));
         if (!wanted.get(path)) continue;
         if (!isDebugging) ask('Debugger.enable');
@@ -251,7 +265,7 @@ function openRecorder(
         const content = JSON.stringify({
           path,
           text: text.replace(/# sourceMappingURL=data:\S+\s*$/, ''),
-          ...findMap(path, text),
+          ...(findMap(path, text) || { map: mapsOfVitest.get(id), base: dirname(path) }),
         });
         const script = load('crypto').createHash('sha256').update(content).digest('hex');
         if (!existsSync(`${folder}/data/${script}`)) writeFileSync(`${folder}/data/${script}`, content);
