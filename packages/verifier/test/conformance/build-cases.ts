@@ -47,7 +47,7 @@ export const BUILD_CASES: readonly BuildCase[] = [
     ...fromSample('ecosystems/maven'),
     // The first command fails if the jar of an earlier run is there.
     check: 'test ! -e ~/.m2/repository/shop/cart && mvn --batch-mode install',
-    coldOutput: /Downloaded from .*surefire-junit4/,
+    coldOutput: /Downloaded from .*surefire-junit/,
   },
   {
     name: 'Gradle',

@@ -67,6 +67,8 @@ function proxyOptions(variables: Variables): string[] {
       `-D${scheme}.proxyPort=${proxy.port || '80'}`,
     ]),
     ...(direct.length === 0 ? [] : [`-Dhttp.nonProxyHosts=${direct.join('|')}`]),
+    // Maven 3.9 reads the first name, and 3.10 the second.
     '-Daether.connector.http.useSystemProperties=true',
+    '-Daether.transport.apache.useSystemProperties=true',
   ];
 }
