@@ -68,6 +68,8 @@ export interface Grammar {
   /** The folder with the query file `syntax.scm`. The default is the name. */
   readonly folder?: string;
   readonly files?: RegExp;
+  /** Hides syntax that is newer than the grammar from the parser alone, so quotes show the real code. Each character keeps its place. */
+  readonly mask?: (text: string) => string;
 }
 
 /** Tests inside of documentation comments. */

@@ -3,6 +3,17 @@ import { quotedPaths } from '../references.ts';
 
 /** An example ends with a comment that has its expected output. */
 const OUTPUT_COMMENT = /(?<=^[ \t]+)\/\/ ?(?:Unordered o|O)utput:(.*(?:\r?\n[ \t]*\/\/.*)*)/gm;
+/** The grammar takes only a type after `new`. As an ordinary call, it takes a value or a name, but no type such as `[]int` or `chan int`. */
+const NEW_VALUE =
+  /\bnew(?=\()(?!\([\w.*[\]<-]*\b(?:chan|func|struct|interface)\b|\(\**(?:map)?\[[^{"\n]*?\][\w.*]*\))/g;
+/** Example: `[T any]` in `func (b Box) Map[T any](f func(int) T)`. */
+const METHOD_TYPE_PARAMETERS = /(?<=^func \([^()]*\) \w+)\[(?:[^[\]]|\[[^[\]]*\])*\]/gm;
+
+function mask(text: string): string {
+  return text
+    .replaceAll(NEW_VALUE, 'New')
+    .replaceAll(METHOD_TYPE_PARAMETERS, ({ length }) => ' '.repeat(length));
+}
 
 function asVariable(comment: string, output: string): string {
   const lines = output.split(/\n\s*\/\//).map((line) => line.trim());
@@ -18,7 +29,7 @@ export const go: Language = {
     helpers: [[/^mock_\w+\.go$/, 'mock_store.go']],
   },
   comments: { line: '//', directives: [[/\/\/(?:go:|export | ?\+build| ?@)/, '//go:embed page.html']] },
-  grammars: [{ name: 'go' }],
+  grammars: [{ name: 'go', mask }],
   rewrite: (text) => text.replaceAll(OUTPUT_COMMENT, asVariable),
   imports: ({ line }, module) => quotedPaths(line).some((path) => path.endsWith(`/${module}`)),
   importsFolders: true,

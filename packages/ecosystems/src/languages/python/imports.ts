@@ -1,7 +1,7 @@
 import { type Reference, resolveFrom } from '../references.ts';
 
 /** Matches `import shop.cart` and `from ..shop import cart`. */
-const IMPORT = /^\s*(?:from (\.*)([\w.]*) )?import (.+)/;
+const IMPORT = /^\s*(?:lazy )?(?:from (\.*)([\w.]*) )?import (.+)/;
 
 /** Each imported name can be a module. An absolute import begins at the root of the repository, in `src` or in `lib`. */
 export function imports({ path, line }: Reference, module: string): boolean {

@@ -4,6 +4,7 @@ import { type Patterns } from '../patterns.ts';
 import { docExamples } from './doc-examples.ts';
 import { imports } from './imports.ts';
 
+const LAZY_IMPORT = /^([ \t]*)lazy (import|from)\b/gm;
 const missingModule: Patterns = [[/No module named ['"]?([^\s'";]+)/, "No module named 'yaml'"]];
 
 export const python: Language = {
@@ -14,7 +15,7 @@ export const python: Language = {
   comments: HASH_COMMENTS,
   docExamples,
   imports,
-  grammars: [{ name: 'python' }],
+  grammars: [{ name: 'python', mask: (text) => text.replaceAll(LAZY_IMPORT, '$1$2     ') }],
   importStatements: [
     [/^from (?<module>\S+) import (?:\([^)]*\)|.*)/, 'from shop.cart import total'],
     [/^import (?<module>[\w.]+)(?: as .*|$)/, 'import shop.cart as cart'],

@@ -44,7 +44,7 @@ function readShared(path: string, text: string, other: string): readonly string[
 function usedImports(statement: string, other: string): string[] {
   const [from = ''] = /\bfrom \S+|= require\(.*/.exec(statement) ?? [];
   const names = tokensOf(statement.replace(from, '').replace(/^\s*\S+/, '')).filter(
-    (word) => /\w/.test(word) && !/^(?:as|type)$/.test(word),
+    (word) => /\w/.test(word) && !/^(?:as|type|import)$/.test(word),
   );
   if (/^\s*(?:import|require\w*) ['"]\.|\*$/.test(statement)) return [statement];
   return names.filter((word) => mentions(other, word.replaceAll('"', ''))).map((word) => `${word} ${from}`);

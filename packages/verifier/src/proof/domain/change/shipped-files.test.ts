@@ -8,6 +8,7 @@ test.each([
   ['src/testing/index.ts', 'src/main.test.ts', "import './testing';", false],
   ['src/shop/testing/cart.py', 'src/shop/api/main.py', 'from ..testing import cart', true],
   ['src/shop/testing/__init__.py', 'src/shop/main.py', 'import shop.testing', true],
+  ['src/shop/testing/cart.py', 'src/shop/main.py', 'lazy from .testing import cart', true],
   ['src/shop/testing/__init__.py', 'src/shop/main.py', 'import other.testing', false],
   ['internal/testutil/db.go', 'main.go', '\t"a.io/shop/internal/testutil"', true],
   ['src/testing/mod.rs', 'src/lib.rs', 'pub mod testing;', true],

@@ -53,10 +53,10 @@ export function assertsSomething({ tests, testFiles }: Change): boolean {
 
 /** The files with edited tests that no grammar has read completely: because of their language, their syntax or their size, or as doctests. */
 export function findUnparsed({ testFiles, product, edits }: Change): string[] {
-  // A grammar often rejects a few tokens of newer syntax, and still reads the statement around them.
+  // A grammar often rejects a few tokens of newer syntax, and still reads the statement around them. At the end of a line, it can join two.
   const hasGap = (path: string, text: string) =>
     marksWithin(parse(path, text), 'unparsed').some(
-      ({ start, end }) => start === 0 || text.slice(start, end).includes('\n'),
+      ({ start, end }) => start === 0 || /[\r\n]/.test(text.slice(start, end + 1)),
     );
   const tests = testFiles.filter(({ path, role, isOpaque, before, after }) => {
     if (role === 'data' || before === undefined || after === undefined) return false;

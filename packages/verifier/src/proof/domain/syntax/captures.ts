@@ -60,7 +60,7 @@ function runQuery(text: string, grammar: Grammar): Capture[] | undefined {
   const options = { progressCallback: () => (reports += 1) > PROGRESS_REPORTS_MAX };
   // Without the reset, the parser would resume a file that it has given up.
   parser.reset();
-  const tree = parser.parse(`${text}\n`, null, options);
+  const tree = parser.parse(`${grammar.mask?.(text) ?? text}\n`, null, options);
   try {
     const matches = tree ? query.matches(tree.rootNode, options) : [];
     if (reports > PROGRESS_REPORTS_MAX) return undefined;

@@ -127,6 +127,35 @@ test('a file with a syntax error keeps its tests, and is named as not parsed', (
   expect(findUnparsed(divide('a.test.js', FORMS['a.test.js'], text))).toEqual(['a.test.js']);
 });
 
+test.each<[Path, string, string]>([
+  ['a_test.go', '', 'p := new(int64(3))'],
+  ['a_test.go', '', 'p := new(3 + 4)'],
+  ['a_test.go', '', 'p := new([]int{1, all[0]})'],
+  ['a_test.go', '', 'a, b, c := new([]byte), new(map[string][]*big.Int), new(chan int)'],
+  ['a_test.go', 'func (b Box) Map[S ~[]E, E any](f func(int) S) S {\n  return f(b.n)\n}\n', ''],
+  ['test_a.py', 'lazy import json\nlazy from shop import (\n  cart,\n)\n', ''],
+])('in %s, syntax that is newer than the grammar is read: %j %j', (path, above, first) => {
+  const assertion = path === 'a_test.go' ? 'require.Equal(t, 3, Fee(new("a")))' : 'assert fee() == 3';
+  const [before = '', after = ''] = [assertion, ''].map((last) =>
+    write(path, `${first}\n${last}\nclose()`).replace(/^(?=func|def)/m, above),
+  );
+  expect(findings(path, before, after)[0]).toContain(`" in ${path} has 1 assertion fewer: \`${assertion}\``);
+  expect(findUnparsed(divide(path, before, after))).toEqual([]);
+});
+
+test('a lazy import that only a new test needs changes no shared code', () => {
+  const before = `import shop\n${write('test_a.py', 'assert shop.fee()')}`;
+  const after = `lazy import json\n${before}def test_more():\n  assert json.loads('1')\n`;
+  expect(divide('test_a.py', before, after).testFiles).toMatchObject([{ shared: 'same' }]);
+});
+
+test('a file is named as not parsed when an error can have joined two statements', () => {
+  const text = write('a_test.go', 'p := make(int64(3))\nrequire.Equal(t, 3, Fee(p))');
+  expect(findUnparsed(divide('a_test.go', FORMS['a_test.go'].replace('BODY', ''), text))).toEqual([
+    'a_test.go',
+  ]);
+});
+
 test('a language without a grammar and a doctest are named as not parsed, and a macro is not', () => {
   const unparsed = (path: string, text: string) =>
     findUnparsed(divide(path, text, text.replace('BODY', 'a')));
