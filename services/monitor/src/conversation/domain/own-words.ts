@@ -16,7 +16,7 @@ const OPENS_WITH_NAME =
 /** "…, @ada?" speaks to her, and "as suggested by @ada" does not. */
 const ENDS_WITH_NAME = /(?<!\b(?:by|of|to|with|like|from|for|as|cc|and|use|add|ask)) @[\w.-]+[\s?!]*$/i;
 const PRAISE =
-  /\b(?:lgtm|thanks?(?: you| a lot| again)?|many thanks|thx|ty|cheers|(?:this |it )?looks? (?:good|great|fine)(?: to me)?(?: now)?|(?:good|great|nice) (?:job|work)|well done|great|nice|perfect|awesome|approved|ship it|merging(?: now)?)\b|:(?:tada|rocket|heart|pray):|[🎉🚀🙏❤😊]/giu;
+  /\b(?:lgtm|thanks?(?: you| a lot| again)?|many thanks|thx|ty|cheers|(?:this |it )?looks? (?:good|great|fine)(?: to me)?(?: now)?|(?:good|great|nice) (?:job|work)|well done|(?:very |all )?good|excellent|great|nice|perfect|awesome|approved|ship it|merging(?: now)?)\b|:(?:tada|rocket|heart|pray):|[🎉🚀🙏❤😊]/giu;
 const CONSENT = /\+1|:\+1:|:thumbsup:|👍/gu;
 const POINTS_BACK =
   /\b(?:above|previous|earlier|discuss\w*|said|suggest\w*|agreed|go ahead|do (?:that|this|it|so))\b|[\^☝]/iu;
