@@ -19,12 +19,6 @@ async function emptyFolder(): Promise<string> {
   return directory;
 }
 
-test('the first start has logged no error and no stack trace', async () => {
-  const errors = await readFile(join(operator, 'first-start.json'), 'utf8');
-  // The summary of CI repeats the first lines of a failure, which do not reach its diff.
-  expect(JSON.parse(errors), errors).toEqual([]);
-});
-
 test('an exported key arrives as a file, and neither the stack file nor Docker shows it', async () => {
   const docker = await dockerProgram();
   const [gateway = ''] = await dockerLines(docker, ['ps', '-qf', `name=${stack}_gateway`]);

@@ -3,8 +3,7 @@
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
  * `BUILT_VERSION` names images that this engine has already.
  */
-import { rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { readSwitch } from '@whoosh/lifecycle/config';
 import { dockerCommand, readImageOptions, removeStack, stackOptions } from '@whoosh/launcher';
 import { freePort } from '@whoosh/servers';
@@ -16,6 +15,7 @@ import { registryNetworks } from '../main-workflow/registry-networks.ts';
 import { machineAddress } from './bridge-address.ts';
 import { deployByHand, operatorFolder } from './deploy-by-hand.ts';
 import { EXPORTED_SECRETS } from './deployed-stack.ts';
+import { judgeFirstStart } from './first-start.ts';
 import { loggedErrors } from './logged-errors.ts';
 
 const print = (line: string) => console.log(line);
@@ -55,25 +55,31 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     WHOOSH_OPENTELEMETRY_ENABLED: 'true',
     WHOOSH_OPENTELEMETRY_JAEGER_ENDPOINT: `http://${await machineAddress(docker)}:${await freePort()}/v1/traces`,
   };
+  const remove = async () => await removeStack({ docker, name: options.name, deletesData: true, print });
   if (!isKept) {
     resources.defer(async () => await rm(directory, { recursive: true }));
-    resources.defer(async () => await removeStack({ docker, name: options.name, deletesData: true, print }));
+    resources.defer(remove);
   }
-  await deployByHand({ directory, stack: options.name, env: { ...variables, ...EXPORTED_SECRETS } });
-  // The tests replace containers, and cause errors on purpose.
-  await writeFile(join(directory, 'first-start.json'), JSON.stringify(await loggedErrors(options.name)));
+  const start = async () => {
+    await deployByHand({ directory, stack: options.name, env: { ...variables, ...EXPORTED_SECRETS } });
+    return await loggedErrors(options.name);
+  };
+  // The logs are judged now, because the tests replace containers, and cause errors on purpose.
+  const firstStart = await judgeFirstStart(start, isKept ? undefined : remove);
 
   const files = selectedFiles();
-  if (files.length > 0) return reportResults([await runTests('swarm', { files, env: variables })]);
+  if (files.length > 0)
+    return reportResults([firstStart, await runTests('swarm', { files, env: variables })]);
   // The orchestrator's tests need no stack, and both groups mostly wait for Docker. A test of the stack breaks the image of its agents.
   const ownImage = `whoosh-agent:${images.version}-orchestrator`;
   await dockerCommand(docker, ['tag', options.variables['WHOOSH_AGENT_IMAGE'] ?? '', ownImage]);
-  return reportResults(
-    await Promise.all([
+  return reportResults([
+    firstStart,
+    ...(await Promise.all([
       runTests('swarm', { files: ['test/swarm/'], env: variables }),
       runTests('swarm', { files: ['services/'], env: { ...variables, WHOOSH_AGENT_IMAGE: ownImage } }),
-    ]),
-  );
+    ])),
+  ]);
 }
 
 await runWithResources(main);

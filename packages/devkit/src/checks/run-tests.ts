@@ -7,6 +7,8 @@ import { runStep, type StepOptions } from './run-step.ts';
 import { describeTimes } from './slowest-files.ts';
 import { filesToRepeat, judgeReport, mergeReports, type TestReport } from './test-report.ts';
 
+export { type StepResult } from './check-steps.ts';
+
 const REPORTER = join(import.meta.dirname, 'vitest-reporter.ts');
 
 export interface TestOptions extends StepOptions {
