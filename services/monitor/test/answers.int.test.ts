@@ -25,8 +25,10 @@ async function reviews() {
   );
 }
 
+const beginRound = () => on.team({ round: 3, status: 'working', hasReviewer: true, feedback: 1 });
+
 /** Up to the beginning of the round that a comment on a line has started. */
-async function commentOnReadyPull(): Promise<void> {
+async function commentOnReadyPull(begin = beginRound): Promise<void> {
   const head = await on.commit('one\n');
   await on.submit({ ...GOOD, head }, { ...REVIEWING, round: 2 });
   await on.review({ round: 2, head, summary: 'It stops after two retries.' });
@@ -35,7 +37,7 @@ async function commentOnReadyPull(): Promise<void> {
   const comments = [{ path: 'retry.txt', new_position: 1, body: 'Rename this.' }];
   await on.dev.review(REPO, 2, { event: 'COMMENT', comments });
   await untilSaid(on, 'is not ready while new feedback waits');
-  await on.team({ round: 3, status: 'working', hasReviewer: true, feedback: 1 });
+  await begin();
 }
 
 /** What WHOOSH has put into the timeline of the pull request after the person's review. */
@@ -104,6 +106,24 @@ test('an answer that waits for the reviewer still arrives after a merge', async 
   await untilSaid(on, 'is not ready while it waits for the reviewer');
   await on.dev.merge(REPO, 2);
   await untilInForge(async () => (await reviews()).length === 1, { describe: 'the answer' });
+});
+
+test("a commit of a round that begins while Gitea is slow does not count as a person's push", async () => {
+  const { calls, sql, clock } = on.environment;
+  let head = '';
+  await commentOnReadyPull(async () => {
+    await reconcile(on);
+    using _held = calls.hold('pulls.find');
+    const before = calls.count('pulls.find');
+    await sql.query('update task_attempts set due_at = $1', [new Date(clock.now())]);
+    await until(() => calls.count('pulls.find') > before, { describe: 'a reconciliation that waits' });
+    await beginRound();
+    head = await on.commit('two\n');
+  });
+  await reconcile(on);
+  expect((await sql.query('select commit from later_heads')).rows).toEqual([]);
+  await on.submit({ ...GOOD, round: 3, head, feedback: 1, answers: FIXED }, { ...REVIEWING, round: 4 });
+  expect((await untilSaid(on, 'is not ready while it waits for the reviewer')).draft).toBe(false);
 });
 
 test('the status comment names the present step, and no longer after a stop', async () => {

@@ -12,6 +12,7 @@ import { type Service } from '../../base/service.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { newHeadRun } from '../../tasks/environments/new-head-run.ts';
 import * as runStore from '../../tasks/environments/run-store.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
 import { type CheckInputs } from '../domain/check-inputs.ts';
 import { findSubmitted, type Submitted } from '../domain/evidence.ts';
@@ -27,6 +28,7 @@ import {
   listEarlierHeads,
 } from '../domain/later-head.ts';
 import { type PullContext } from '../pull-context.ts';
+import { AttemptEnded } from '../require-wanted.ts';
 import { needsRenewal, readPresentInputs, readRoundInputs } from './read-inputs.ts';
 import * as laterHeadStore from './store.ts';
 import { type StepRules } from '../step-rules.ts';
@@ -117,6 +119,9 @@ async function stepHead(deps: LaterHeadDeps, reading: Reading): Promise<StoredHe
   if (same === undefined && !isSubmitted) {
     const updated = await deps.mergeQueue.findUpdated(due);
     if (updated === undefined && AT_WORK.has(task.status)) return undefined;
+    // The task was read before the pull request. A round that has begun since then can have made this commit.
+    if ((await taskStore.get(db, task.id)).team?.round !== task.team?.round)
+      throw new AttemptEnded('a round has begun');
     return addHead(deps, reading, { updated, before: stored, renewal: renewal ?? stored?.renewal });
   }
   const isTakenBack =
