@@ -56,6 +56,10 @@ test('the Python subscriber prints one line for each outage, continues after it,
     expect(subscriber.otherLines()).toEqual(Array.from({ length: outages }, () => 'waiting for NATS'));
   }
   await using refused = await start('wrong');
-  await until(() => refused.otherLines().length > 0, WAIT);
-  expect(refused.otherLines()).toEqual([expect.stringContaining('Authorization Violation')]);
+  const isRefusal = (line: string) => line.includes('Authorization Violation');
+  await until(() => refused.otherLines().some(isRefusal), WAIT);
+  // The reset after a refusal looks like an outage, and so does a real one.
+  await nats.kill('SIGTERM');
+  await wait(OUTAGE_MS);
+  expect(refused.otherLines().findIndex(isRefusal)).toBe(refused.otherLines().length - 1);
 }, 300_000);
