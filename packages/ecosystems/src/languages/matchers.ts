@@ -8,7 +8,7 @@ const MATCHERS = {
   range: /\b(?:greater|less|above|below|least|most|within|between|[gl][te]|gte|lte|positive|negative)\b/,
   part: /\b(?:contains?|includes?|in|match(?:es)?|regexp?|search|test$|(?:starts?|ends?) ?with|prefix|suffix|almost|(?:is)?close|approx|\w*subset|property|like|partial|one of)\b/,
   size: /\b(?:len|length|size|count$|called once$|times)\b/,
-  type: /\b(?:truthy|falsy|(?:is)?instance(?:of)?|type|an?$|is array|hasattr|callable)\b/,
+  type: /\b(?:truthy|falsy|(?<!same )(?:is)?instance(?:of)?|type|an?$|is array|hasattr|callable)\b/,
   absent: /\b(?:nil|null|none|undefined|empty|zero)$/,
   present: /(?<!equal |if )\b(?:defined|exists?|called|err|error|some)$/,
   boolean: /\b(?:true|false)$/,

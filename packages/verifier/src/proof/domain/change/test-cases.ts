@@ -18,7 +18,7 @@ import { type Sides } from './changed-file.ts';
 import { tokensOf } from './code-lines.ts';
 
 /** A test in a form that formatting and comment lines do not change. */
-export interface TestCode extends Pick<Expectations, 'assertions' | 'rows' | 'values'> {
+export interface TestCode extends Omit<Expectations, 'names'> {
   readonly path: string;
   /** The name is empty for the code outside of single tests. */
   readonly name: string;
@@ -96,7 +96,8 @@ function proseOf(statement: Statement): Nodes {
 }
 
 function describe(path: string, name: string, code: Statement, names: Expectations['names']): TestCode {
-  const { assertions, rows, values, endsEarly } = readExpectations(code, findSyntax(path), names);
+  const { names: _names, ...found } = readExpectations(code, findSyntax(path), names);
+  const { assertions, rows, endsEarly } = found;
   const prose = new Set(withInner(code).flatMap(proseOf));
   const literalsIn = (nodes: Nodes): Nodes =>
     nodes.flatMap((node, index) => {
@@ -117,9 +118,7 @@ function describe(path: string, name: string, code: Statement, names: Expectatio
     name,
     line: code.tokens[0]?.line ?? 1,
     tokens: tokensOf(codeOf(code.tokens)),
-    assertions,
-    rows,
-    values,
+    ...found,
     items: [...assertions, ...rows],
     literals: literalsIn(nodesOf(code.tokens)),
     helpers: names.helpers,

@@ -10,6 +10,8 @@ import { type KeptExpectations } from './kept-expectations.ts';
 
 /** In another place of the test, an assertion or a case must be so similar to be the same one. */
 const MOVED_SHARE_MIN = 0.9;
+/** Matches `message` and `NO_RATE`, but no class. */
+const VARIABLE = /^[a-z_]|^[A-Z_\d]+$/;
 
 export interface CodeDifference {
   readonly edited: Edited;
@@ -35,7 +37,8 @@ export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifferenc
   const rowPairs = rows.pairs.filter(([was]) => isLost(was));
   // New cases often bring a condition, such as one for those that expect an error.
   const hasMoreRows = after.rows.length > before.rows.length;
-  const comparable = pairs.filter((pair) => !isOtherSize(...pair));
+  const lostValues = kept.lostValues(forms);
+  const comparable = pairs.filter((pair) => !isOtherSize(...pair) && !namesMessage(...pair, lostValues));
   const hasGrown = assertions.lost.length === 0 && assertions.added.length > pairs.length;
   const isSplit = ({ subject }: Assertion) =>
     assertions.added.filter((each) => print(each.subject).includes(print(subject))).length > 1;
@@ -46,9 +49,7 @@ export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifferenc
     lostAssertions: assertions.lost.map((old) => withOwnContext(old, forms)).filter(isLost),
     lostRows: rows.lost.filter(isLost),
     replaced:
-      kept.lostValues(forms).length > 0
-        ? (rowPairs.find(hasOtherValues) ?? pairs.find(isAboutOther))?.[0]
-        : undefined,
+      lostValues.length > 0 ? (rowPairs.find(hasOtherValues) ?? pairs.find(isAboutOther))?.[0] : undefined,
     loosened: comparable.find(([was, is]) => isLooser(was, is) && !(hasMoreRows && is.kind === 'either')),
     narrowed: comparable.find(([was, is]) => isNarrower(was, is) && !(hasGrown && isSplit(was))),
     guarded:
@@ -78,6 +79,15 @@ function isOtherSize(was: Assertion, is: Assertion): boolean {
     was.isNegated === is.isNegated &&
     print(was.subject) === print(is.subject)
   );
+}
+
+/** Whether a variable or a constant now has the message of an expected error. */
+function namesMessage(was: Assertion, is: Assertion, lostValues: readonly string[]): boolean {
+  const [old = [], now = []] = [was, is].map((each) =>
+    each.kind === 'throws' ? flatten(each.expected) : [],
+  );
+  const isKept = subtract(old, now).every((token) => isLiteral(token) && !lostValues.includes(token));
+  return isKept && old.length === now.length && subtract(now, old).some((token) => VARIABLE.test(token));
 }
 
 /** With `want := got`, an assertion compares its subject with itself. */

@@ -60,6 +60,15 @@ test('a lost assertion is a warning when another test may check the same', () =>
   expect(judge(to(3))).toContain('1 assertion fewer');
 });
 
+test('a repeated assertion is a warning when its steps have become the cases of a table', () => {
+  const step = (value: number) => `r := Run("-i", ${value})\n  assert.True(t, r.ok)\n  `;
+  const to = (...rows: string[]) =>
+    FORMS.go(`for _, c := range []row{${rows.join()}} {\n    r := Run(c.in)\n    assert.True(t, r.ok)\n  }`);
+  const old = FORMS.go(step(1) + step(2));
+  expect(judge([file('a_test.go', old, to('{"-f", 1}', '{"-f", 2}'))])).toBe('doubt');
+  expect(judge([file('a_test.go', old, to('{"-f", 1}'))])).toContain('1 assertion fewer');
+});
+
 test('a value may become a constant', () => {
   const text = (value: string) => FORMS.go(goTable(`"a", ${value}, ${value}`, `${value}, "b", ${value}`));
   expect(judge([file('a_test.go', text('"key"'), `const key = "key"\n${text('key')}`)])).toBe('');

@@ -61,6 +61,8 @@ test.each<[string, string, string | RegExp, string, string]>([
   ['MathTest.java', JAVA, '"3"', '"4"', 'has changed expectations'],
   ['a_spec.rb', RUBY, '  it', '  xit', 'is now skipped'],
   ['a_spec.rb', RUBY, '    expect', "    skip 'later'\n    expect", 'is now skipped'],
+  ['a_spec.rb', RUBY.replace(/expect.*/, 'a.wont_be :closed?'), /a.wont.*/, 'a', '`a.wont_be :closed?`'],
+  ['a_spec.rb', RUBY.replace('eq', 'receive(:a).with'), /expect.*/, 'a', 'receive(:a).with(3)`'],
   ['tests/a.c', C, '  RUN_TEST(test_adds);\n', '', 'file tests/a.c has 1 assertion fewer'],
   ['tests/a.sh', SHELL, '= 3 ]', '= 3 ] || true', 'demands less'],
   ['tests/a.sh', SHELL, 'set -e', 'exit 0', 'now skips tests'],

@@ -4,7 +4,7 @@ import { baseName, beginningOf, plural } from '@whoosh/stdx';
 import { type Change, type TestFile } from '../change/change.ts';
 import { mentions } from '../change/changed-file.ts';
 import { tokensOf } from '../change/code-lines.ts';
-import { isEdited } from '../change/match-tests.ts';
+import { isEdited, keptTests } from '../change/match-tests.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, isErrorCheck, type Item } from '../syntax/expectations.ts';
 import { print } from '../syntax/tree.ts';
@@ -16,6 +16,7 @@ import { findDeletedCi, findExclusions } from './exclusions.ts';
 import { type Finding } from './finding.ts';
 import { inputsOf, itemsOnlyIn, judgeHelperLoss, KeptExpectations } from './kept-expectations.ts';
 import { quoteFile } from './quote-edits.ts';
+import { skipsOldTests } from './shared-skips.ts';
 
 const QUOTE_CHARACTERS_MAX = 70;
 
@@ -90,10 +91,14 @@ function compareTests(change: Change): Finding[] {
       }
       if (after === undefined || role === 'data') return [];
       const hasTests = pairs.some((pair) => pair.after?.path === path);
+      const olds = keptTests(pairs).filter((pair) => pair.after.path === path);
+      if (olds.length > 0 && rest.after.skips > rest.before.skips && skipsOldTests(change, path, olds))
+        return [concernsAll(path, `The test file ${path} now skips tests.`)];
+      const now = olds.length > 0 && !rest.after.endsEarly ? { ...rest.after, skips: 0 } : rest.after;
       // Helpers and suites come and go with their own tests.
       const isOwn = shared === 'same' && hasTests;
       const old = isOwn || rest.before.tokens.length === 0 ? undefined : rest.before;
-      return compare(old, rest.after, hasTests || role === 'helper').filter(
+      return compare(old, now, hasTests || role === 'helper').filter(
         () => !isOwn || rest.after.focuses > rest.before.focuses,
       );
     }),
@@ -153,6 +158,8 @@ function describe(forms: Forms, kept: KeptExpectations, renamed: Set<string>, is
     const isDoubtful = (item: Item) =>
       (isRewritten && gained.length > 0) ||
       inHelper(item) !== 'lost' ||
+      // Steps that repeat one assertion can have become the cases of a table.
+      (after.rows.length > before.rows.length + 1 && after.assertions.some(({ key }) => key === item.key)) ||
       kept.findSuccessor(after.path, [item], inputsOf(item, forms));
     return { doubtAt: items.every(isDoubtful) ? line : undefined };
   };

@@ -35,7 +35,11 @@ export interface Demand {
 /** Reads `expect(a).toBe(b)`, `a.should.equal(b)`, `assertEqual(a, b)`, `assert_equal b, a` and `assert a == b`. */
 export function readAssertion(statement: Nodes): Demand[] {
   const start = statement.findLastIndex(({ text }) => text === '=>') + 1;
-  const nodes = statement.slice(start).filter(({ text }) => !/^(?:await|return|with|[;:\\])$/.test(text));
+  // `with` can be a method too, and a colon can begin a symbol.
+  const nodes = statement.slice(start).filter(({ text }, at, all) => {
+    if (text === 'with') return /^(?:\.|->)$/.test(all[at - 1]?.text ?? '');
+    return text === ':' ? all[at + 1]?.gap === '' : !/^(?:await|return|[;\\])$/.test(text);
+  });
   const [first, second] = nodes;
   if (first && second?.gap && /^(?:assert|refute)/.test(first.text) && second.text !== '.')
     return readCall(first.text, splitAt(nodes.slice(1)), nodes);
@@ -46,7 +50,9 @@ export function readAssertion(statement: Nodes): Demand[] {
   if (links.length > 0)
     return links.map((link) => demand('equal', false, link.slice(0, 1), link[1]?.children ?? [], link));
   const at = nodes.findIndex(({ text }) => /^(?:assert|refute|should|must_|wont_|expect)/i.test(text));
-  const call = nodes.findIndex(({ children }, index) => children && index > at);
+  // In `assertWithMessage("why").that(total)`, the first call has no subject.
+  const that = nodes.findIndex(({ text }, index) => text === 'that' && nodes[index + 1]?.children);
+  const call = nodes.findIndex(({ children }, index) => children && index > Math.max(at, that));
   const isChain = nodes[call + 1]?.text === '.';
   const isMethod =
     at > 1 && /^(?:should|must_|wont_|assert_(?:not_)?(?:called|awaited))/.test(nodes[at]?.text ?? '');
