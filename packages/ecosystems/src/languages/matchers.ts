@@ -55,6 +55,8 @@ export const TEST_WORDS = {
   oneCase: /^(?:InlineData|TestCase|DataRow|TestWith|case|test_case)$/,
   /** A call whose first string names code, and is no value. */
   namesCode: /^(?:patch|object|setattr|mock|doMock|spyOn|stub|require|import)$/,
+  /** A call that skips where it stands, and not where its result is used. */
+  skipsAtOnce: /\b(?:importorskip|pytest\.skip)\(/,
   /** Code that takes an error. */
   catches: /\b(?:try|catch|except|rescue|recover|suppress)\b/,
   /** Code that puts something else in the place of a function or constant. */

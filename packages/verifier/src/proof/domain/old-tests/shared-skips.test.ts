@@ -26,6 +26,12 @@ test.each([
   ['a name for suites', 'a.test.js', SCRIPT, SLOW + SCRIPT + suite('slow', 'tax', it('taxes', 3))],
   ['a name for a mark', 'test_a.py', PYTHON, `${moved(PYTHON)}${POSIX}@posix\n${NEW_TEST}`],
   [
+    'an optional import in a fixture',
+    'test_a.py',
+    PYTHON,
+    `${PYTHON}@fixture\ndef tax():\n    return pytest.importorskip("taxes")\n${NEW_TEST}`,
+  ],
+  [
     'a base class',
     'test_a.py',
     PYTHON,
@@ -63,6 +69,7 @@ test.each([
     GO + goHelper('dial', 'a()'),
     `${GO}${goHelper('dial', 't.Skip()')}func TestTax(t *testing.T) {\n\tdial(t)\n}\n`,
   ],
+  ['an optional import', 'test_a.py', PYTHON, `tax = pytest.importorskip("taxes")\n${PYTHON}${NEW_TEST}`],
   ['a helper', 'a_test.go', GO + goHelper('open', 'a()'), GO + goHelper('open', 't.Skip()')],
 ])('%s that skips an old test weakens it', (_, path, before, after) => {
   expect(findings(file(path, before, after))).toEqual([`The test file ${path} now skips tests.`]);

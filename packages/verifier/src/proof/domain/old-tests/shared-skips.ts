@@ -1,4 +1,5 @@
 /** A mark outside of single tests, such as that of a suite or in a helper, weakens only the old tests that it reaches. */
+import { TEST_WORDS } from '@whoosh/ecosystems/languages';
 import { type Change } from '../change/change.ts';
 import { mentions, subtract } from '../change/changed-file.ts';
 import { findTests, type Forms } from '../change/test-cases.ts';
@@ -8,6 +9,7 @@ import {
   has,
   nameOf,
   ownNodesOf,
+  print,
   type Statement,
   tokensOutside,
   withInner,
@@ -45,6 +47,7 @@ function findReached(
   for (const each of all.filter(({ start, end }) => start <= inner.start && inner.end <= end).toReversed()) {
     const [tests, name] = [findTests(each), nameOf(each)];
     if (tests.length > 0) return tests;
+    if (TEST_WORDS.skipsAtOnce.test(print(ownNodesOf(each)))) continue;
     const uses = (name && isNew?.(name) ? subtract(all, withInner(each)) : []).filter(({ tokens, body }) =>
       tokensOutside(tokens, body).some(({ text }) => text === name),
     );
