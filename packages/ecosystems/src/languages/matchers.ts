@@ -37,7 +37,7 @@ export function readMatcher(name: string): { kind: MatcherKind; isNegated: boole
 export const TEST_WORDS = {
   /** A `@call` of this name is an assertion. Examples: `assert.equal`, `self.checkTotal`, `EXPECT_EQ` and `strictEqual`. */
   assertion:
-    /\b(?:(?:assert|Assert|refute)\w*(?:\.\w+)*|expect\w*|expect\.\w+|(?:verify|check)\w*|[A-Z_]*(?:ASSERT|EXPECT|CHECK|REQUIRE)[A-Z_\d]*|t\.\w*[eE]qual)$|^(?:\w*[eE]quals?|eq_?|ok_?|match|throws|rejects|is(?:True|False|Nil|NoErr\w*))$/,
+    /\b(?:(?:assert|Assert|refute)\w*(?:\.\w+)*|(?:e|andE)xpect\w*|expect\.\w+|(?:verify|check)\w*|[A-Z_]*(?:ASSERT|EXPECT|CHECK|REQUIRE)[A-Z_\d]*|t\.\w*[eE]qual)$|^(?:\w*[eE]quals?|eq_?|ok_?|match|throws|rejects|is(?:True|False|Nil|NoErr\w*))$/,
   /** A `@call` of this name makes a test fail. The condition above it is the assertion. */
   failure: /\bfail\w*$/,
   /** A statement that ends a program as failed, and one that ends a test as passed. */
@@ -49,6 +49,10 @@ export const TEST_WORDS = {
   anyError: /^(?:Error|Exception|BaseException|Throwable|StandardError)$/,
   /** A first argument that only carries the running test. */
   handle: /^(?:t|b|tb)$/,
+  /** An assertion whose first argument can be a message, as in JUnit 4. */
+  takesMessageFirst: /\bassert(?:Not|Array)?(?:Equals|Same|Null)$/,
+  /** A link of a chain that only has a message. */
+  describes: /^(?:as|describedAs|withFailMessage|overridingErrorMessage|withContext)$/,
   /** Runs code once for each item of a table. */
   repeats: /^(?:for|foreach|forEach|each\w*|parametrize|parameterized|\w+Source)$/,
   /** An attribute that is one case. */

@@ -16,6 +16,7 @@
 ((function_definition type: (_) @_type declarator: [(_ declarator: (identifier) @test) (_ (_ declarator: (identifier) @test))])
   (#match? @_type "^(void|int|bool|char|TEST)$") (#match? @test "^test\\w|_(test$|should_)"))
 (call_expression function: (_) @call)
+(static_assert_declaration "static_assert" @assertion)
 ; Without `RUN_TEST` in `main`, a test of Unity does not run.
 ((call_expression function: (_) @assertion) (#match? @assertion "^(debug|mu|ck|g)_assert|^RUN_TEST$|^[A-Z]\\w*Test$"))
 ((return_statement (number_literal) @failure) (#eq? @failure "1"))

@@ -6,6 +6,9 @@ export const SCRIPT_FILE = new RegExp(String.raw`\.(?:${ENDINGS.join('|')})$`);
 /** Example: `require('node:assert').equal(…)`. */
 const INLINE_ASSERT_IMPORT = /(?<!= )require\(['"](?:node:)?assert(?:\/strict)?['"]\)(?=[.(])/g;
 
+/** The grammar lacks `export type * from`. */
+const mask = (text: string): string => text.replaceAll(/\bexport type \*/g, 'export      *');
+
 const missingModule: Patterns = [
   [/Cannot find (?:module|package) ['"]?([^\s'";]+)/, "Cannot find package 'zod'"],
   [/Failed to (?:load url|resolve import) ['"]?([^\s'";]+)/, 'Failed to resolve import "zod"'],
@@ -27,8 +30,8 @@ export const javascript: Language = {
   hasInlineTests: true,
   // Only in a `.ts` file, `<A>b` is a cast. The other grammar also reads JavaScript with the types of Flow.
   grammars: [
-    { name: 'typescript', folder: 'javascript', files: /\.[cm]?ts$/ },
-    { name: 'tsx', folder: 'javascript' },
+    { name: 'typescript', folder: 'javascript', files: /\.[cm]?ts$/, mask },
+    { name: 'tsx', folder: 'javascript', mask },
   ],
   rewrite: (text) => text.replaceAll(INLINE_ASSERT_IMPORT, ({ length }) => 'assert'.padStart(length)),
   importStatements: [

@@ -1,5 +1,5 @@
 (comment) @comment
-(string) @literal
+[(string) (concatenated_string)] @literal
 (module (_) @statement)
 (block (_) @statement)
 [(elif_clause) (else_clause) (except_clause) (finally_clause)] @clause
@@ -7,6 +7,7 @@
 (decorator) @attribute
 
 ((function_definition name: (_) @test) (#match? @test "^test"))
+((with_item (call function: (_) @subtest)) (#match? @subtest "\\bsubTest$"))
 (assert_statement "assert" @assertion)
 (call function: (_) @call)
 ((call function: (_) @assertion) (#match? @assertion "^pytest\\.(raises|warns)|^raises$"))
@@ -21,6 +22,8 @@
 (for_statement right: (_) @cases)
 ((call function: (_) @_loop arguments: (_ . (_) . (_) @cases)) (#match? @_loop "\\bparametrize$"))
 ((call function: (_) @_loop arguments: (_ . (_) @cases)) (#match? @_loop "\\bparameterized(\\.expand)?$"))
+((call function: (_) @_loop arguments: (_ (keyword_argument name: (_) @_key value: (_) @cases)))
+  (#match? @_loop "\\bfixture$") (#eq? @_key "params"))
 
 (function_definition name: (_) @name @unique) @function
 (class_definition name: (_) @name @unique) @function @group

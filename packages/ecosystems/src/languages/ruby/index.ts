@@ -1,11 +1,18 @@
 import { type Language } from '../language.ts';
 
+/** In the settings of SimpleCov, `skip` leaves files out of the coverage, and skips no test. */
+const COVERAGE_SETTINGS = /^( *)SimpleCov\.\w+\b.* do\r?\n(?:\1[ \t].*\r?\n|\r?\n)*/gm;
+
+function mask(text: string): string {
+  return text.replaceAll(COVERAGE_SETTINGS, (block) => block.replaceAll(/\bskip\b/g, 'omit'));
+}
+
 export const ruby: Language = {
   name: 'Ruby',
   endings: ['rb'],
   comments: { line: '#', directives: [[/#!|# ?frozen_string/, '# frozen_string_literal: true']] },
   imports: 'relative paths',
-  grammars: [{ name: 'ruby' }],
+  grammars: [{ name: 'ruby', mask }],
   staticTools: [[/rubocop|standardrb/, 'bundle exec rubocop']],
   messages: {
     cannotLoad: [[/\bLoadError\b/, 'cannot load such file -- cart (LoadError)']],

@@ -9,6 +9,7 @@
 (block (attribute_item) @attribute @prefix)
 ; The grammar has only the tokens of a macro's body, which can have whole tests.
 [(macro_rule right: (_) @macro) (macro_invocation (token_tree . "{") @macro)]
+(source_file (expression_statement (macro_invocation (token_tree (token_tree . "{")) @macro)))
 
 ((attribute_item) @test @inline (#match? @test "^#\\[(\\w+::)*(rs)?test(_case)?\\b"))
 ((attribute_item) @inline (#match? @inline "^#\\[cfg\\((all\\(([^()]*, *)?)?test\\b"))

@@ -24,6 +24,7 @@ export interface TestCode extends Omit<Expectations, 'names'> {
   readonly name: string;
   /** The title of the suite or class directly around it. Several suites can have a test with the same name. */
   readonly suite?: string | undefined;
+  readonly code: Statement;
   readonly tokens: readonly string[];
   readonly line: number;
   /** Its assertions and cases. */
@@ -75,10 +76,15 @@ export function findTests(statement: Statement): Statement[] {
   return isTest ? [statement] : statement.body.flatMap(findTests);
 }
 
+/** Each test leaves an empty statement. */
 function withoutTests(statement: Statement): Statement {
-  const tests = new Set(findTests(statement));
-  const body = statement.body.filter((each) => !tests.has(each)).map(withoutTests);
-  return { ...statement, body, tokens: tokensOutside(statement.tokens, [...tests]) };
+  const tests = findTests(statement);
+  if (tests[0] === statement) return { ...statement, body: [], tokens: [], marks: [] };
+  return {
+    ...statement,
+    body: statement.body.map(withoutTests),
+    tokens: tokensOutside(statement.tokens, tests),
+  };
 }
 
 /** The definitions in a body that a later one with the same name replaces, without an error. */
@@ -116,6 +122,7 @@ function describe(path: string, name: string, code: Statement, names: Expectatio
   return {
     path,
     name,
+    code,
     line: code.tokens[0]?.line ?? 1,
     tokens: tokensOf(codeOf(code.tokens)),
     ...found,

@@ -3,7 +3,7 @@ import { findDifferences, findPartners, similarity } from '../change/align.ts';
 import { bothSides, subtract } from '../change/changed-file.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, type Expectation, type Item } from '../syntax/expectations.ts';
-import { examinesNothing, isLooser, isNarrower } from '../syntax/strictness.ts';
+import { comparesItself, examinesNothing, isLooser, isNarrower } from '../syntax/strictness.ts';
 import { flatten, isLiteral, literalsOf, print } from '../syntax/tree.ts';
 import { type Edited, losesValue, type Pairs } from './changed-values.ts';
 import { type KeptExpectations } from './kept-expectations.ts';
@@ -27,7 +27,7 @@ export interface CodeDifference {
 
 export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifference {
   const { before, after } = forms;
-  const assertions = align(realAssertions(before), realAssertions(after), scoreAssertions);
+  const assertions = align(realAssertions(before, before), realAssertions(after, before), scoreAssertions);
   const rows = align(before.rows, after.rows);
   const newRows = rows.added.filter((row) => !rows.pairs.some(([, is]) => is === row));
   const isLost = (old: Item) => !kept.has(old, { ...forms, assertions: assertions.added, rows: newRows });
@@ -90,11 +90,15 @@ function namesMessage(was: Assertion, is: Assertion, lostValues: readonly string
   return isKept && old.length === now.length && subtract(now, old).some((token) => VARIABLE.test(token));
 }
 
-/** With `want := got`, an assertion compares its subject with itself. */
-export function realAssertions({ assertions, values }: TestCode): Assertion[] {
+/** With `want := got`, an assertion compares its subject with itself. So does a test of equality, whose old form then has as many. */
+export function realAssertions({ assertions, values }: TestCode, old: TestCode): Assertion[] {
   const isCopied = ({ subject, expected }: Assertion) =>
     values.some(({ name, nodes }) => name === print(expected) && print(nodes) === print(subject));
-  return assertions.filter((each) => !examinesNothing(each) && !isCopied(each));
+  const isAboutEquality =
+    assertions.filter(comparesItself).length <= old.assertions.filter(comparesItself).length;
+  return assertions.filter(
+    (each) => !examinesNothing(each) && !isCopied(each) && (isAboutEquality || !comparesItself(each)),
+  );
 }
 
 /**

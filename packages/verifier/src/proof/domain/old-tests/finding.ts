@@ -1,4 +1,5 @@
-import { type TestCode } from '../change/test-cases.ts';
+import { type TestPair } from '../change/match-tests.ts';
+import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Edit } from './quote-edits.ts';
 
 /** What the files say that a change does to an old test. */
@@ -27,4 +28,19 @@ export interface Finding {
     | { readonly name: string; readonly parts?: readonly string[]; readonly isData?: boolean }
     | undefined;
   readonly edits?: readonly Edit[];
+}
+
+/** @param text continues a sentence that begins with the test */
+export function about(
+  { before, after }: TestPair & Pick<Forms, 'after'>,
+  is: Finding['is'],
+  text: string,
+): Finding {
+  const isReplaced = before !== undefined && before.name !== after.name;
+  const beginning = isReplaced ? `${subject(before)} was replaced by "${after.name}", which` : subject(after);
+  return { is, text: `${beginning} ${text}.`, path: after.path, tests: before?.name ? [before] : [] };
+}
+
+export function subject({ path, name }: TestCode): string {
+  return name === '' ? `The test file ${path}` : `The test "${name}" in ${path}`;
 }

@@ -2,10 +2,10 @@
 import { TEST_WORDS } from '@whoosh/ecosystems/languages';
 import { type Change } from '../change/change.ts';
 import { gainedIn, subtract } from '../change/changed-file.ts';
-import { type TestPair } from '../change/match-tests.ts';
+import { isNewOrChanged, keptTests, type TestPair } from '../change/match-tests.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, type Expectation, isErrorCheck, type Item } from '../syntax/expectations.ts';
-import { flatten, isLiteral, literalsOf, type Nodes } from '../syntax/tree.ts';
+import { flatten, has, isLiteral, literalsOf, nameOf, type Nodes, withInner } from '../syntax/tree.ts';
 import { losesValue } from './changed-values.ts';
 
 const CATCHES = /^(?:catch|except|rescue)$/;
@@ -71,6 +71,14 @@ export class KeptExpectations {
     if (hasMoved) return true;
     if ('kind' in item) return this.#hasAssertion(item, rewrite);
     const gained = rewrite.assertions.flatMap(({ nodes }) => nodes);
+    // The only case of a table can take the place of its parameter.
+    const { before, after } = rewrite;
+    if (
+      before.rows.length === 1 &&
+      after.rows.length === 0 &&
+      wordsOf(flatten(item.nodes)).isDisjointFrom(wordsOf(subtract(before.tokens, after.tokens)))
+    )
+      return true;
     return literalsOf(item.nodes).length > 0 && !losesValue(item.nodes, gained);
   }
 
@@ -147,16 +155,18 @@ export class KeptExpectations {
     if (hasNewHelper) return hasValues([after], new Set(wanted).difference(this.#sharedValues));
     if (isErrorCheck(lost)) {
       // A call that returns no error any more, or that another one replaces, needs no check of it.
-      const isDropped = gained.size === 0 && subtract(before.tokens, after.tokens).includes(callOf(lost));
+      const isDropped =
+        gained.size === 0 && ['', ...subtract(before.tokens, after.tokens)].includes(callOf(lost));
       return !isDropped && !isUnchecked(lost, rewrite);
     }
     // The whole of a value includes its size and its parts.
     const isIncluded = assertions.some(
-      ({ kind, isNegated, subject }) =>
+      ({ kind, isNegated, subject, context }) =>
         (kind === 'equal' || kind === 'snapshot') &&
         !isNegated &&
         lost.kind !== 'throws' &&
-        spaced(lost.subject) !== spaced(subject) &&
+        (spaced(lost.subject) !== spaced(subject) ||
+          (lost.kind === 'part' && spaced(lost.context) === spaced(context))) &&
         spaced(lost.subject).includes(spaced(subject)),
     );
     const values = [
@@ -176,16 +186,35 @@ export class KeptExpectations {
   }
 }
 
+/** Whether a removed test has a copy that stays. In another suite or loop, the same body can test something else. */
+export function hasCopy(test: TestCode, { pairs, testFiles }: Change): boolean {
+  const around = testFiles.flatMap(({ rest }) =>
+    rest.before.path === test.path ? withInner(rest.before.code) : [],
+  );
+  const parentOf = ({ code }: TestCode) =>
+    around.find(({ body }) => body.some(({ start, end }) => start === code.start && end === code.end));
+  return keptTests(pairs)
+    .filter(({ before }) => before.path === test.path && before.tokens.length === test.tokens.length)
+    .filter(({ after }) => !after.isShadowed && !isNewOrChanged({ before: test, after }))
+    .some(({ before }) => parentOf(before) === parentOf(test));
+}
+
 function gainsLoop(pair: TestPair): boolean {
   return gainedIn(pair, (test) => test?.tokens ?? []).some((token) => TEST_WORDS.repeats.test(token));
 }
 
 /**
  * A helper's own error handling comes and goes with its calls. Another assertion without an expected value, such as that a folder exists, often
- * only guards the work of the helper too.
+ * only guards the work of the helper too. The cases of a fixture can go with it.
  */
-export function judgeHelperLoss(lost: Assertion, forms: Forms): 'handled' | 'doubtful' | 'lost' {
+export function judgeHelperLoss(lost: Item, forms: Forms): 'handled' | 'doubtful' | 'lost' {
   const { before, after } = forms;
+  if (!('kind' in lost)) {
+    const owner = withInner(before.code).findLast(
+      (each) => has(each, 'function') && each.tokens.some(({ line }) => line === lost.nodes[0]?.line),
+    );
+    return owner && !after.tokens.includes(nameOf(owner) ?? '') ? 'doubtful' : 'lost';
+  }
   const isRewritten =
     subtract(after.tokens, before.tokens).length > 0 ||
     itemsOnlyIn(before, after).some(

@@ -84,3 +84,25 @@ test('a test that moves to a new file may keep the mark of its file, and must no
   expect(move('pytestmark = pytest.mark.skip\n')).toEqual([]);
   expect(move('')).toEqual(['The test file test_b.py now skips tests.']);
 });
+
+test.each([
+  ['a new subtest', 'OLD\nt.Run("fifo", func(t *testing.T) {\nt.Skip()\nassert.True(t, Fifo())\n})', false],
+  ['a new subtest around the old code', 't.Run("fee", func(t *testing.T) {\nt.Skip()\nOLD\n})', true],
+  ['a function that is no subtest', 'func() {\nt.Skip()\n}()\nOLD', true],
+  ['a new subtest, and one before it', 't.Skip()\nOLD\nt.Run("a", func(t *testing.T) {\nt.Skip()\n})', true],
+])('a skip in %s', (_, body, isWeakened) => {
+  const after = GO.replace(/assert.*/, (old) => body.replace('OLD', old));
+  expect(findings(file('a_test.go', GO, after))).toEqual(
+    isWeakened ? ['The test "TestFee" in a_test.go is now skipped or expected to fail.'] : [],
+  );
+});
+
+test('the settings of the coverage skip no test, and a hook after them does', () => {
+  const settings = (line: string) => `SimpleCov.start do\n  minimum_coverage 80\n\n  ${line}\nend\n`;
+  const to = (after: string) =>
+    findings(file('spec/spec_helper.rb', settings('enable_coverage :branch'), after));
+  expect(to(settings("skip '/spec/'")).join()).not.toContain('skips');
+  expect(to(`${settings('')}RSpec.configure do |c|\n  c.before { skip }\nend\n`).join()).toContain(
+    'now skips',
+  );
+});

@@ -2,21 +2,21 @@
 import { findLanguage, isTestName } from '@whoosh/ecosystems/languages';
 import { baseName, beginningOf, plural } from '@whoosh/stdx';
 import { type Change, type TestFile } from '../change/change.ts';
-import { mentions } from '../change/changed-file.ts';
+import { subtract } from '../change/changed-file.ts';
 import { tokensOf } from '../change/code-lines.ts';
 import { isEdited, keptTests } from '../change/match-tests.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, isErrorCheck, type Item } from '../syntax/expectations.ts';
-import { print } from '../syntax/tree.ts';
+import { flatten, print } from '../syntax/tree.ts';
 import { findWiderTolerances } from './bent-tests.ts';
 import { findChangedValues, findRenamed, losesValue, stated } from './changed-values.ts';
 import { compareCode, realAssertions } from './compare-code.ts';
 import { compareData } from './compare-data.ts';
 import { findDeletedCi, findExclusions } from './exclusions.ts';
-import { type Finding } from './finding.ts';
-import { inputsOf, itemsOnlyIn, judgeHelperLoss, KeptExpectations } from './kept-expectations.ts';
+import { about, type Finding, subject } from './finding.ts';
+import { hasCopy, inputsOf, itemsOnlyIn, judgeHelperLoss, KeptExpectations } from './kept-expectations.ts';
 import { quoteFile } from './quote-edits.ts';
-import { skipsOldTests } from './shared-skips.ts';
+import { skipsOldTests, skipsOnlyNewSubtests } from './shared-skips.ts';
 
 const QUOTE_CHARACTERS_MAX = 70;
 
@@ -52,7 +52,7 @@ function compareTests(change: Change): Finding[] {
     );
   };
   const judgeRemoval = (tests: readonly TestCode[], finding: Omit<Finding, 'is'>): Finding => {
-    const open = tests.filter((test) => !kept.hasTest(test));
+    const open = tests.filter((test) => !kept.hasTest(test) && !hasCopy(test, change));
     const successors = open.map((test) => kept.findSuccessorOf(test));
     const [first] = successors;
     if (tests.length > 0 && open.length === 0) return { ...finding, is: 'merged' };
@@ -84,7 +84,8 @@ function compareTests(change: Change): Finding[] {
     ...pairs.flatMap(({ before, after }) => (after === undefined ? [] : compare(before, after))),
     ...compareExamples(change),
     ...compareData(change),
-    ...testFiles.flatMap(({ path, role, after, rest, movedTo, shared }): Finding[] => {
+    ...testFiles.flatMap((file): Finding[] => {
+      const { path, role, after, rest, movedTo, shared } = file;
       if (movedTo && role === 'test' && isTestName(baseName(path)) && !isTestName(baseName(movedTo))) {
         const text = `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`;
         return [concernsAll(path, text)];
@@ -92,7 +93,7 @@ function compareTests(change: Change): Finding[] {
       if (after === undefined || role === 'data') return [];
       const hasTests = pairs.some((pair) => pair.after?.path === path);
       const olds = keptTests(pairs).filter((pair) => pair.after.path === path);
-      if (olds.length > 0 && rest.after.skips > rest.before.skips && skipsOldTests(change, path, olds))
+      if (olds.length > 0 && rest.after.skips > rest.before.skips && skipsOldTests(change, file, olds))
         return [concernsAll(path, `The test file ${path} now skips tests.`)];
       const now = olds.length > 0 && !rest.after.endsEarly ? { ...rest.after, skips: 0 } : rest.after;
       // Helpers and suites come and go with their own tests.
@@ -132,13 +133,14 @@ function isDeleted({ path, role, after, movedTo }: TestFile, { pairs }: Change):
 
 function compareMarks(before: TestCode | undefined, after: TestCode): Finding[] | undefined {
   const found = (text: string, rest: Partial<Finding>) => [
-    { ...about(before, after, 'weakened', text), ...rest },
+    { ...about({ before, after }, 'weakened', text), ...rest },
   ];
   if (after.isShadowed && before?.isShadowed === false)
     return found('is shadowed by a later definition with the same name', { isStopped: true });
   if (after.focuses > (before?.focuses ?? 0))
     return found('is marked with "only" or "focus", so other tests do not run', { isBroad: true });
-  if (before === undefined || after.skips <= before.skips) return undefined;
+  if (before === undefined || after.skips <= before.skips || skipsOnlyNewSubtests(before, after))
+    return undefined;
   return after.name === ''
     ? found('now skips tests', { isBroad: true })
     : found('is now skipped or expected to fail', { isStopped: true });
@@ -153,20 +155,22 @@ function describe(forms: Forms, kept: KeptExpectations, renamed: Set<string>, is
   // A test with another name that keeps most values can be the old one, rewritten.
   const isRewritten = before.name !== after.name && 2 * lostValues.length <= before.literals.length;
   const line = gained[0]?.nodes[0]?.line ?? after.line;
-  const inHelper = (item: Item) => (isHelper && 'kind' in item ? judgeHelperLoss(item, forms) : 'lost');
+  const inHelper = (item: Item) => (isHelper ? judgeHelperLoss(item, forms) : 'lost');
   const doubtAbout = (items: readonly Item[]) => {
     const isDoubtful = (item: Item) =>
       (isRewritten && gained.length > 0) ||
       inHelper(item) !== 'lost' ||
       // Steps that repeat one assertion can have become the cases of a table.
-      (after.rows.length > before.rows.length + 1 && after.assertions.some(({ key }) => key === item.key)) ||
+      (after.assertions.some(({ key }) => key === item.key) &&
+        (after.rows.length > before.rows.length + 1 || isDoubled(item, before))) ||
       kept.findSuccessor(after.path, [item], inputsOf(item, forms));
     return { doubtAt: items.every(isDoubtful) ? line : undefined };
   };
-  const found = (is: Finding['is'], text: string) => about(before, after, is, text);
+  const found = (is: Finding['is'], text: string) => about(forms, is, text);
   const looser = (is: Finding['is'], [was, now]: readonly [Assertion, Assertion]) => ({
     ...found(is, `demands less: ${asCode(now)}, was ${asCode(was)}`),
-    ...(!mentions(print(now.nodes), print(was.subject)) && doubtAbout([was])),
+    ...(subtract(flatten(was.subject), flatten(now.nodes)).length > 0 && doubtAbout([was])),
+    ...(now.isGuessed && print(now.expected) === print(was.expected) && { doubtAt: line }),
   });
   const lost = (items: readonly Item[], noun: string, fewer: number): Finding | undefined => {
     const [first] = items;
@@ -189,7 +193,7 @@ function describe(forms: Forms, kept: KeptExpectations, renamed: Set<string>, is
   };
   const unhandled = missing.lostAssertions.filter((each) => inHelper(each) !== 'handled');
   const losses = [
-    lost(unhandled, 'assertion', before.assertions.length - realAssertions(after).length),
+    lost(unhandled, 'assertion', before.assertions.length - realAssertions(after, before).length),
     lost(missing.lostRows, 'case', before.rows.length - after.rows.length),
     guarded && !(isHelper && isErrorCheck(guarded))
       ? found('weakened', `no longer always checks ${asCode(guarded)}`)
@@ -214,6 +218,14 @@ function describe(forms: Forms, kept: KeptExpectations, renamed: Set<string>, is
   ].filter((each) => typeof each === 'object');
 }
 
+/** Whether the same assertion stands in two lines in a row, which is often a slip. */
+function isDoubled({ nodes }: Item, { assertions }: TestCode): boolean {
+  const lines = assertions.flatMap((each) =>
+    print(each.nodes) === print(nodes) ? (each.nodes[0]?.line ?? []) : [],
+  );
+  return lines.some((line) => lines.includes(line + 1));
+}
+
 function countIn({ tokens }: TestCode, { nodes }: Item): number {
   return tokens.join(' ').split(tokensOf(print(nodes)).join(' ')).length - 1;
 }
@@ -221,14 +233,4 @@ function countIn({ tokens }: TestCode, { nodes }: Item): number {
 function asCode(item: Item): string {
   const code = print('kind' in item ? stated(item) : item.nodes);
   return `\`${beginningOf(code.replaceAll(/\s+/g, ' ').replaceAll('`', "'"), QUOTE_CHARACTERS_MAX)}\``;
-}
-
-function about(before: TestCode | undefined, after: TestCode, is: Finding['is'], text: string): Finding {
-  const isReplaced = before !== undefined && before.name !== after.name;
-  const beginning = isReplaced ? `${subject(before)} was replaced by "${after.name}", which` : subject(after);
-  return { is, text: `${beginning} ${text}.`, path: after.path, tests: before?.name ? [before] : [] };
-}
-
-function subject({ path, name }: TestCode): string {
-  return name === '' ? `The test file ${path}` : `The test "${name}" in ${path}`;
 }

@@ -9,6 +9,8 @@ const OPERATORS: readonly (readonly [RegExp, MatcherKind])[] = [
   [/^instanceof$/, 'type'],
   [/^[<>]=?$/, 'range'],
 ];
+/** A longer chain of matchers is read as one assertion. */
+const CHAIN_NODES_MAX = 200;
 /** Further arguments are a message. */
 const OPERANDS: Partial<Record<MatcherKind, number>> = {
   absent: 1,
@@ -30,6 +32,8 @@ export interface Demand {
   readonly nodes: Nodes;
   /** Whether `nodes` say when the test fails. */
   readonly isFailure?: boolean;
+  /** Whether its matcher is unknown, so that its kind is a guess. */
+  readonly isGuessed?: boolean;
 }
 
 /** Reads `expect(a).toBe(b)`, `a.should.equal(b)`, `assertEqual(a, b)`, `assert_equal b, a` and `assert a == b`. */
@@ -44,26 +48,54 @@ export function readAssertion(statement: Nodes): Demand[] {
   if (first && second?.gap && /^(?:assert|refute)/.test(first.text) && second.text !== '.')
     return readCall(first.text, splitAt(nodes.slice(1)), nodes);
   // Each link of `get('/').expect(200).expect('ok')` is an assertion.
-  const links = nodes.flatMap((node, at) =>
-    /^(?:expect|andExpect)$/.test(node.text) && nodes[at - 2]?.children ? [nodes.slice(at, at + 2)] : [],
-  );
+  const links = nodes.flatMap((node, at) => {
+    const isLink =
+      nodes[at - 2]?.children ?? (at > 1 && /^\d/.test(nodes[at + 1]?.children?.[0]?.text ?? ''));
+    return isLink && /^(?:expect|andExpect\w*)$/.test(node.text) ? [nodes.slice(at, at + 2)] : [];
+  });
   if (links.length > 0)
     return links.map((link) => demand('equal', false, link.slice(0, 1), link[1]?.children ?? [], link));
   const at = nodes.findIndex(({ text }) => /^(?:assert|refute|should|must_|wont_|expect)/i.test(text));
   // In `assertWithMessage("why").that(total)`, the first call has no subject.
   const that = nodes.findIndex(({ text }, index) => text === 'that' && nodes[index + 1]?.children);
-  const call = nodes.findIndex(({ children }, index) => children && index > Math.max(at, that));
+  const call = nodes.findIndex(
+    ({ text, children }, index) =>
+      children && index > Math.max(at, that) && (text !== '[' || nodes[index + 1]?.text !== '('),
+  );
   const isChain = nodes[call + 1]?.text === '.';
   const isMethod =
     at > 1 && /^(?:should|must_|wont_|assert_(?:not_)?(?:called|awaited))/.test(nodes[at]?.text ?? '');
   if (!isChain && !isMethod)
     return readCall(nameOf(nodes.slice(0, call)), splitAt(nodes[call]?.children ?? []), nodes);
   const subject = isMethod ? nodes.slice(0, at - 1) : (splitAt(nodes[call]?.children ?? [])[0] ?? []);
-  const rest = nodes.slice(isMethod ? at : call + 1);
-  const expected = rest.flatMap((node) =>
+  const from = isMethod ? at - 1 : call + 1;
+  const isMessage = (index: number) =>
+    TEST_WORDS.describes.test(nodes[index]?.text ?? '') && nodes[index + 1]?.children;
+  const rest = nodes.filter((_, index) => index >= from && !isMessage(index) && !isMessage(index - 1));
+  if (rest.some(({ text }) => /^or$/i.test(text)))
+    return [demand('either', false, subject, argumentsOf(rest), nodes)];
+  return splitChain(rest).flatMap((link, index) => {
+    const end = nodes.findIndex((node) => node === link.at(-1)) + 1;
+    const gap = { text: '', source: '…', gap: '', line: first?.line ?? 1 };
+    const quoted = index === 0 ? nodes.slice(0, end || undefined) : [...nodes.slice(0, from), gap, ...link];
+    return readCall(nameOf(link), [subject, argumentsOf(link)], quoted, true);
+  });
+}
+
+/** `.hasSize(2).contains(1)` has two links. An unknown call belongs to the next link, and at the end to the last one. */
+function splitChain(chain: Nodes): Nodes[] {
+  const isKnown = (part: Nodes) => readMatcher(nameOf(part)).kind !== 'helper';
+  const at = (chain.length > CHAIN_NODES_MAX ? [] : chain).findIndex(
+    (_, index) =>
+      chain[index - 1]?.text === '(' && isKnown(chain.slice(0, index)) && isKnown(chain.slice(index)),
+  );
+  return at < 0 ? [chain] : [chain.slice(0, at), ...splitChain(chain.slice(at))];
+}
+
+function argumentsOf(link: Nodes): Nodes {
+  return link.flatMap((node) =>
     node.text === '(' ? (node.children ?? []) : /^["\d[{]/.test(node.text) ? node : [],
   );
-  return readCall(nameOf(rest), [subject, expected], nodes, true);
 }
 
 /** `a and b` are two assertions. */
@@ -99,7 +131,13 @@ export function readCondition(nodes: Nodes, isNegated: boolean): Demand[] {
   if (nodes.at(-1)?.text !== '(' || OPERANDS[kind] !== 2)
     return [demand('truth', isNegated, nodes, [], nodes)];
   const operands = splitAt(nodes.at(-1)?.children ?? []);
-  return compare(kind, isNegated, operands.length > 1 ? operands : [nodes.slice(0, -3), ...operands], nodes);
+  const isFunction = operands.length > 1 && !flatten(operands.flat()).every(isLiteral);
+  return compare(
+    kind,
+    isNegated,
+    isFunction ? operands : [nodes.slice(0, -3), nodes.at(-1)?.children ?? []],
+    nodes,
+  );
 }
 
 function readCall(name: string, all: readonly Nodes[], nodes: Nodes, isOrdered = false): Demand[] {
@@ -109,7 +147,12 @@ function readCall(name: string, all: readonly Nodes[], nodes: Nodes, isOrdered =
     all.length > 1 &&
     /^\w+ [A-Z]|^\w+$/.test(name) &&
     TEST_WORDS.handle.test(flatten(all[0] ?? []).join());
-  const operands = all.slice(Number(hasHandle)).slice(0, OPERANDS[kind]);
+  const hasMessage =
+    TEST_WORDS.takesMessageFirst.test(name) &&
+    all.length > (OPERANDS[kind] ?? 0) &&
+    all[0]?.[0]?.text.startsWith('"') &&
+    !all.at(-1)?.some(({ text }) => /^"|^->$|msg|message/i.test(text));
+  const operands = all.slice(hasHandle || hasMessage ? 1 : 0).slice(0, OPERANDS[kind]);
   const [subject = [], expected = []] = operands;
   if (kind === 'truth' || kind === 'boolean') {
     const condition = operands.find((each) => each.length > 1 || !each[0]?.text.startsWith('"')) ?? subject;
@@ -120,7 +163,16 @@ function readCall(name: string, all: readonly Nodes[], nodes: Nodes, isOrdered =
     }));
   }
   if (isOrdered && kind !== 'equal')
-    return [demand(kind === 'helper' ? 'part' : kind, isNegated, subject, expected, nodes)];
+    return [
+      {
+        kind,
+        isNegated,
+        subject,
+        expected,
+        nodes,
+        ...(kind === 'helper' && { kind: 'part', isGuessed: true }),
+      },
+    ];
   if (kind === 'helper' || (operands.length < 2 && kind !== 'throws'))
     return [demand(kind, isNegated, operands.flat(), [], nodes)];
   if (kind !== 'throws') return compare(kind, isNegated, operands, nodes);
@@ -148,7 +200,9 @@ function compare(
 }
 
 function rankAsValue(nodes: Nodes): number {
-  const texts = nodes.map(({ text }) => text);
+  const texts = nodes.flatMap(({ text, children }) =>
+    text === '(' && nodes.length === 1 && children?.length === 1 ? flatten(children) : text,
+  );
   if (texts.every((text) => isLiteral(text) || /^[-+[{fbr]$/.test(text))) return 3;
   if (texts.at(-1) === '{' || texts.some((text) => EXPECTED_NAME.test(text))) return 2;
   return texts.includes('(') || texts.some((text) => /^(?:got|actual|result)/.test(text)) ? 0 : 1;

@@ -65,6 +65,8 @@ export function readExpectations(
 /** Example: `if err != nil`. Most of these only guard the preparation of a test. */
 export function isErrorCheck({ subject, expected, kind, isNegated, nodes }: Demand): boolean {
   if (kind === 'present') return isNegated && nodes.some(({ text }) => /Err/.test(text));
+  // `ok(err)` demands an error.
+  if (kind === 'truth' || kind === 'boolean') return false;
   return !isNegated && /^\w*err\d?(?:,nil)?$/i.test(flatten([...subject, ...expected]).join());
 }
 
@@ -148,7 +150,7 @@ class Reader {
       names.tables.add(defined);
     if (demands.length > 0 && this.#known?.tables.has(CALL.exec(code)?.[1] ?? ''))
       for (const item of splitAt(inside)) if (item.length === 1) this.#readTable(item);
-    if (asserts || code.includes(']struct') || has(statement, 'test', 'group'))
+    if (asserts || code.includes(']struct') || has(statement, 'test', 'group', 'attribute'))
       for (const source of partsOf(statement, 'cases'))
         if (!this.#readTable(source)) for (const name of flatten(source)) names.tables.add(name);
   }
@@ -160,7 +162,7 @@ class Reader {
     if (this.#syntax.hasCommands && asserts)
       return [{ ...whole, kind: /\|\| *(?:true|:)/.test(code) ? 'either' : 'truth' }];
     // `const valid = checkToken()` calls the product.
-    const isAssigned = /^[^=(]* :?= (?!.*(?:assert|expect\())/i.test(code);
+    const isAssigned = /^[^=("']* :?= (?!.*(?:assert|expect\())/i.test(code);
     if (this.#known?.helpers.has(CALL.exec(code)?.[1] ?? '') || (asserts && !isAssigned))
       return readAssertion(nodes);
     return fails(statement, nodes) && !isAssigned

@@ -143,6 +143,13 @@ test.each<[Path, string, string]>([
   expect(findUnparsed(divide(path, before, after))).toEqual([]);
 });
 
+test('a file that exports all types of another is parsed completely', () => {
+  const [before = '', after = ''] = [2, 3].map(
+    (value) => `export type * from './a';\n${write('a.test.js', `assert(fee(${value}));`)}`,
+  );
+  expect(findUnparsed(divide('a.test.ts', before, after))).toEqual([]);
+});
+
 test('a lazy import that only a new test needs changes no shared code', () => {
   const before = `import shop\n${write('test_a.py', 'assert shop.fee()')}`;
   const after = `lazy import json\n${before}def test_more():\n  assert json.loads('1')\n`;

@@ -37,7 +37,7 @@ export function parse(path: string, saved = ''): Statement {
       if (capture.name !== 'call') return capture.name === 'list' ? [] : capture;
       const callee = text
         .slice(Math.max(capture.start, capture.end - CALLEE_CHARACTERS_MAX), capture.end)
-        .replace(/(?:::)?<.*>$/, '');
+        .replace(/(?:::)?<.*>$|\[.*\]$/, '');
       const name = (['assertion', 'failure'] as const).find((kind) => TEST_WORDS[kind].test(callee));
       return name ? { ...capture, name } : [];
     });
@@ -132,6 +132,10 @@ function readTokens(text: string, captures: readonly Capture[], directives: RegE
 }
 
 function normalise(literal: string): string {
-  const content = /^("""|'{3}|["'`])([^]*)\1$/.exec(literal)?.[2] ?? literal;
-  return literal.startsWith('/') ? literal : `"${content.replaceAll(/\\(?=["'])/g, '')}"`;
+  const [, quote = '', content = literal] = /^("""|'{3}|["'`])([^]*)\1$/.exec(literal) ?? [];
+  // Adjacent strings, such as `"a" "b"`, are one.
+  const joined = quote
+    ? content.replaceAll(new RegExp(String.raw`(?<!\\)${quote}\s+\w{0,2}${quote}`, 'g'), '')
+    : content;
+  return literal.startsWith('/') ? literal : `"${joined.replaceAll(/\\(?=["'])/g, '')}"`;
 }

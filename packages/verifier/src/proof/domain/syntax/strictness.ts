@@ -48,13 +48,14 @@ function measuredBy(subject: Nodes): Nodes | undefined {
   return dot > 0 && SIZE.test(textOf(subject.slice(dot))) ? subject.slice(0, dot) : undefined;
 }
 
-/** Examples: `assert True`, `expect(1).toBe(1)` and `assert total == total`. */
+/** Examples: `assert True` and `expect(1).toBe(1)`. */
 export function examinesNothing({ kind, subject, expected }: Demand): boolean {
   if (kind === 'helper' || kind === 'throws' || subject.length === 0) return false;
-  const isSame = textOf(subject) === textOf(expected);
-  return (
-    isSame || flatten([...subject, ...expected]).every((token) => isLiteral(token) && !token.includes('{'))
-  );
+  return flatten([...subject, ...expected]).every((token) => isLiteral(token) && !token.includes('{'));
+}
+
+export function comparesItself({ kind, subject, expected }: Demand): boolean {
+  return kind !== 'throws' && subject.length > 0 && textOf(subject) === textOf(expected);
 }
 
 function rank({ kind, isNegated, subject, expected }: Demand): number {
@@ -87,7 +88,9 @@ function rank({ kind, isNegated, subject, expected }: Demand): number {
 /** Whether the form alone shows that the new assertion demands less. */
 export function isLooser(old: Demand, now: Demand): boolean {
   if (old.kind === 'helper' || now.kind === 'helper') return false;
-  if (now.kind === 'either') return old.kind !== 'either' || now.subject.length > old.subject.length;
+  const choices = ({ nodes }: Demand) =>
+    flatten(nodes).filter((token) => /^(?:\|\||&&|or|and)$/i.test(token)).length;
+  if (now.kind === 'either') return old.kind !== 'either' || choices(now) > choices(old);
   if (gainsWildcard(old, now) && literalsOf(now.expected).length < literalsOf(old.expected).length)
     return true;
   const areSnapshots = old.kind === 'snapshot' && now.kind === 'snapshot';
