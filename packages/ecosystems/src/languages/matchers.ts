@@ -49,6 +49,10 @@ export const TEST_WORDS = {
   anyError: /^(?:Error|Exception|BaseException|Throwable|StandardError)$/,
   /** A first argument that only carries the running test. */
   handle: /^(?:t|b|tb)$/,
+  /** An assertion that is a method of its subject. */
+  followsSubject: /^(?:[sS]hould|must_|wont_|assert_(?:not_)?(?:called|awaited))/,
+  /** An assertion among the steps of a request or a page. */
+  assertsStep: /^(?:(?:e|andE)xpect|assert(?!That|WithMessage)\w)/,
   /** An assertion whose first argument can be a message, as in JUnit 4. */
   takesMessageFirst: /\bassert(?:Not|Array)?(?:Equals|Same|Null)$/,
   /** A link of a chain that only has a message. */

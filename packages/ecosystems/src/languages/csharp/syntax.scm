@@ -10,6 +10,10 @@
 ((attribute name: (_) @test) (#match? @test "^(\\w*(Fact|Theory)|(Data)?Test(Case(Source)?|Method)?)$"))
 ((method_declaration name: (_) @test) (#match? @test "^test\\w|_(test$|should_)"))
 (invocation_expression function: (_) @call)
+; Shouldly, FluentAssertions and Moq.
+((invocation_expression function: (member_access_expression name: (_) @assertion))
+  (#match? @assertion "^Should($|(Not)?(All|Be|Contain|End|Have|Match|Satisfy|Start|Throw))|^Verify(All)?$"))
+((invocation_expression function: (member_access_expression expression: (identifier) @assertion)) (#eq? @assertion "Should"))
 ((throw_statement (object_creation_expression type: (_) @failure)) (#match? @failure "Error"))
 
 ((attribute) @skip (#match? @skip "^Ignore\\b|\\bSkip *= *[\"$A-Z]"))

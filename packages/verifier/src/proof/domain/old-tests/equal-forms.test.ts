@@ -66,6 +66,12 @@ test.each<Row>([
 test.each<Row>([
   ['py', 'assert "a = b" in text\nassert text', 'assert text'],
   ['js', 'done = (err) => {\n  assert.ifError(err);\n};', 'done = (err) => {\n};'],
+  [
+    'js',
+    'get((err, res) => {\n  t.assert.ifError(err);\n  t.assert.ok(res);\n});',
+    'get((err, res) => {\n  t.assert.ok(res);\n});',
+  ],
+  ['rb', 'expect(policy).to be_nil', 'expect(policy).to be_whatever'],
   ['js', 'assert.ok(err);\nassert.equal(a, 1);', 'assert.equal(a, 1);'],
   ['js', "const req = post('/');\nreq.expect(413, done);", "const req = post('/');\ndone();"],
   [
@@ -109,6 +115,62 @@ test.each([
   expect(judge([file(path, text.replace('X', assertion), text.replace('X', ''))], 'passes')).toContain(
     '1 assertion fewer',
   );
+});
+
+const TESTS = {
+  'tests/FeeTests.cs': (body: string) => `class FeeTests {\n  [Fact]\n  void Fee() {\n    ${body}\n  }\n}\n`,
+  'tests/FeeTest.php': (body: string) => `<?php\ntest('fee', function () {\n  ${body}\n});\n`,
+  'tests/FeeTest.java': FORMS.java,
+};
+
+test.each<[keyof typeof TESTS, string, string, string]>([
+  ['tests/FeeTests.cs', 'Fee().ShouldBe(2);', 'Fee();', '1 assertion fewer'],
+  ['tests/FeeTests.cs', 'expected.Total.ShouldBe(2);', 'expected.Total.ShouldNotBeNull();', 'demands less'],
+  ['tests/FeeTests.cs', 'Should.Throw<Frozen>(() => Fee());', 'Fee();', '1 assertion fewer'],
+  [
+    'tests/FeeTests.cs',
+    'all.Should().HaveCount(2).And.Contain(a);',
+    'all.Should().HaveCount(2);',
+    '….And.Contain(a)',
+  ],
+  ['tests/FeeTests.cs', 'Fee().Should().Be(2);', 'Fee().Should().BePositive();', 'demands less'],
+  ['tests/FeeTests.cs', 'Assert.Equal(2, Fee());', 'Fee().Should().Be(2);', ''],
+  ['tests/FeeTests.cs', 'Fee().Should().Be(2);', 'Fee().ShouldBe(2);', ''],
+  ['tests/FeeTest.php', "$page->assertOk()->assertSee('a');", "$page->assertSee('a');", '`assertOk()`'],
+  [
+    'tests/FeeTest.php',
+    "$page->assertOk()->assertSee('a');",
+    "$page->assertOk();\n$page->assertSee('a');",
+    '',
+  ],
+  [
+    'tests/FeeTest.php',
+    "$page->assertOk();\n$page->assertSee('a');",
+    "$page->assertOk()->assertSee('a');",
+    '',
+  ],
+  [
+    'tests/FeeTest.php',
+    "$page->assertOk()->set('a', 1)->assertSee('a');",
+    "$page->assertOk()->assertSee('a');",
+    '',
+  ],
+  ['tests/FeeTest.php', 'expect(fee())->toBe(2);', 'expect(fee())->toBeGreaterThan(0);', 'demands less'],
+  [
+    'tests/FeeTest.php',
+    "expect($all)->toHaveCount(2)->toContain('a');",
+    'expect($all)->toHaveCount(2);',
+    '1 assertion fewer',
+  ],
+  [
+    'tests/FeeTest.java',
+    'get().expectStatus().isOk().expectBody().json("[]");',
+    'get().expectStatus().isOk();',
+    '`expectBody().json("[]")`',
+  ],
+])('in %s, %j to %j has the finding %j', (path, before, after, finding) => {
+  const found = judge([file(path, TESTS[path](before), TESTS[path](after))], 'passes');
+  expect(found).toMatch(finding ? new RegExp(`^weakened: .*${RegExp.escape(finding)}`) : /^$/);
 });
 
 describe('the cases of a parameter', () => {

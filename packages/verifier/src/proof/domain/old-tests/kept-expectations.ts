@@ -154,9 +154,9 @@ export class KeptExpectations {
         ));
     if (hasNewHelper) return hasValues([after], new Set(wanted).difference(this.#sharedValues));
     if (isErrorCheck(lost)) {
-      // A call that returns no error any more, or that another one replaces, needs no check of it.
-      const isDropped =
-        gained.size === 0 && ['', ...subtract(before.tokens, after.tokens)].includes(callOf(lost));
+      // A call that returns no error any more, or that another one replaces, needs no check of it. A callback still gets its error.
+      const call = spaced(lost.context).includes(spaced(lost.nodes)) ? '' : callOf(lost);
+      const isDropped = gained.size === 0 && ['', ...subtract(before.tokens, after.tokens)].includes(call);
       return !isDropped && !isUnchecked(lost, rewrite);
     }
     // The whole of a value includes its size and its parts.

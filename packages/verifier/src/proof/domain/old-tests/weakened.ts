@@ -170,7 +170,9 @@ function describe(forms: Forms, kept: KeptExpectations, renamed: Set<string>, is
   const looser = (is: Finding['is'], [was, now]: readonly [Assertion, Assertion]) => ({
     ...found(is, `demands less: ${asCode(now)}, was ${asCode(was)}`),
     ...(subtract(flatten(was.subject), flatten(now.nodes)).length > 0 && doubtAbout([was])),
-    ...(now.isGuessed && print(now.expected) === print(was.expected) && { doubtAt: line }),
+    ...(now.isGuessed &&
+      was.expected.length > 0 &&
+      print(now.expected) === print(was.expected) && { doubtAt: line }),
   });
   const lost = (items: readonly Item[], noun: string, fewer: number): Finding | undefined => {
     const [first] = items;

@@ -1,6 +1,6 @@
 /** Reads what one assertion examines, what it expects, and how much it demands. */
 import { type MatcherKind, readMatcher, TEST_WORDS } from '@whoosh/ecosystems/languages';
-import { flatten, isLiteral, type Nodes, splitAt } from './tree.ts';
+import { flatten, isLiteral, type Nodes, print, splitAt } from './tree.ts';
 
 export const EXPECTED_NAME: RegExp = /^[_$]?(?:want|expect|golden|exp$)/i;
 const OPERATORS: readonly (readonly [RegExp, MatcherKind])[] = [
@@ -47,14 +47,10 @@ export function readAssertion(statement: Nodes): Demand[] {
   const [first, second] = nodes;
   if (first && second?.gap && /^(?:assert|refute)/.test(first.text) && second.text !== '.')
     return readCall(first.text, splitAt(nodes.slice(1)), nodes);
-  // Each link of `get('/').expect(200).expect('ok')` is an assertion.
-  const links = nodes.flatMap((node, at) => {
-    const isLink =
-      nodes[at - 2]?.children ?? (at > 1 && /^\d/.test(nodes[at + 1]?.children?.[0]?.text ?? ''));
-    return isLink && /^(?:expect|andExpect\w*)$/.test(node.text) ? [nodes.slice(at, at + 2)] : [];
-  });
-  if (links.length > 0)
-    return links.map((link) => demand('equal', false, link.slice(0, 1), link[1]?.children ?? [], link));
+  const method = nodes.findIndex(({ text }, index) => index > 1 && TEST_WORDS.followsSubject.test(text));
+  if (method > 0) return readChain(nodes.slice(0, method - 1), nodes, method - 1);
+  const steps = readSteps(nodes);
+  if (steps.length > 0) return steps;
   const at = nodes.findIndex(({ text }) => /^(?:assert|refute|should|must_|wont_|expect)/i.test(text));
   // In `assertWithMessage("why").that(total)`, the first call has no subject.
   const that = nodes.findIndex(({ text }, index) => text === 'that' && nodes[index + 1]?.children);
@@ -62,13 +58,37 @@ export function readAssertion(statement: Nodes): Demand[] {
     ({ text, children }, index) =>
       children && index > Math.max(at, that) && (text !== '[' || nodes[index + 1]?.text !== '('),
   );
-  const isChain = nodes[call + 1]?.text === '.';
-  const isMethod =
-    at > 1 && /^(?:should|must_|wont_|assert_(?:not_)?(?:called|awaited))/.test(nodes[at]?.text ?? '');
-  if (!isChain && !isMethod)
-    return readCall(nameOf(nodes.slice(0, call)), splitAt(nodes[call]?.children ?? []), nodes);
-  const subject = isMethod ? nodes.slice(0, at - 1) : (splitAt(nodes[call]?.children ?? [])[0] ?? []);
-  const from = isMethod ? at - 1 : call + 1;
+  const operands = splitAt(nodes[call]?.children ?? []);
+  return /^(?:\.|->)$/.test(nodes[call + 1]?.text ?? '')
+    ? readChain(operands[0] ?? [], nodes, call + 1)
+    : readCall(nameOf(nodes.slice(0, call)), operands, nodes);
+}
+
+/** Reads `get('/').expect(200).expect('ok')` and `$page->assertOk()->assertSee('a')`, in which other calls can stand between the assertions. */
+function readSteps(nodes: Nodes): Demand[] {
+  const found = nodes.flatMap(({ text }, at) =>
+    at > 1 && TEST_WORDS.assertsStep.test(text) && nodes[at + 1]?.children ? at : [],
+  );
+  if (
+    !found.some((at) => nodes[at - 2]?.children ?? /^expect,\d/.test(flatten(nodes.slice(at, at + 2)).join()))
+  )
+    return [];
+  return found.map((at, index) => {
+    // In `expectStatus().isOk()`, the next call has the demand.
+    const isOpen = /^expect\w+\(\)$/.test(print(nodes.slice(at, at + 2)));
+    const step = nodes.slice(at, isOpen ? (found[index + 1] ?? Infinity) - 1 : at + 2);
+    return demand(
+      'equal',
+      false,
+      step.filter(({ children }) => !children),
+      argumentsOf(step),
+      step,
+    );
+  });
+}
+
+/** @param from where the matchers begin */
+function readChain(subject: Nodes, nodes: Nodes, from: number): Demand[] {
   const isMessage = (index: number) =>
     TEST_WORDS.describes.test(nodes[index]?.text ?? '') && nodes[index + 1]?.children;
   const rest = nodes.filter((_, index) => index >= from && !isMessage(index) && !isMessage(index - 1));
@@ -76,7 +96,7 @@ export function readAssertion(statement: Nodes): Demand[] {
     return [demand('either', false, subject, argumentsOf(rest), nodes)];
   return splitChain(rest).flatMap((link, index) => {
     const end = nodes.findIndex((node) => node === link.at(-1)) + 1;
-    const gap = { text: '', source: '…', gap: '', line: first?.line ?? 1 };
+    const gap = { text: '', source: '…', gap: '', line: nodes[0]?.line ?? 1 };
     const quoted = index === 0 ? nodes.slice(0, end || undefined) : [...nodes.slice(0, from), gap, ...link];
     return readCall(nameOf(link), [subject, argumentsOf(link)], quoted, true);
   });
