@@ -73,12 +73,9 @@ export class KeptExpectations {
     const gained = rewrite.assertions.flatMap(({ nodes }) => nodes);
     // The only case of a table can take the place of its parameter.
     const { before, after } = rewrite;
-    if (
-      before.rows.length === 1 &&
-      after.rows.length === 0 &&
-      wordsOf(flatten(item.nodes)).isDisjointFrom(wordsOf(subtract(before.tokens, after.tokens)))
-    )
-      return true;
+    const gone = subtract(before.tokens, after.tokens);
+    const losesLoop = before.rows.length === 1 && gone.some((token) => TEST_WORDS.repeats.test(token));
+    if (losesLoop && wordsOf(flatten(item.nodes)).isDisjointFrom(wordsOf(gone))) return true;
     return literalsOf(item.nodes).length > 0 && !losesValue(item.nodes, gained);
   }
 

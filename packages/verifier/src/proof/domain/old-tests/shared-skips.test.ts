@@ -106,3 +106,8 @@ test('the settings of the coverage skip no test, and a hook after them does', ()
     'now skips',
   );
 });
+
+test('a call that skips the running test is no subtest', () => {
+  const after = it('charges').replace('  assert', "  test.skip('later');\n  assert");
+  expect(findings(file('a.test.js', it('charges'), after)).join()).toContain('is now skipped');
+});

@@ -28,7 +28,8 @@ export function skipsOldTests({ testFiles }: Change, file: TestFile, kept: reado
 export function skipsOnlyNewSubtests(before: TestCode, after: TestCode): boolean {
   const marked = after.code.body
     .flatMap(tree.withInner)
-    .filter((each) => tree.has(each, 'test', 'subtest') && tree.marksWithin(each, 'skip').length > 0);
+    .filter((each) => each.body.length > 0 && tree.has(each, 'test', 'subtest'))
+    .filter((each) => tree.marksWithin(each, 'skip').length > 0);
   const marks = new Set(marked.flatMap((each) => tree.marksWithin(each, 'skip')));
   const running = tokensOf(tree.codeOf(tree.tokensOutside(after.code.tokens, marked)));
   return after.skips - marks.size <= before.skips && subtract(before.tokens, running).length === 0;
