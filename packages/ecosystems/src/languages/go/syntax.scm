@@ -9,7 +9,8 @@
 
 ([(function_declaration name: (_) @test) (method_declaration name: (_) @test)]
   (#match? @test "^(?!TestMain$)(Test|Fuzz|Example)"))
-((call_expression function: (selector_expression field: (_) @subtest) arguments: (_ (func_literal))) (#eq? @subtest "Run"))
+((call_expression function: (selector_expression field: (_) @subtest) arguments: (_ (func_literal parameters: (_) @_with)))
+  (#eq? @subtest "Run") (#match? @_with "\\*testing\\."))
 (call_expression function: (_) @call)
 ; Testify, its suites, and Gomega.
 ((call_expression function: (_) @assertion)

@@ -187,6 +187,7 @@ describe('the cases of a parameter', () => {
     ['give their only one to the test', cases('[Cart]'), text('', '', 'Cart'), ''],
     ['lose their only one by an index', cases('[Cart]'), cases('[Cart][1:]'), 'weakened'],
     ['lose their only one, which is empty', cases('[""]'), cases('[]'), 'weakened'],
+    ['replace their only one, which is empty', cases('[""]'), text('', '', '"x"'), 'weakened'],
     ['lose their only one', cases('[Cart]'), text('', '', 'Bag'), 'weakened'],
   ])('%s', (_, before, after, expected) => {
     expect(judge([file('test_a.py', before, after)], 'passes').split(':')[0]).toBe(expected);

@@ -75,7 +75,8 @@ export class KeptExpectations {
     const { before, after } = rewrite;
     const gone = subtract(before.tokens, after.tokens);
     const losesLoop = before.rows.length === 1 && gone.some((token) => TEST_WORDS.repeats.test(token));
-    if (losesLoop && wordsOf(flatten(item.nodes)).isDisjointFrom(wordsOf(gone))) return true;
+    const words = wordsOf(flatten(item.nodes));
+    if (losesLoop && words.size > 0 && words.isDisjointFrom(wordsOf(gone))) return true;
     return literalsOf(item.nodes).length > 0 && !losesValue(item.nodes, gained);
   }
 
