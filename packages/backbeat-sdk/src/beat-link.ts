@@ -105,6 +105,7 @@ export class BeatLink {
   #lastFrame: { atMs: number; offsetMs: number } | undefined;
   #isClosed = false;
   #isConnected = true;
+  #isReceiving = false;
   #framesOnlyElsewhere = 0;
 
   private constructor(options: LinkOptions) {
@@ -140,6 +141,11 @@ export class BeatLink {
   /** Whether NATS is connected. Without it, the link makes beats itself. */
   get isConnected(): boolean {
     return this.#isConnected && !this.connection.isClosed();
+  }
+
+  /** Whether the link's own connection has received a frame since it last connected. */
+  get isReceiving(): boolean {
+    return this.#isReceiving;
   }
 
   get isClosed(): boolean {
@@ -181,7 +187,7 @@ export class BeatLink {
     this.#receive(message);
   }
 
-  /** Frames that only other connections received since the link's own connection received one. */
+  /** Frames that only other connections received since the link's own connection received one, or reconnected. */
   get framesOnlyElsewhere(): number {
     return this.#framesOnlyElsewhere;
   }
@@ -219,10 +225,14 @@ export class BeatLink {
   async #watchConnection(): Promise<void> {
     for await (const status of this.connection.status()) {
       if (this.#isClosed) return;
-      if (status.type === 'disconnect') this.#isConnected = false;
-      if (status.type !== 'reconnect') continue;
-      this.#isConnected = true;
-      this.counters.reconnects += 1;
+      if (status.type === 'disconnect') {
+        this.#isConnected = false;
+        this.#isReceiving = false;
+      } else if (status.type === 'reconnect') {
+        this.#isConnected = true;
+        this.#framesOnlyElsewhere = 0;
+        this.counters.reconnects += 1;
+      }
     }
   }
 
@@ -249,6 +259,7 @@ export class BeatLink {
   }
 
   #receiveOwn(message: Msg): void {
+    this.#isReceiving = true;
     this.#framesOnlyElsewhere = 0;
     this.#receive(message);
   }

@@ -64,7 +64,10 @@ export class SecondConnection implements AsyncDisposable {
     }
   }
 
-  /** Receives frames from this server until it is lost or the first connection uses it too. */
+  /**
+   * Receives frames from this server until it is lost or the first connection receives them there too. The
+   * first one names its new server already during the login, when it has no subscription yet.
+   */
   async #listenAt(server: string): Promise<void> {
     const { link, options } = this.#options;
     const connection = await connectNats({
@@ -86,7 +89,7 @@ export class SecondConnection implements AsyncDisposable {
       await connection.flush();
       this.#connection = connection;
       this.#tried.resolve();
-      while (!connection.isClosed() && !isSameServer(connection, link.connection)) {
+      while (!connection.isClosed() && !(link.isReceiving && isSameServer(connection, link.connection))) {
         await wait(APART_POLL_MS, undefined, { signal: this.#ending.signal });
       }
     } catch {

@@ -1,11 +1,14 @@
 import { connect as connectNats } from '@nats-io/transport-node';
-import { startNatsCluster, type TestNats, until } from '@whoosh/testkit';
+import { startNatsCluster, startTcpProxy, type TestNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type Beat, connect } from '../src/index.ts';
 import { ManualClock, TestPulse } from '../src/testing/index.ts';
 import { makeStreams } from './streams.ts';
 
 const BEAT_MS = 200;
+/** Each way, so that frames fall into the login of the first connection at its new server. */
+const NETWORK_MS = 200;
+const BEATS_UNTIL_MOVED_MAX = 60;
 
 test.each(['SIGKILL', 'SIGSTOP'] as const)(
   'loses no beat and no StatusClaim when the server of the first connection gets %s',
@@ -19,10 +22,11 @@ test.each(['SIGKILL', 'SIGSTOP'] as const)(
     await makeStreams(connection, 3);
     const pulse = new TestPulse({ connection, clusterId: 'c', tempoBpm: 300 });
     const clock = new ManualClock();
+    await using network = await startTcpProxy(second.port);
     await using agent = await connect({
       clusterId: 'c',
       agentId: 'a:1',
-      natsUrl: `${first.url},${second.url}`,
+      natsUrl: `${first.url},nats://127.0.0.1:${network.port}`,
       natsOptions: { ignoreClusterUpdates: true, noRandomize: true },
       clock,
     });
@@ -45,10 +49,14 @@ test.each(['SIGKILL', 'SIGSTOP'] as const)(
     clock.advance(BEAT_MS);
     await beat();
 
+    network.delay(NETWORK_MS);
     await first.kill(signal);
-    for (let i = 0; i < 12; i += 1) expect(await beat()).toMatchObject({ degraded: false });
     // The client's own pings would need half a minute to notice the frozen server.
-    await until(() => agent.health().link.reconnects > 0);
+    for (let i = 0; i < BEATS_UNTIL_MOVED_MAX && agent.health().link.reconnects === 0; i += 1)
+      expect(await beat()).toMatchObject({ degraded: false });
+    for (let i = 0; i < 4; i += 1) expect(await beat()).toMatchObject({ degraded: false });
+    expect(agent.health().link.reconnects).toBe(1);
+    network.delay(0);
     let isOver = false;
     const stored = agent.emitStatusClaim({ state: 'executing' }, { immediately: true });
     void stored.finally(() => (isOver = true)).catch(() => undefined);
