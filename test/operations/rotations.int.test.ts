@@ -43,7 +43,10 @@ test(
     for (const name of ['pulse', 'gateway', 'council']) await deploy(name);
     await Promise.all([...running.values()].map(({ logs }) => logs('service started')));
     await deploy('reverb');
-    await until(() => reports.length >= 6, PATIENT);
+    // Reverb first reports the windows before its start, all at once. Its first survey ends two live windows later.
+    const isLive = ({ issues }: backbeat.BarReport) =>
+      issues.every(({ category }) => category !== 'missed_beats');
+    await until(() => reports.filter(isLive).length >= 5, PATIENT);
     expect(reports.filter((report) => !report.secret_rotations_ok)).toEqual([]);
 
     await deploy('gateway', { WHOOSH_AUTH_JWT_SECRET: NEW, WHOOSH_AUTH_JWT_SECRET_PREVIOUS: FIRST_SECRET });
