@@ -205,3 +205,10 @@ test('the number of linters, and the sentence about the others, have a limit', (
   expect(checks).toHaveLength(9);
   expect(recognised[1]).toMatch(/^Not run by WHOOSH: .{1,950} and 15 more\.$/);
 });
+
+test('a linter of several lines is named in one line', () => {
+  const files = { ...GO, ...workflow(['if true; then\n  go vet ./...\nfi']) };
+  expect(lintersOf(files, 'checks: [go test ./...]').named).toEqual([
+    expect.stringMatching(/then go vet \S+ fi/),
+  ]);
+});

@@ -78,7 +78,10 @@ function plain(command: string): string {
 
 function describe(linters: readonly Linter[], hasOwnChecks: boolean): string {
   const code = (text: string): string => {
-    const line = text.replaceAll(/[^ -~]|`/g, '?');
+    const line = text
+      .trim()
+      .replaceAll(/\s+/g, ' ')
+      .replaceAll(/[^ -~]|`/g, '?');
     return `\`${truncate(line, NAME_CHARACTERS_MAX)}\``;
   };
   const named = linters.slice(0, NAMED_MAX).map(({ command, file }) => `${code(command)} (${code(file)})`);
