@@ -2,6 +2,7 @@
 import { type Folder, keysAt, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOut, type LeftOutReason } from '../../../plan/plan.ts';
 import { readYaml } from '../../../repository/read-yaml.ts';
+import { atRepositoryRoot } from './checkout-path.ts';
 import { type Container } from './containers.ts';
 import {
   type Contexts,
@@ -235,7 +236,7 @@ function readVariant(name: string, scope: Scope): Job {
     }))
     .filter(({ image }) => image !== '');
   const contexts = { ...withEnv, job: { services: Object.fromEntries(services.map(publishedPorts)) } };
-  const stepsOf = (owner: unknown): Step[] => {
+  const stepsOf = (owner: unknown): Pick<Job, 'env' | 'steps'> => {
     const usual = (key: string): string =>
       fillText(valueAt(owner, 'defaults', 'run', key) ?? valueAt(workflow, 'defaults', 'run', key), contexts);
     const read = readSteps(valueAt(owner, 'steps'), {
@@ -251,9 +252,9 @@ function readVariant(name: string, scope: Scope): Job {
       variables: new WrittenVariables(),
       outputs: [{ run: 'false', env: valueAt(owner, 'outputs') }],
     });
-    return read.take(STEPS_MAX + 1).toArray();
+    return atRepositoryRoot(env, read.take(STEPS_MAX + 1).toArray());
   };
-  const steps = stepsOf(job);
+  const { env: moved, steps } = stepsOf(job);
   // The artifacts of an earlier job are built in the same checkout.
   const builders = steps.some(({ uses }) => uses.includes('/download-artifact'))
     ? textsAt(job, 'needs').slice(0, JOBS_MAX)
@@ -264,11 +265,11 @@ function readVariant(name: string, scope: Scope): Job {
     isSummary:
       textsAt(job, 'needs').length > 0 &&
       !steps.some(({ uses, run }) => /checkout|download-artifact|\b(?:git|docker) /.test(uses + run)),
-    env,
     services,
     environment: text('environment') || text('environment', 'name'),
     image: text('container') || text('container', 'image'),
-    steps: [...builders.flatMap((it) => stepsOf(valueAt(workflow, 'jobs', it))), ...steps],
+    env: moved,
+    steps: [...builders.flatMap((it) => stepsOf(valueAt(workflow, 'jobs', it)).steps), ...steps],
   };
 }
 

@@ -1,0 +1,38 @@
+/** A job can put the repository into a folder of its workspace. For WHOOSH, the repository is the workspace. */
+import { pathInRepository, WORKSPACE } from '../../../repository/paths.ts';
+import { isWithin } from '../../../repository/repository-folder.ts';
+import { type Texts } from './expressions.ts';
+import { type Step } from './steps.ts';
+
+/** Removes the `path` of a job's only checkout from its folders, inputs, first `cd` and absolute paths. */
+export function atRepositoryRoot(env: Texts, steps: readonly Step[]): { env: Texts; steps: readonly Step[] } {
+  const [checkout, other] = steps.filter(({ uses, skip }) => uses.includes('/checkout@') && !skip);
+  const path = pathInRepository('', checkout?.inputs['path'] ?? '');
+  if (!path || other !== undefined || checkout?.inputs['repository']?.includes('/')) return { env, steps };
+  const own = String.raw`${RegExp.escape(path)}(?![\w.-])`;
+  const absolute = new RegExp(String.raw`(?<=\$\{?GITHUB_WORKSPACE\}?"?)/${own}`, 'g');
+  const relative = new RegExp(String.raw`^(?:\./)?${own}(?=/|$)`);
+  const firstCd = new RegExp(String.raw`(?<=^[ \t]*(?:cd|pushd) ["']?)(?:\./)?${own}`, 'm');
+  const movePath = (text: string): string => text.replaceAll(absolute, '').replace(relative, '.');
+  // A variable such as GOPATH names a folder around the repository, and must not name the repository itself.
+  const moveVariable = (text: string): string => {
+    const folder = text.startsWith(WORKSPACE) ? pathInRepository('', text) : undefined;
+    const isAround = folder !== undefined && folder !== path && isWithin(path, folder);
+    return isAround ? '${RUNNER_TEMP}' : text.replaceAll(absolute, '');
+  };
+  const moveStep = (step: Step): Step => {
+    const run = pathInRepository('', step.folder) === '' ? step.run.replace(firstCd, '.') : step.run;
+    return {
+      ...step,
+      run: run.replaceAll(absolute, ''),
+      folder: movePath(step.folder),
+      env: mapTexts(step.env, moveVariable),
+      inputs: mapTexts(step.inputs, movePath),
+    };
+  };
+  return { env: mapTexts(env, moveVariable), steps: steps.map(moveStep) };
+}
+
+function mapTexts(texts: Texts, edit: (text: string) => string): Texts {
+  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, edit(text)]));
+}
