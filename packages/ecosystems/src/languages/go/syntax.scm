@@ -11,6 +11,8 @@
   (#match? @test "^(?!TestMain$)(Test|Fuzz|Example)"))
 ((call_expression function: (selector_expression field: (_) @subtest) arguments: (_ (func_literal parameters: (_) @_with)))
   (#eq? @subtest "Run") (#match? @_with "\\*testing\\."))
+((call_expression function: (selector_expression operand: (_) @_suite field: (_) @subtest) arguments: (_ (_) . (func_literal) @_body))
+  (#eq? @subtest "Run") (#match? @_suite "^(s|suite)$") (#match? @_body "\\.T\\(\\)"))
 (call_expression function: (_) @call)
 ; Testify, its suites, and Gomega.
 ((call_expression function: (_) @assertion)

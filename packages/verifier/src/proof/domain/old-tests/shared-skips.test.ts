@@ -88,6 +88,9 @@ test('a test that moves to a new file may keep the mark of its file, and must no
 test.each([
   ['a new subtest', 'OLD\nt.Run("fifo", func(t *testing.T) {\nt.Skip()\nassert.True(t, Fifo())\n})', false],
   ['a new subtest around the old code', 't.Run("fee", func(t *testing.T) {\nt.Skip()\nOLD\n})', true],
+  ['a new subtest of a suite', 'OLD\ns.Run("fifo", func() {\ns.T().Skip()\ns.True(Fifo())\n})', false],
+  ['a subtest of a suite around the old code', 's.Run("fee", func() {\ns.T().Skip()\nOLD\n})', true],
+  ['the Run of a server', 's.Run("addr", func() {\nt.Skip()\n})\nOLD', true],
   ['the callback of another Run', 'pool.Run(func() {\nt.Skip()\n})\nOLD', true],
   ['a function that is no subtest', 'func() {\nt.Skip()\n}()\nOLD', true],
   ['a new subtest, and one before it', 't.Skip()\nOLD\nt.Run("a", func(t *testing.T) {\nt.Skip()\n})', true],
