@@ -42,7 +42,7 @@ export function renderPlan(file: RulesFile, facts: Facts, draft: Draft): Omit<En
     image: file.image,
     sources: [...tools.sources, ...listSources(file, { ...draft, servers, variables })],
     recognised: [
-      ...ofJobs,
+      ...distinct(ofJobs),
       ...draft.notes.projects,
       ...tools.recognised,
       ...services.recognised,

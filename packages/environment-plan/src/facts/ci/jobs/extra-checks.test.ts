@@ -114,3 +114,17 @@ test('each further job or entry with servers begins with the data of the setup',
     'pytest b',
   ]);
 });
+
+test('the entries of a matrix that run the same check are described once', () => {
+  const matrix = {
+    include: [
+      { name: '3.14', tox: 'py314' },
+      { name: 'lowest', tox: 'py310-lowest' },
+      { name: '3.14-libdev', tox: 'py314-libdev' },
+    ],
+  };
+  const { plan } = ofSteps(['tox -e${{ matrix.tox }}'], { strategy: { matrix } });
+  const sentences = plan?.recognised.filter((it) => it.startsWith('The job')) ?? [];
+  expect(sentences.join()).toContain('py314-libdev');
+  expect(sentences).toEqual([...new Set(sentences)]);
+});
