@@ -1,4 +1,4 @@
-/** Counts that do not depend on the speed of the machine. Raise a budget only for work that is worth it. `make counts` prints the details. */
+/** Counts that depend little on the speed of the machine. Raise a budget only for work that is worth it. `make counts` prints the details. */
 import { expect, test } from 'vitest';
 import { type Counts, KINDS } from '../counts/counted-whoosh.ts';
 import { describeCounts, measureCosts, total } from '../counts/task-costs.ts';
@@ -11,7 +11,7 @@ const PER_TASK: Budgets = {
   commits: 165,
   events: 38,
   calls: 55,
-  /** A promise of the product. The usual count is 54. */
+  /** A promise of the product. The usual count is 54. A busy machine reads the issue and the settings more often. */
   giteaRequests: 60,
   gitProcesses: 50,
 };
