@@ -43,3 +43,12 @@ test('the tests of another repository do not become our own', () => {
   expect(planOf([other, inFolder('plugin')])).toBeUndefined();
   expect(planOf([checkout('shop'), other, inFolder('plugin')])).toBeUndefined();
 });
+
+test('a database may have the name of the folder', () => {
+  const server = {
+    uses: 'ikalnytskyi/action-setup-postgres@v7',
+    with: { username: 'shop', database: 'shop' },
+  };
+  const plan = planOf([checkout('shop'), server, inFolder('shop')]);
+  expect(plan?.services[0]?.server).toMatchObject({ user: 'shop', database: 'shop' });
+});

@@ -4,6 +4,9 @@ import { isWithin } from '../../../repository/repository-folder.ts';
 import { type Texts } from './expressions.ts';
 import { type Step } from './steps.ts';
 
+/** Another input can equal the folder by chance, such as the name of a database. */
+const PATH_INPUT = /dir|file|path/i;
+
 /** Removes the `path` of a job's only checkout from its folders, inputs, first `cd` and absolute paths. */
 export function atRepositoryRoot(env: Texts, steps: readonly Step[]): { env: Texts; steps: readonly Step[] } {
   const [checkout, other] = steps.filter(({ uses, skip }) => uses.includes('/checkout@') && !skip);
@@ -27,12 +30,14 @@ export function atRepositoryRoot(env: Texts, steps: readonly Step[]): { env: Tex
       run: run.replaceAll(absolute, ''),
       folder: movePath(step.folder),
       env: mapTexts(step.env, moveVariable),
-      inputs: mapTexts(step.inputs, movePath),
+      inputs: mapTexts(step.inputs, (text, name) =>
+        PATH_INPUT.test(name) ? movePath(text) : text.replaceAll(absolute, ''),
+      ),
     };
   };
   return { env: mapTexts(env, moveVariable), steps: steps.map(moveStep) };
 }
 
-function mapTexts(texts: Texts, edit: (text: string) => string): Texts {
-  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, edit(text)]));
+function mapTexts(texts: Texts, edit: (text: string, name: string) => string): Texts {
+  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, edit(text, name)]));
 }
