@@ -65,11 +65,16 @@ export async function expectTaskTrace(
     describe: () => `each span has its parent, except ${unexplained().map(stepOf).join(', ')}`,
   });
   // The merge came with a webhook of its own, which has its own trace.
-  const linked = new Set(trace().flatMap(({ links }) => links));
-  const webhooks = receiver.spans.filter(
-    ({ traceId, name }) => linked.has(traceId) && name === 'POST /webhooks/gitea',
-  );
-  expect(webhooks.map(({ attributes }) => attributes['gitea.event'])).toContain('pull_request');
+  const linkedWebhooks = () => {
+    const linked = new Set(trace().flatMap(({ links }) => links));
+    return receiver.spans
+      .filter(({ traceId, name }) => linked.has(traceId) && name === 'POST /webhooks/gitea')
+      .map(({ attributes }) => attributes['gitea.event']);
+  };
+  await until(() => linkedWebhooks().includes('pull_request'), {
+    timeoutMs: SPANS_TIMEOUT_MS,
+    describe: () => `a link to the webhook of the merge; the links lead to [${linkedWebhooks().join(', ')}]`,
+  });
 }
 
 function stepOf({ service, kind, name }: Span): string {
