@@ -14,6 +14,8 @@ test.each([
   ['shop', 'cd shop\npytest shop/tests', 'cd . && pytest shop/tests'],
   ['shop', { run: 'cd shop\npytest', 'working-directory': 'shop' }, 'cd shop && pytest'],
   ['shop', 'pytest "$GITHUB_WORKSPACE"/shop/tests', 'pytest "$GITHUB_WORKSPACE"/tests'],
+  ['shop', 'cd $GITHUB_WORKSPACE/shop\ncd shop\npytest', 'cd $GITHUB_WORKSPACE && cd shop && pytest'],
+  ['shop', 'true && cd shop && pytest', 'cd . && pytest'],
   ['shop', inFolder('shop-docs'), 'cd shop-docs && pytest'],
 ])('with a checkout in %s, the step %j runs `%s`', (path, step, run) => {
   expect(planOf([checkout(path), step])?.checks[0]?.run).toBe(run);
@@ -51,4 +53,9 @@ test('a database may have the name of the folder', () => {
   };
   const plan = planOf([checkout('shop'), server, inFolder('shop')]);
   expect(plan?.services[0]?.server).toMatchObject({ user: 'shop', database: 'shop' });
+});
+
+test('beside a clone by hand, the checkout of another branch is not the repository', () => {
+  const steps = ['git clone http://gitea/acme/shop .', checkout('docs', { ref: 'pages' }), inFolder('docs')];
+  expect(planOf(steps)?.checks[0]?.run).toBe('cd docs && pytest');
 });
