@@ -67,5 +67,5 @@ function decode(png: Uint8Array | undefined): Bitmap | undefined {
 }
 
 function encode({ width, height, data }: Bitmap): Uint8Array {
-  return PNG.sync.write(Object.assign(new PNG({ width, height }), { data: Buffer.from(data) }));
+  return PNG.sync.write({ width, height, data: Buffer.from(data) });
 }

@@ -37,6 +37,7 @@ describe('list prices', () => {
   // The providers' prices per million tokens: for a prompt of 63,000 tokens, and for one of 303,000 if they differ.
   const PUBLISHED: readonly (readonly [Server, string, Rates, Rates?])[] = [
     ['anthropic', 'claude-fable-5-2', [8, 0.2, 10, 40]],
+    ['anthropic', 'claude-mythos-5-1', [10, 0.25, 12.5, 50]],
     ['anthropic', 'claude-fable-5-1', [10, 0.25, 12.5, 50]],
     ['anthropic', 'claude-opus-5-6', [4, 0.2, 5, 20]],
     ['anthropic', 'claude-sonnet-5-6', [2, 0.1, 2.5, 10]],
@@ -81,6 +82,7 @@ describe('list prices', () => {
     ['litellm', 'vertex_ai/claude-haiku-4-5@20251001', [1, 0.1, 1.25, 5]],
     ['litellm', 'bedrock/global.anthropic.claude-opus-5-5', [4, 0.2, 5, 20]],
     // Bedrock charges a tenth more for a call that stays in one region.
+    ['litellm', 'us.anthropic.claude-fable-5-2', [8.8, 0.22, 11, 44]],
     ['litellm', 'us.anthropic.claude-sonnet-5-5', [2.2, 0.11, 2.75, 11]],
     ['litellm', 'bedrock/converse/eu.anthropic.claude-haiku-4-5-20251001-v1:0', [1.1, 0.11, 1.375, 5.5]],
   ];
@@ -158,12 +160,12 @@ describe('estimates', () => {
     ['google', 'gemini-3.8-flash-lite', 2.5],
     ['google', 'gemini-4-xenon', 20],
     // The vendor's price need not hold on this route.
-    ['litellm', 'us.anthropic.claude-fable-5-2', 40],
+    ['litellm', 'us.anthropic.claude-mythos-5-1', 50],
     ['litellm', 'ollama/claude-sonnet-4-6', 15],
     ['deepseek', 'claude-sonnet-5-5', 10],
     ['openrouter', 'anthropic/claude-sonnet-5.5:nitro', 10],
     // A model with open weights costs what it would cost at a host.
-    ['local', 'qwen3-coder', 1.8],
+    ['local', 'qwen3-coder', 1],
     ['local', 'my-model.gguf', 5],
     ['local', 'constructor', 5],
     ['azure', 'production', 5],
@@ -190,7 +192,7 @@ describe('estimates', () => {
   });
 
   test('an open model has a list price at the host that lists it', () => {
-    expect(booked('openrouter', 'qwen/qwen3-coder', MILLION_OUT)).toEqual(exactly(1.8));
+    expect(booked('openrouter', 'qwen/qwen3-coder', MILLION_OUT)).toEqual(exactly(1));
     expect(booked('litellm', 'bedrock/openai.gpt-oss-120b-1:0', MILLION_OUT)).toEqual(exactly(0.6));
     expect(booked('azure', 'gpt-oss-120b', MILLION_OUT).isEstimate).toBe(true);
   });
@@ -243,7 +245,7 @@ describe("the operator's prices", () => {
     ['local', 'BIG', 'configured', 7],
     ['local', 'big-2', 'unknown', 5],
     ['local', 'qwen3-coder', 'free', 0],
-    ['local', 'qwen/qwen3-coder', 'unknown', 1.8],
+    ['local', 'qwen/qwen3-coder', 'unknown', 1],
     ['azure', 'gpt-6.1-sol', 'listed', 10],
     ['litellm', 'fast', 'free', 0],
     ['litellm', 'big', 'configured', 2],
