@@ -13,7 +13,7 @@ const SIGNS_MAX = 20;
 const LINE_CHARACTERS_MAX = 200;
 
 export const Obstacle = z.object({
-  cause: z.enum(['time', 'killed', 'machine', 'service', 'program', 'setting', 'docker']),
+  cause: z.enum(['time', 'killed', 'machine', 'service', 'program', 'setting', 'docker', 'proxy']),
   /** The words that show the obstacle, such as `No module named 'yaml'`. Two runs are compared by them. */
   signs: z.array(z.string()),
   /** The number of lines that show the obstacle. */
@@ -45,6 +45,12 @@ export const NOT_INSTALLED = [messagePattern('notInstalled'), ...runnerMessages(
 const PATTERNS: readonly (readonly [Obstacle['cause'], ...RegExp[]])[] = [
   ['killed', messagePattern('outOfMemory')],
   ['docker', ...NO_DOCKER],
+  [
+    'proxy',
+    // Examples: `CONNECT tunnel failed` and `Unable to tunnel through proxy`. Some clients only quote the answer of WHOOSH's proxy.
+    /tunnel(?:ing| connection)? (?:failed|error:)|tunneling socket could not|unable to tunnel|when HTTP tunneling|ERR_PROXY_TUNNEL/i,
+    /(?<=": |\b403 "?)WHOOSH\b/,
+  ],
   [
     'service',
     // Examples: `connect ECONNREFUSED 127.0.0.1:5432`, `could not resolve host` and `role "shop" does not exist`.

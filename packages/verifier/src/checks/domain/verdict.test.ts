@@ -348,3 +348,13 @@ describe('tests that need Docker', () => {
     expect(compare({ output: NO_RUNTIME }, { output: '', exitCode: 0 }).status).toBe('failed');
   });
 });
+
+test('a download that the proxy refuses on both sides is no fault of the base branch', () => {
+  const run = { output: 'error: Request failed after 3 retries\n  cause: tunnel error: unsuccessful\n' };
+  expect(compare(run, run)).toMatchObject({
+    status: 'could_not_run',
+    cause: 'machine',
+    note: 'It cannot reach a host through the proxy. It prints “cause: tunnel error: unsuccessful”.',
+  });
+  expect(compare(run, { exitCode: 0, output: 'ok' }).status).toBe('failed');
+});

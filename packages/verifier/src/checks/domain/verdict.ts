@@ -175,6 +175,8 @@ function notChecked(head: Outcome, missing: readonly string[]): Verdict {
   const { obstacle, gap, firstError, errors, output } = head;
   const status = 'could_not_run';
   if (missing.length > 0) return { status, cause: 'preparation', note: missing.join(' ') };
+  if (obstacle?.cause === 'proxy')
+    return { status, cause: 'machine', note: `It cannot reach a host through the proxy. ${obstacle.text}` };
   if (obstacle !== undefined) return { status, cause: obstacle.cause, note: obstacle.text };
   const [cause, note] = gap === undefined ? (['nothing_passes', ''] as const) : GAPS[gap];
   const lines = output

@@ -10,7 +10,7 @@ import { type CommitRun } from '../../checks/types.ts';
 import { type Replaced } from './replaced-steps.ts';
 
 /** A step that fails for such a cause can work in CI. */
-const OF_THE_MACHINE = new Set(['service', 'docker', 'machine', 'time']);
+const OF_THE_MACHINE = new Set(['service', 'docker', 'proxy', 'machine', 'time']);
 
 export interface Succession extends Replaced {
   readonly plan: EnvironmentPlan;

@@ -101,7 +101,7 @@ export function judgeTest(
 function findDoubt(base: Outcome, tested: Outcome, failure: string): string | undefined {
   const obstacle = findObstacle(1, failure.split('\n'), 1);
   const isOnBase = sharedObstacle(obstacle, base.obstacle) !== undefined;
-  if (obstacle && (isOnBase || ['service', 'docker'].includes(obstacle.cause)))
+  if (obstacle && (isOnBase || ['service', 'docker', 'proxy'].includes(obstacle.cause)))
     return `The test needs something that this environment does not have. ${obstacle.text}`;
   // The first test of a repository has no other one beside it. Some runners fail when they find no test.
   const isFirstTest = !countTests(base)?.failed && !base.isSkipped && base.obstacle === undefined;
