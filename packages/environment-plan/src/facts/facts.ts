@@ -33,7 +33,7 @@ export function collectFacts(
   projects: readonly FoundProject[] = findProjects(files),
 ): Facts {
   const view = { today, folderAt: foldersOf(files) };
-  const choice = chooseJobs(view, (entry) => costOfEntry(entry, wantedVersions));
+  const choice = chooseJobs(view, (entry, earlier) => costOfEntry(entry, wantedVersions, earlier));
   const { jobs, unused, leftOut } = choice;
   const testJobs = unused.filter(mayTest);
   const folders = [...new Set(['', ...projects.map(({ folder }) => folder.name)])];

@@ -7,7 +7,7 @@ import { costOf } from './ci/translate/tools.ts';
 
 /** Most packages have prebuilt files for so many of the preferred release lines. */
 const WELL_SUPPORTED_LINES = 3;
-const COST = { gap: 1_000, unstable: 10_000, wanted: -100 };
+const COST = { gap: 1_000, unstable: 10_000, wanted: -100, shared: -50 };
 
 export interface Version extends ToolNeed {
   /** The other entries of its matrix that run the same steps. When the machine has one of them, nothing is installed. */
@@ -18,10 +18,19 @@ export interface Version extends ToolNeed {
  * An entry without a fixed version is the cheapest, because the machine's program fits it.
  *
  * @param wanted the versions that repairs ask for, such as `python=3.11`
+ * @param earlier the jobs that run already. Only their first version of a tool is installed, and a command can name the version of its entry
  */
-export function costOfEntry({ job, tools, gap }: TranslatedJob, wanted: readonly string[]): number {
+export function costOfEntry(
+  { job, tools, gap }: TranslatedJob,
+  wanted: readonly string[],
+  earlier: readonly TranslatedJob[],
+): number {
+  const installed = earlier.flatMap((it) => pinned(it.tools));
+  const isShared = ({ spec }: ToolNeed) =>
+    installed.find((it) => packageName(it.spec) === packageName(spec))?.spec === spec;
   return pinned(tools).reduce(
-    (sum, need) => sum + (wanted.includes(need.spec) ? COST.wanted : 1 + costOf(need)),
+    (sum, need) =>
+      sum + (wanted.includes(need.spec) ? COST.wanted : isShared(need) ? COST.shared : 1 + costOf(need)),
     (gap ? COST.gap : 0) + (job.entry === undefined ? COST.unstable : 0),
   );
 }

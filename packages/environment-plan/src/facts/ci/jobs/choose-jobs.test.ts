@@ -129,3 +129,27 @@ describe('two servers on one port', () => {
     },
   );
 });
+
+describe('beside an earlier job with one version', () => {
+  const python = (version: string) => ({
+    uses: 'actions/setup-python@v6',
+    with: { 'python-version': version },
+  });
+  const jobs = (versions: string[]) =>
+    workflow({
+      api: job([python('3.15'), 'pytest api']),
+      unit: job([python('${{ matrix.v }}'), 'python${{ matrix.v }} -m pytest unit'], {
+        strategy: { matrix: { v: versions } },
+      }),
+    });
+
+  test('a matrix takes the entry with that version, because no other one is installed', () => {
+    const translation = translate(jobs(['3.12', '3.13', '3.15']));
+    expect(runs(translation)).toEqual(['pytest api', 'python3.15 -m pytest unit']);
+    expect(JSON.stringify(translation.plan?.tools)).toContain('python=3.15');
+  });
+
+  test('a matrix without that version keeps its usual entry', () => {
+    expect(runs(translate(jobs(['3.13', '3.14'])))).toEqual(['pytest api', 'python3.13 -m pytest unit']);
+  });
+});

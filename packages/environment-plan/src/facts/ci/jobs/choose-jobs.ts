@@ -1,7 +1,7 @@
 /** Chooses the jobs whose checks can share one checkout, and names the others. */
 import { readJobs } from '../read/files.ts';
 import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
-import { foreignFolders } from '../translate/job.ts';
+import { foreignFolders, translateJob } from '../translate/job.ts';
 import { isDeployJob } from '../translate/publishing.ts';
 import { startsRunner } from '../translate/roles.ts';
 import { MATRIX_ENTRIES_MAX } from '../../../plan/left-out-reasons.ts';
@@ -9,7 +9,7 @@ import { type LeftOut, type LeftOutReason } from '../../../plan/plan.ts';
 import { listPipelines, listWorkflows, UNREAD_CI, WORKFLOWS } from '../../../repository/ci-files.ts';
 import { isWithin } from '../../../repository/repository-folder.ts';
 import { fitExtra, withOwnFiles } from './extra-jobs.ts';
-import { type Entry, isForDocumentation, type Matrix, testsCode, translateMatrix } from './matrix-entries.ts';
+import { type Entry, isForDocumentation, type Matrix, sortMatrix, testsCode } from './matrix-entries.ts';
 import { withOwnServers } from './own-servers.ts';
 import { identify, repeats, withoutVersions } from './same-checks.ts';
 import { type ChosenJob, type SortedJob, sortLines, testLines } from './sort-lines.ts';
@@ -25,7 +25,10 @@ export interface Choice {
 }
 
 /** @param cost the cheapest entry of a matrix runs */
-export function chooseJobs(view: RepositoryView, cost: (job: TranslatedJob) => number): Choice {
+export function chooseJobs(
+  view: RepositoryView,
+  cost: (job: TranslatedJob, earlier: readonly TranslatedJob[]) => number,
+): Choice {
   const root = view.folderAt('');
   const { active, hidden } = listWorkflows(root.paths);
   const [pipelines = [], ...replaced] = listPipelines(root.paths).filter((files) => files.length > 0);
@@ -37,15 +40,28 @@ export function chooseJobs(view: RepositoryView, cost: (job: TranslatedJob) => n
     ...read.filter((it) => 'reason' in it),
   ];
   const choice: Choice = { jobs: [], unused: [], leftOut };
+  const costNow = (job: TranslatedJob) => cost(job, choice.jobs);
   const matrices = read
-    .flatMap((it) => ('reason' in it ? [] : translateMatrix(it, view, cost)))
+    .flatMap((it) =>
+      'reason' in it
+        ? []
+        : sortMatrix(
+            it.variants.map((job) => translateJob(job, view)),
+            it.entries,
+            costNow,
+          ),
+    )
     .toSorted(({ entries: [one] }, { entries: [other] }) => rank(one) - rank(other));
   // Further entries and builds come last, so that they do not use up the limit of jobs.
   const { tests = [], others = [] } = Object.groupBy(matrices, ({ entries: [first] }) =>
     testsCode(first) ? 'tests' : 'others',
   );
-  for (const matrix of tests) addEntry(choice, matrix.entries[0], matrix);
-  for (const matrix of tests) addFurtherEntries(choice, matrix);
+  const addFirstEntry = ({ entries, size }: Matrix): Matrix => {
+    const matrix = sortMatrix(entries, size, costNow);
+    addEntry(choice, matrix.entries[0], matrix);
+    return matrix;
+  };
+  for (const matrix of tests.map(addFirstEntry)) addFurtherEntries(choice, matrix);
   for (const matrix of others)
     if (addEntry(choice, matrix.entries[0], matrix)) addFurtherEntries(choice, matrix);
   return { ...choice, jobs: withOwnFiles(choice.jobs).map((job) => withAllPaths(job, tests)) };

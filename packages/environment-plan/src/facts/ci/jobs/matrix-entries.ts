@@ -1,7 +1,5 @@
 /** A matrix can list suites, folders or modes beside versions and systems. */
-import { type JobVariants } from '../read/jobs.ts';
-import { type RepositoryView, type TranslatedJob } from '../translate/job-facts.ts';
-import { translateJob } from '../translate/job.ts';
+import { type TranslatedJob } from '../translate/job-facts.ts';
 import { startsRunner } from '../translate/roles.ts';
 
 const DOCUMENTATION_JOB = /(?:^|[^a-z])(?:(?:mk)?docs?|documentation)(?![a-z])/i;
@@ -18,13 +16,12 @@ export interface Matrix {
   readonly size: number;
 }
 
-export function translateMatrix(
-  { variants, entries: size }: JobVariants,
-  view: RepositoryView,
+export function sortMatrix(
+  variants: readonly TranslatedJob[],
+  size: number,
   cost: (job: TranslatedJob) => number,
 ): Matrix {
   const all = variants
-    .map((job) => translateJob(job, view))
     .toSorted((one, other) => rank(one) - rank(other) || cost(one) - cost(other))
     .filter(({ job }, index) => index === 0 || job.entry !== undefined);
   const entries = all.map((entry, index): Entry => ({
