@@ -36,6 +36,8 @@ test.each([
   [WORKFLOW, STEP, '- run: |\n          set +e\n          pytest -q\n          echo done'],
   [WORKFLOW, STEP, `${STEP}\n        continue-on-error: true`],
   [WORKFLOW, STEP, `${STEP}\n        if: false`],
+  [WORKFLOW, STEP, `${STEP}\n        id: unit\n        background: true\n      - cancel: unit`],
+  [WORKFLOW, STEP, `- parallel:\n        ${STEP} || true`],
   [WORKFLOW, STEP, `# ${STEP}`],
   [WORKFLOW, STEP, '- run: echo skipped'],
   [WORKFLOW, 'unit:', 'unit:\n    if: ${{ false }}'],
@@ -50,6 +52,8 @@ test.each([
 
 test.each([
   [STEP, '- run: make ci'],
+  [STEP, `- parallel:\n        ${STEP}\n        - run: ruff check`],
+  [STEP, `${STEP}\n        background: true`],
   [STEP, '- run: uv run pytest -q --cov'],
   [STEP, '- uses: acme/run-tests@v1'],
   [STEP, `${STEP} || (cat log; exit 1)`],

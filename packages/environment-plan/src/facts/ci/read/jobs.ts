@@ -17,7 +17,15 @@ import {
 } from './expressions.ts';
 import { entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from '../../../repository/paths.ts';
-import { DEPTH_MAX, inputDefaults, readSteps, type Step, STEPS_MAX } from './steps.ts';
+import {
+  DEPTH_MAX,
+  inputDefaults,
+  listSteps,
+  OWN_REPOSITORY,
+  readSteps,
+  type Step,
+  STEPS_MAX,
+} from './steps.ts';
 import { isDeployTitle, roleOfTitle } from './titles.ts';
 import { plainOutputs, WrittenVariables } from './written-variables.ts';
 
@@ -98,10 +106,9 @@ export function* readWorkflow(root: Folder, file: string): Generator<JobVariants
 /** Returns the context `needs` with the outputs that are plain texts, such as the list for a matrix. */
 function outputsOfNeeds(workflow: unknown, job: unknown): Contexts {
   const read = (name: string): [string, object] => {
-    const written = [valueAt(workflow, 'jobs', name, 'steps')]
-      .flat()
-      .slice(0, STEPS_MAX)
-      .filter((it) => valueAt(it, 'if') === undefined);
+    const written = listSteps(valueAt(workflow, 'jobs', name, 'steps')).filter(
+      (it) => valueAt(it, 'if') === undefined,
+    );
     const steps = Object.fromEntries(
       written.map((it) => [textAt(it, 'id') ?? '', { outputs: plainOutputs(textAt(it, 'run') ?? '') }]),
     );
@@ -170,6 +177,8 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
   );
   if (skip === 'condition') yield { ...named, reason: 'condition' };
   else if (first === undefined) yield { ...named, reason: 'optional', role: unread.role && 'variant' };
+  else if (joinsCoverage(job, own.titles))
+    yield { ...named, reason: 'expression', role: unread.role && 'lint' };
   else if (textAt(job, 'uses') === undefined) {
     const best = readVariant(name, first);
     if (best.steps.length > STEPS_MAX) yield { ...unread, reason: 'limit' };
@@ -188,6 +197,17 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
   }
 }
 
+/** Such a job needs the coverage of all entries of an earlier matrix, of which only one runs here. */
+function joinsCoverage(job: unknown, titles: string): boolean {
+  const downloads = listSteps(valueAt(job, 'steps')).filter((it) =>
+    textAt(it, 'uses')?.includes('/download-artifact'),
+  );
+  return (
+    textsAt(job, 'needs').length > 0 &&
+    [titles, JSON.stringify(downloads)].every((text) => /cov(?:erage|\b)/i.test(text))
+  );
+}
+
 /** Of a matrix that an earlier job computes, each value is missing. */
 function unknownAxes(job: unknown, contexts: Contexts): Texts {
   const matrix = fillValue(valueAt(job, 'strategy', 'matrix'), contexts);
@@ -201,7 +221,8 @@ function* readCall(
   named: Omit<LeftOut, 'reason'>,
   scope: Scope,
 ): Generator<JobVariants | LeftOut> {
-  const file = /^\.\/([^@]+)/.exec(textAt(job, 'uses') ?? '')?.[1] ?? '';
+  const uses = textAt(job, 'uses') ?? '';
+  const file = OWN_REPOSITORY.test(uses) ? uses.slice(2).replace(/@.*/, '') : '';
   const workflow = scope.root.yaml(file);
   if (keysAt(workflow, 'jobs').length === 0 || scope.depth === DEPTH_MAX) {
     yield { ...named, reason: scope.depth === DEPTH_MAX ? 'limit' : 'unreadable' };
@@ -235,8 +256,9 @@ function readVariant(name: string, scope: Scope): Job {
       ports: keysAt(job, 'services', key, 'ports').map((index) => text('services', key, 'ports', index)),
     }))
     .filter(({ image }) => image !== '');
-  const contexts = { ...withEnv, job: { services: Object.fromEntries(services.map(publishedPorts)) } };
+  const own = { ...withEnv, job: { services: Object.fromEntries(services.map(publishedPorts)) } };
   const stepsOf = (owner: unknown): Pick<Job, 'env' | 'steps'> => {
+    const contexts = owner === job ? own : { ...own, matrix: entryOfBuilder(owner, scope.contexts) };
     const usual = (key: string): string =>
       fillText(valueAt(owner, 'defaults', 'run', key) ?? valueAt(workflow, 'defaults', 'run', key), contexts);
     const read = readSteps(valueAt(owner, 'steps'), {
@@ -271,6 +293,13 @@ function readVariant(name: string, scope: Scope): Job {
     env: moved,
     steps: [...builders.flatMap((it) => stepsOf(valueAt(workflow, 'jobs', it)).steps), ...steps],
   };
+}
+
+/** The entry of an earlier job whose artifacts this one uses: for Linux, and with its own values where both matrices have them. */
+function entryOfBuilder(builder: unknown, contexts: Contexts): object {
+  const entries = listEntries(valueAt(builder, 'strategy', 'matrix'), contexts);
+  const onLinux = entries.find((entry) => !OTHER_SYSTEM.test(JSON.stringify(entry)));
+  return { ...(onLinux ?? entries[0]), ...(contexts['matrix'] as object) };
 }
 
 /** The value of `job.services.NAME`. Where CI would choose a free port, the server keeps its usual one. */

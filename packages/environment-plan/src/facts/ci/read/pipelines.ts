@@ -17,7 +17,7 @@ import { type Job, type JobVariants, OTHER_SYSTEM } from './jobs.ts';
 import { entriesToTry, listEntries } from './matrix.ts';
 import { WORKSPACE } from '../../../repository/paths.ts';
 import { planRun } from './pipeline-conditions.ts';
-import { type Step, STEPS_MAX } from './steps.ts';
+import { inBackground, type Step, STEPS_MAX } from './steps.ts';
 import { alsoChecks, roleOfTitle } from './titles.ts';
 
 /** The values describe a change on a branch of its own, and are the same for all commits. */
@@ -124,7 +124,7 @@ function readPipeline(
         name: `step ${title}`,
         uses: '',
         inputs: {},
-        run: applications.includes(step) ? inBackground(run, title, pipeline) : run,
+        run: applications.includes(step) ? asApplication(run, title, pipeline) : run,
         shell: 'sh',
         image: text(written, 'image'),
         folder: text(written, 'directory'),
@@ -157,11 +157,11 @@ function isApplication({ written }: Named): boolean {
 }
 
 /** In CI, the next container takes a while to start. Here the step waits for the port at which the pipeline expects its application. */
-function inBackground(script: string, host: string, pipeline: unknown): string {
+function asApplication(script: string, host: string, pipeline: unknown): string {
   const address = new RegExp(String.raw`\b${RegExp.escape(host)}:(\d{4,5})\b`);
   const port = address.exec(JSON.stringify(pipeline))?.[1];
   const wait = `bash -c 'until : <>/dev/tcp/localhost/${port} || [ $SECONDS -gt ${START_SECONDS_MAX} ]; do sleep 0.2; done 2>/dev/null'`;
-  return `${script.replace(/(?:\s#[^\n'"]*|[\s&])*$/, '')} &\n${port ? wait : ''}`;
+  return inBackground(script) + (port ? wait : '');
 }
 
 function flatten(list: unknown): unknown[] {

@@ -1,5 +1,5 @@
 /** Makes one flat list of the steps of a job, with those of its local actions, and without expressions. */
-import { type Folder, keysAt, textAt, valueAt } from '@whoosh/ecosystems';
+import { type Folder, keysAt, textAt, textsAt, valueAt } from '@whoosh/ecosystems';
 import { type LeftOutReason } from '../../../plan/plan.ts';
 import { type Contexts, fillText, fillTexts, holds, MISSING, type Texts, whySkipped } from './expressions.ts';
 import { pathInRepository } from '../../../repository/paths.ts';
@@ -8,6 +8,10 @@ import { plainOutputs, withShellVariables, type WrittenVariables } from './writt
 const OUTCOME = /steps\.([\w*-]+)\.outcome/g;
 const FAILS = /\bexit +(?!0)|^\s*false\s*$|setFailed|^\s*(?:test|\[\[?) [^&|\n]*(?:success|failure)/m;
 
+const KINDS_OF_STEPS = ['run', 'uses', 'wait', 'wait-all', 'cancel'];
+
+/** A path in `uses` begins with `./` or `$/`. */
+export const OWN_REPOSITORY = /^[.$]\//;
 export const STEPS_MAX = 200;
 export const DEPTH_MAX = 4;
 
@@ -45,7 +49,8 @@ export interface StepScope extends Pick<
 
 /** Also yields the step that calls a local action. So a caller that takes a limited number limits the work. */
 export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
-  const all = [steps ?? []].flat().slice(0, STEPS_MAX + 1);
+  const all = listSteps(steps);
+  const cancelled = all.flatMap((written) => textsAt(written, 'cancel'));
   const outputs: Record<string, object> = {};
   const known = { ...scope.contexts, steps: outputs };
   const judges = new Set<unknown>();
@@ -63,13 +68,18 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
     const contexts = { ...known, env: { ...outer, ...env } };
     const script = textAt(written, 'run');
     const text = (key: string): string => fillText(valueAt(written, key), contexts);
+    const run = script ? fillText(withShellVariables(script, contexts.env), contexts) : text('run');
+    const isUnknown = !keysAt(written).some((key) => KINDS_OF_STEPS.includes(key));
     const step: Step = {
       file: scope.file,
-      name: text('name'),
+      name: text('name') || (isUnknown ? `step ${index + 1}` : ''),
       // Gitea and Forgejo also take the whole URL of an action.
-      uses: text('uses').replace(/^https?:\/\/[^/]+\//, ''),
+      uses: text('uses')
+        .replace(/^https?:\/\/[^/]+\//, '')
+        .replace(OWN_REPOSITORY, './'),
       inputs: fillTexts(valueAt(written, 'with'), contexts),
-      run: script ? fillText(withShellVariables(script, contexts.env), contexts) : text('run'),
+      // A job waits for each other step in the background, so that one can run in its place.
+      run: run && cancelled.includes(text('id')) ? inBackground(run) : run,
       shell: text('shell') || scope.shell,
       folder: text('working-directory') || scope.folder,
       env,
@@ -78,7 +88,8 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
       skip:
         scope.skip ??
         (judges.has(written) ? 'not_needed' : undefined) ??
-        whySkipped(valueAt(written, 'if'), contexts),
+        whySkipped(valueAt(written, 'if'), contexts) ??
+        (isUnknown ? 'unreadable' : undefined),
     };
     if (step.skip === undefined) {
       scope.variables.add(step.run);
@@ -87,6 +98,19 @@ export function* readSteps(steps: unknown, scope: StepScope): Generator<Step> {
     if (step.uses.startsWith('./')) yield* readLocalAction(step, { ...scope, contexts });
     else yield step;
   }
+}
+
+/** The steps of a `parallel` group follow each other here. */
+export function listSteps(steps: unknown): unknown[] {
+  return [steps ?? []]
+    .flat()
+    .slice(0, STEPS_MAX + 1)
+    .flatMap((step) => valueAt(step, 'parallel') ?? [step])
+    .slice(0, STEPS_MAX + 1);
+}
+
+export function inBackground(script: string): string {
+  return `${script.trimEnd().replace(/(?:\s#[^\n'"]*|[\s&])*$/, '')} &\n`;
 }
 
 function* readLocalAction(step: Step, scope: StepScope): Generator<Step> {
