@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { PRELOAD_FILE } from './preload.ts';
@@ -33,6 +34,18 @@ test.each(['jest/bin/jest.js unit', 'jest/bin/jest.js --testPathPattern=unit', '
     expect(optionsOf(command, ['a.test.ts'])).toBe(optionsOf(command, []));
   },
 );
+
+test('Node 22 keeps all warnings but the one about the proxy, also in a process that a test starts', () => {
+  const process = Object.assign(new EventEmitter(), {
+    version: 'v22.22.3',
+    env: { NODE_USE_ENV_PROXY: '1' },
+  });
+  const seen: string[] = [];
+  process.on('warning', ({ code }: { code: string }) => seen.push(code));
+  runInNewContext(SOURCE, { process, require: () => EventEmitter, __dirname: '/reports' });
+  for (const code of ['UNDICI-EHPA', 'DEP0040']) process.emit('warning', { code });
+  expect(seen).toEqual(['DEP0040']);
+});
 
 function optionsOf(command: string, files: string[]): string {
   const argv = `node /node_modules/${command}`.split(' ');
