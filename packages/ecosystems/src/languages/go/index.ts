@@ -1,8 +1,9 @@
 import { type Language } from '../language.ts';
 import { quotedPaths } from '../references.ts';
 
-/** An example ends with a comment that has its expected output. */
-const OUTPUT_COMMENT = /(?<=^[ \t]+)\/\/ ?(?:Unordered o|O)utput:(.*(?:\r?\n[ \t]*\/\/.*)*)/gm;
+const INDENTED_COMMENT = /(?<=^[ \t]+)\/\/.*(?:\r?\n[ \t]*\/\/.*)*/gm;
+/** Go runs an example only when a comment begins with these words, and expects the rest of it. */
+const OUTPUT = /^(?:\/\/\s*)+(?:unordered )?output:([^]*)/i;
 /** The grammar takes only a type after `new`. As an ordinary call, it takes a value or a name, but no type such as `[]int` or `chan int`. */
 const NEW_VALUE =
   /\bnew(?=\()(?!\([\w.*[\]<-]*\b(?:chan|func|struct|interface)\b|\(\**(?:map)?\[[^{"\n]*?\][\w.*]*\))/g;
@@ -15,7 +16,9 @@ function mask(text: string): string {
     .replaceAll(METHOD_TYPE_PARAMETERS, ({ length }) => ' '.repeat(length));
 }
 
-function asVariable(comment: string, output: string): string {
+function asVariable(comment: string): string {
+  const output = OUTPUT.exec(comment)?.[1];
+  if (output === undefined) return comment;
   const lines = output.split(/\n\s*\/\//).map((line) => line.trim());
   return `expected = ${JSON.stringify(lines.join('\n').trim())}${comment.replaceAll(/./g, '')}`;
 }
@@ -30,7 +33,7 @@ export const go: Language = {
   },
   comments: { line: '//', directives: [[/\/\/(?:go:|export | ?\+build| ?@)/, '//go:embed page.html']] },
   grammars: [{ name: 'go', mask }],
-  rewrite: (text) => text.replaceAll(OUTPUT_COMMENT, asVariable),
+  rewrite: (text) => text.replaceAll(INDENTED_COMMENT, asVariable),
   imports: ({ line }, module) => quotedPaths(line).some((path) => path.endsWith(`/${module}`)),
   importsFolders: true,
   hasBuildConstraints: true,

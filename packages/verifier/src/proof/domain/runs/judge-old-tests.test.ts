@@ -63,6 +63,11 @@ describe.each<OldForm>(['fails', 'does not load'])('when the old form %s', (old)
   });
 });
 
+test('a Go example that has never run, because its comment began with other words, has no expectation to change', () => {
+  const files = [edit('go', 'Show()\n// The fee.\n// Output: 2', 'Show()\n// Output: 3')];
+  expect(judge(files, 'does not load', 'passes')).not.toMatch(/weakened|→/);
+});
+
 const TWO = 'assert.equal(fee(1), 2); assert.equal(fee(5), 2);';
 
 test.each<Row>([
