@@ -171,7 +171,9 @@ function isIndependent(
   const earlier = setup.filter(({ role, installs }) => role === 'install' || installs === undefined);
   const canAffect = ({ role, text }: JobLine): boolean =>
     role === 'install' ||
-    /venv|\bconfig (?:set|--)|\.\w+rc\b|^\w+ (?:lock|add|mod) /.test(text) ||
+    /venv|\bconfig (?:set|--(?!\w+ (?:user\.|core\.(?:autocrlf|eol))))|\.\w+rc\b|^\w+ (?:lock|add|mod) /.test(
+      text,
+    ) ||
     text.split(/[\s>"']+/).some(listsDependencies);
   return (
     earlier.length === 0 ||

@@ -162,3 +162,11 @@ test('tests for the default branch give their variables, and a deployment does n
   const plan = planWith({ ...GO, '.woodpecker.yml': { services: { cache: { image: 'redis' } }, steps } });
   expect(plan.env['CACHE']).toBe('redis://cache');
 });
+
+test.each([
+  ['git config --global core.autocrlf false', true],
+  ['git config --global user.name "CI"', true],
+  ['git config --global url.https://git.example/.insteadOf git@git.example:', false],
+])('after %s, the install can be cached: %s', (line, isCached) => {
+  expect(ofSteps(NPM_PROJECT, [line, 'npm ci', 'npm test']).install !== undefined).toBe(isCached);
+});
