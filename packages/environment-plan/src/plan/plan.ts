@@ -123,6 +123,8 @@ export interface LeftOut {
   readonly signature?: string;
   /** CI runs these tests only for changes of such files, so no other change waits for them. */
   readonly paths?: readonly string[];
+  /** Whether CI runs these tests on another system than Linux. */
+  readonly isOtherSystem?: boolean;
 }
 
 /** Another way to run one derived step. */

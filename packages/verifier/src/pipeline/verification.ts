@@ -1,4 +1,5 @@
 import { type proof as proofs, type upkeep, type work } from '@whoosh/contracts';
+import { waitForOtherSystem } from '../checks/domain/left-out.ts';
 import { type CheckRun } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
@@ -115,7 +116,14 @@ export class Verification {
    */
   evidence(final?: ProofRequest): Evidence {
     const { checked, guarded } = this;
-    const [answers, results = []] = [this.#answers, this.#runs?.results];
+    const answers = this.#answers;
+    const unrun = answers.proof?.finding === 'not_run' ? this.#subject?.change.testFiles : undefined;
+    const files =
+      unrun?.filter(({ role, hasNewContent }) => hasNewContent && role !== 'data' && role !== 'helper') ?? [];
+    const results = [
+      ...(this.#runs?.results ?? []),
+      ...waitForOtherSystem(files, this.verifier.options.plan),
+    ];
     const wanted = final ?? this.request.proof;
     const found = { answers, results, run: checked?.head, hasMendedBase: this.#runs?.loop.hasMendedBase };
     const proof = wanted && this.#subject?.describe(wanted, final !== undefined, found);

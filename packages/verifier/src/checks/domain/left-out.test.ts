@@ -1,7 +1,7 @@
 import { causeOf, isBlocking, lacksCheck } from '@whoosh/contracts/check-verdicts';
 import { type LeftOut } from '@whoosh/environment-plan';
 import { expect, test } from 'vitest';
-import { repairNotices, withLeftOut } from './left-out.ts';
+import { repairNotices, withLeftOut, waitForOtherSystem } from './left-out.ts';
 
 const PASSED = { name: 'unit', status: 'passed', exit_code: 0, output: '' } as const;
 const CHECK = { name: 'unit', run: 'make test', isGuessed: true, reports: [] };
@@ -45,4 +45,19 @@ test('of the checks without a result, further tests wait for CI, and a linter is
     { left_out: ['lint'] },
     { name: 'api', is_left_out: true },
   ]);
+});
+
+const ON_WINDOWS = { text: 'job test', file: 'ci.yml', reason: 'machine', isOtherSystem: true } as const;
+
+test.each([
+  ['a.test.ts', "describe.runIf(isWindows)('paths', () => {", 1],
+  ['test_a.py', '@pytest.mark.skipif(sys.platform != "darwin", reason="")', 1],
+  ['tests/a.rs', '#[cfg(windows)]', 1],
+  ['path_windows_test.go', 'package path', 1],
+  ['a.test.ts', "// As on Windows.\ntest.skip('paths', () => {", 0],
+])('the unrun tests of %s with %j give %d results that wait for CI', (path, after, count) => {
+  expect(waitForOtherSystem([{ path, after }], { leftOut: [ON_WINDOWS] })).toHaveLength(count);
+  expect(
+    waitForOtherSystem([{ path, after }], { leftOut: [{ ...ON_WINDOWS, isOtherSystem: false }] }),
+  ).toEqual([]);
 });

@@ -5,6 +5,9 @@ import { type EnvironmentPlan, LEFT_OUT_REASONS, shortLine } from '@whoosh/envir
 import { notRun } from './not-run.ts';
 
 const WAITING_MAX = 10;
+const SYSTEM = /windows|win32|darwin|mac_?os|["']nt["']/i;
+/** Examples: `describe.runIf(…)`, `skipif(…)`, `#[cfg(…)]`, `//go:build` and `@EnabledOnOs(…)`. */
+const CONDITION = /\bif\b|runIf|skip|assume|\bcfg\b|go:build|OnOs\b/i;
 
 /** @param maySkip whether tests may skip themselves because of a step repair */
 export function withLeftOut(
@@ -49,6 +52,19 @@ export function withLeftOut(
   };
   const [first, ...rest] = [...results, ...waiting.slice(0, WAITING_MAX)];
   return first ? [{ ...first, ...remarks }, ...rest] : [];
+}
+
+/** For tests that have not run here: they wait for CI when it has another system, and each of their files has a condition about one. */
+export function waitForOtherSystem(
+  files: readonly { readonly path: string; readonly after: string | undefined }[],
+  { leftOut }: Pick<EnvironmentPlan, 'leftOut'>,
+): work.CheckResult[] {
+  const job = leftOut.find(({ isOtherSystem }) => isOtherSystem);
+  const namesSystem = ({ path, after = '' }: (typeof files)[number]) =>
+    SYSTEM.test(path) || after.split('\n').some((line) => SYSTEM.test(line) && CONDITION.test(line));
+  if (job === undefined || files.length === 0 || !files.every(namesSystem)) return [];
+  const note = `They have not run here, and seem to be for another system. \`${job.file}\` has tests on one.`;
+  return [waitForCi('the tests of the change', note)];
 }
 
 export function repairNotices(

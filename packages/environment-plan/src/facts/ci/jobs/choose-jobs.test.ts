@@ -153,3 +153,15 @@ describe('beside an earlier job with one version', () => {
     expect(runs(translate(jobs(['3.13', '3.14'])))).toEqual(['pytest api', 'python3.13 -m pytest unit']);
   });
 });
+
+test.each([
+  [job(['pytest'], { 'runs-on': 'windows-latest' }), true],
+  [
+    job(['pytest api'], { 'runs-on': '${{ matrix.os }}', strategy: { matrix: { os: ['ubuntu', 'macos'] } } }),
+    true,
+  ],
+  [job(['pytest api'], { strategy: { matrix: { python: ['3.12', '3.13'] } } }), false],
+  [job(['make dist'], { 'runs-on': 'windows-latest' }), false],
+])('with the job %j, CI has tests on another system: %s', (other, expected) => {
+  expect(beside({ other }).leftOut.some(({ isOtherSystem }) => isOtherSystem)).toBe(expected);
+});

@@ -91,7 +91,7 @@ function addFurtherEntries(choice: Choice, matrix: Matrix): void {
   const count = matrix.size - 1 - own.length;
   const { name, file } = first.job;
   const text = `${count} of ${matrix.size} variants of job ${name}`;
-  if (count > 0) choice.leftOut.push({ text, file, reason: 'matrix', role: 'variant' });
+  if (count > 0) choice.leftOut.push({ text, file, reason: 'matrix', role: 'variant', ...systemOf(first) });
 }
 
 /** Returns false when the entry is only a further version or system. */
@@ -131,10 +131,18 @@ function addEntry({ jobs, unused, leftOut }: Choice, entry: Entry, { entries }: 
   } else {
     const named = nameUnusedJob(sorted, reason ?? (isFirst ? 'conflict' : 'matrix_entry'), jobs);
     const whole: LeftOut = { text: `job ${job.name}`, file: job.file, reason: reason ?? 'conflict' };
-    leave(isMoot || (isDeployJob(job) && !testsCode(entry)) ? [whole] : named);
+    leave(
+      isMoot || (isDeployJob(job) && !testsCode(entry))
+        ? [whole]
+        : named.map((it) => ({ ...it, ...systemOf(entry) })),
+    );
     if (isFirst && job.skip !== 'machine') unused.push(entry);
   }
   return !entry.isOtherVersion;
+}
+
+function systemOf(entry: Entry): Pick<LeftOut, 'isOtherSystem'> {
+  return entry.job.hasOtherSystem && testsCode(entry) ? { isOtherSystem: true } : {};
 }
 
 function whyUnused(entry: SortedJob, earlier: readonly ChosenJob[]): LeftOutReason | undefined {

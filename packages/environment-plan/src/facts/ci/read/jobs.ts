@@ -46,6 +46,8 @@ export interface Job {
   readonly skip?: LeftOutReason | undefined;
   /** CI runs it only for pushes to certain branches, so nobody can wait for its result. */
   readonly isAfterMerge?: boolean;
+  /** It runs on another system than Linux, at least in one entry of its matrix. */
+  readonly hasOtherSystem?: boolean;
   /** It follows other jobs and has no checkout, so a step such as "All tests pass" only sums up their results. */
   readonly isSummary?: boolean;
   /** The workflow runs only for changes of these files. */
@@ -62,7 +64,10 @@ export interface JobVariants {
   readonly entries: number;
 }
 
-interface Scope extends Pick<Job, 'file' | 'paths' | 'titles' | 'entry' | 'skip' | 'isAfterMerge'> {
+interface Scope extends Pick<
+  Job,
+  'file' | 'paths' | 'titles' | 'entry' | 'skip' | 'isAfterMerge' | 'hasOtherSystem'
+> {
   readonly root: Folder;
   readonly workflow: unknown;
   readonly contexts: Contexts;
@@ -166,6 +171,7 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
     ...scope,
     titles: `${scope.titles} ${name} ${textAt(job, 'name') ?? ''}`,
     entries: scope.entries * all.length,
+    hasOtherSystem: scope.hasOtherSystem === true || onLinux.length < all.length,
     skip: scope.skip ?? skip ?? (onLinux.length === 0 ? ('machine' as const) : undefined),
   };
   const [first, ...others] = entriesToTry(required.map(({ matrix }) => matrix)).map(
