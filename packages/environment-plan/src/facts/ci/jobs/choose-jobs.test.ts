@@ -149,6 +149,20 @@ describe('beside an earlier job with one version', () => {
     expect(JSON.stringify(translation.plan?.tools)).toContain('python=3.15');
   });
 
+  test.each([
+    ['python3.10 -m pytest api', []],
+    ['make test-py310', []],
+    ['python3.10 -m pytest web', ['python3.10 -m pytest web']],
+    ['pytest api/v2', ['pytest api/v2']],
+  ])('a job for another version with %s adds the checks %j', (command, added) => {
+    const usual = ['python3.15 -m pytest api', 'make test-py315', 'pytest api/v1'];
+    const translation = translate(
+      workflow({ api: job([python('3.15'), ...usual]), old: job([python('3.10'), command]) }),
+    );
+    expect(runs(translation)).toEqual([...usual, ...added]);
+    expect(roles(translation)).toEqual(added.length > 0 ? [] : ['variant']);
+  });
+
   test('a matrix without that version keeps its usual entry', () => {
     expect(runs(translate(jobs(['3.13', '3.14'])))).toEqual(['pytest api', 'python3.13 -m pytest unit']);
   });
@@ -164,4 +178,21 @@ test.each([
   [job(['make dist'], { 'runs-on': 'windows-latest' }), false],
 ])('with the job %j, CI has tests on another system: %s', (other, expected) => {
   expect(beside({ other }).leftOut.some(({ isOtherSystem }) => isOtherSystem)).toBe(expected);
+});
+
+test.each([
+  ['tox -e py313-bench-core -- --benchmark-json core.json', false],
+  ['tox -e py313-bench,py313', true],
+  ['tox -e py313-workbench', true],
+])('in a job of its own, %s runs as a check: %s', (command, isCheck) => {
+  expect(runs(beside({ speed: job([CHECKOUT, command]) }))).toHaveLength(isCheck ? 2 : 1);
+});
+
+test.each([
+  ['git clone https://git.example/shop/plugins.git', 'plugins'],
+  ['git clone --depth 1 -b main https://git.example/shop/plugins other && pip install ./other', 'other'],
+])('the tests in the folder of `%s` wait for CI, and their job installs nothing', (clone, folder) => {
+  const translation = beside({ plugins: job([clone, `pip install -e ${folder}`, `cd ${folder}; pytest`]) });
+  expect([runs(translation), roles(translation)]).toEqual([['pytest'], ['tests']]);
+  expect(translation.plan?.install?.run ?? '').not.toContain(folder);
 });

@@ -1,5 +1,5 @@
 /** Sorts the lines of a job into install, setup and checks. */
-import { findLanguage, listsDependencies } from '@whoosh/ecosystems';
+import { findLanguage, listsDependencies, packageName } from '@whoosh/ecosystems';
 import { roleOfTitle } from '../read/titles.ts';
 import { checkedBy } from '../translate/checked.ts';
 import { demandsCleanTree } from '../translate/format-checks.ts';
@@ -42,7 +42,8 @@ export interface SortedJob extends Entry, ChosenJob {
  * setup, and so into the cache, unless it can depend on a line of the setup.
  */
 export function sortLines(translated: Entry, earlier: readonly ChosenJob[]): SortedJob {
-  const isRepeat = translated.isOtherVersion ? repeatsInOtherVersion : repeats;
+  const isRepeat =
+    translated.isOtherVersion || namesOtherVersion(translated, earlier) ? repeatsInOtherVersion : repeats;
   const [install, setup, checks, dropped]: [JobLine[], JobLine[], JobCheck[], LeftOut[]] = [[], [], [], []];
   const { lines, first } = findFirstCheck(translated);
   const known = earlier.flatMap((job) => [
@@ -87,6 +88,21 @@ export function sortLines(translated: Entry, earlier: readonly ChosenJob[]): Sor
   );
   dropped.push(...late.dropped);
   return { ...translated, install, setup, checks: [...checks, ...late.checks], dropped };
+}
+
+/** Jobs can be copies of each other in the place of a matrix. Then their tests name a version that is not installed, as `tox -e py39` does. */
+function namesOtherVersion({ tools, lines }: TranslatedJob, earlier: readonly ChosenJob[]): boolean {
+  const installed = earlier.flatMap((job) => job.tools).filter(({ reason }) => reason !== undefined);
+  const numbers = lines.flatMap(({ role, text }) => (role === 'tests' && text.match(/\d+(?:\.\d+)*/g)) || []);
+  return tools.some(({ spec }) => {
+    const other = installed.find((it) => packageName(it.spec) === packageName(spec));
+    const version = spec.replace(/.*=/, '');
+    return (
+      other !== undefined &&
+      other.spec !== spec &&
+      numbers.some((it) => it === version || it === version.replace('.', ''))
+    );
+  });
 }
 
 /** In a job with a name such as `test` and without a known runner, the last command of its own stands for the tests. */

@@ -26,6 +26,9 @@ export const CHECKS_NOTHING: readonly LeftOutReason[] = [
 /** Such a script starts no container, so it runs no tests whatever its step is called. */
 const ONLY_LOOKS =
   /^(?:\s*docker (?:image |compose )?(?:ls|images|inspect|history|config|ps)\b[^\n;&|]*(?:\n|$))+\s*$/;
+/** Finds the name of the repository, and the target folder if there is one. */
+const CLONE =
+  /\bgit clone (?:[^\s;&|]+ )*?https:\/\/\S*\/([\w.-]+?)(?:\.git)?(?: (\w[\w./-]*|\.[\w./-]*))?(?![^\s;])/g;
 const UNKNOWN: readonly LeftOutReason[] = ['unreadable', 'limit', 'expression', 'action'];
 
 export function translateJob(job: Job, view: RepositoryView): TranslatedJob {
@@ -50,9 +53,15 @@ function isOtherCheckout({ uses, inputs }: Step): boolean {
 
 /** The folders into which a job fetches other repositories. WHOOSH does not have their files. */
 export function foreignFolders({ steps }: Job): string[] {
-  return steps
+  const checkouts = steps
     .filter(isOtherCheckout)
-    .flatMap(({ inputs }) => pathInRepository('', inputs['path'] ?? '') || []);
+    .map(({ inputs }) => pathInRepository('', inputs['path'] ?? ''));
+  const clones = steps.flatMap(({ run, folder }) =>
+    Array.from(run.matchAll(CLONE), ([, name = '', target = name]) =>
+      pathInRepository(pathInRepository('', folder), target),
+    ),
+  );
+  return [...checkouts, ...clones].flatMap((path) => path || []);
 }
 
 function leaveStep(draft: JobDraft, step: Step, reason: LeftOutReason): void {
