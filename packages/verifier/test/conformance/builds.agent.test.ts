@@ -29,8 +29,11 @@ test.runIf(bubblewrap && !process.env['ONLY']).each(CASES)(
     await using shared = await mkdtempDisposable(`${tmpdir()}/whoosh-builds-`);
     await using isolation = await openIsolation(bubblewrap, shared.path);
     await using origin = await TestRepository.create(plan, files, isolation);
-    const runOn = async (commit: string) => {
-      await using verifier = verifierOf(origin, { timeoutMs: 5 * 60_000 });
+    const runOn = async (commit: string, main = origin.main) => {
+      await using verifier = verifierOf(origin, {
+        timeoutMs: 5 * 60_000,
+        defaultBranch: { commit: main, plan },
+      });
       const { outcomes, missing } = await verifier.run({
         reason: 'checks',
         commit,
@@ -50,5 +53,9 @@ test.runIf(bubblewrap && !process.env['ONLY']).each(CASES)(
       isCold: false,
       text: expect.stringMatching(failure),
     });
+    // A newer default branch begins with the old cache, and stores it anew.
+    const newer = origin.commit({ ...files, 'NEWS.md': 'New' });
+    expect(await runOn(newer, newer)).toMatchObject({ hasPassed: true, isCold: false });
+    expect(await runOn(newer, newer)).toMatchObject({ hasPassed: true, isCold: false });
   },
 );

@@ -25,6 +25,8 @@ export const buildCache: BuildCacheFacts = {
     // `cargo clean` goes by the names of targets, so a test `tests/http.rs` would take the dependency `http` with it.
     'mkdir -p deps && mv deps ../whoosh-deps',
     'cd ../..',
+    // Cargo cleans only a folder with this tag, and writes none when it finds a restored cache there.
+    'echo "Signature: 8a477f597d28d172789f06886806bc55" > target/CACHEDIR.TAG',
     `cargo clean --offline --target-dir target $(${OWN_CRATES})`,
     'mkdir -p target/debug/.fingerprint && mv target/whoosh-deps target/debug/deps',
     `ls target/debug/.fingerprint | sed 's/.*-//' > target/whoosh-hashes`,
