@@ -25,6 +25,15 @@ export const rust: Language = {
         'unresolved import `serde`',
       ],
     ],
+    notInstalled: [
+      [/(?<=^error: )no such command: `[\w-]+`/, 'error: no such command: `nextest`'],
+      [/'cargo-[\w-]+' is not (?:available|installed)/, "'cargo-miri' is not available for the toolchain"],
+      // The code needs the nightly compiler.
+      [
+        /may not be used on the stable release channel/,
+        '`#![feature]` may not be used on the stable release channel',
+      ],
+    ],
     failedAssertion: [[/assertion.* failed/, 'assertion `left == right` failed']],
     staticFinding: [[/clippy::/, '`-D clippy::len-zero` implied by `-D warnings`']],
     findingLine: [[/^Diff in /, 'Diff in src/cart.rs:3:']],

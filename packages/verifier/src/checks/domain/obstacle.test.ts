@@ -18,6 +18,8 @@ test.each([
   // WHOOSH adds this line to any failure, also when only the telemetry of a tool was refused.
   ['WHOOSH agents may not connect to telemetry.example.com:443.', undefined],
   ["E   ModuleNotFoundError: No module named 'yaml'", 'program'],
+  ['error: no such command: `nextest`', 'program'],
+  ['error[E0554]: `#![feature]` may not be used on the stable release channel', 'program'],
   ['pytest: error: unrecognized arguments: --cov=service', 'program'],
   ['Error: spawnSync ffmpeg ENOENT', 'program'],
   ["E   KeyError: 'SECRET_KEY'", 'setting'],
