@@ -1,6 +1,6 @@
 /** Compares the old and the new form of one test. */
 import { findDifferences, findPartners, similarity } from '../change/align.ts';
-import { bothSides, subtract } from '../change/changed-file.ts';
+import { bothSides, mentions, subtract } from '../change/changed-file.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, type Expectation, type Item } from '../syntax/expectations.ts';
 import { comparesItself, examinesNothing, isLooser, isNarrower } from '../syntax/strictness.ts';
@@ -39,9 +39,6 @@ export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifferenc
   const hasMoreRows = after.rows.length > before.rows.length;
   const lostValues = kept.lostValues(forms);
   const comparable = pairs.filter((pair) => !isOtherSize(...pair) && !namesMessage(...pair, lostValues));
-  const hasGrown = assertions.lost.length === 0 && assertions.added.length > pairs.length;
-  const isSplit = ({ subject }: Assertion) =>
-    assertions.added.filter((each) => print(each.subject).includes(print(subject))).length > 1;
   const guardsOf = (test: TestCode, key: string) =>
     test.assertions.reduce((sum, each) => sum + (each.key === key ? each.guards : 0), 0);
   return {
@@ -51,7 +48,7 @@ export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifferenc
     replaced:
       lostValues.length > 0 ? (rowPairs.find(hasOtherValues) ?? pairs.find(isAboutOther))?.[0] : undefined,
     loosened: comparable.find(([was, is]) => isLooser(was, is) && !(hasMoreRows && is.kind === 'either')),
-    narrowed: comparable.find(([was, is]) => isNarrower(was, is) && !(hasGrown && isSplit(was))),
+    narrowed: comparable.find(([was, is]) => isNarrower(was, is) && !isSpread(was, assertions.added)),
     guarded:
       hasMoreRows || assertions.added.some(({ guards }) => guards > 0)
         ? undefined
@@ -68,6 +65,16 @@ function withOwnContext(lost: Assertion, forms: Forms): Assertion {
   const gone = subtract(...bothSides(forms, contexts));
   const isGone = ({ key, context }: Assertion) => key === lost.key && gone.includes(print(context));
   return [lost, ...forms.before.assertions].find(isGone) ?? lost;
+}
+
+/** Whether several new assertions examine its subject, and those that demand no less have all its values, or others. */
+export function isSpread(was: Assertion, gained: readonly Item[]): boolean {
+  const parts = gained
+    .filter((item) => 'kind' in item)
+    .filter(({ subject }) => mentions(print(subject), print(was.subject)));
+  const values = parts.flatMap((each) => (isLooser(was, each) ? [] : each.nodes));
+  const isKept = !losesValue(was.expected, values) || losesValue(values, was.nodes);
+  return parts.length > 1 && values.length > 0 && isKept;
 }
 
 /** The size 0 tells the whole value, but another size in its place is a changed expectation. */

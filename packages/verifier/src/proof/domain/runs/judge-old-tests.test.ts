@@ -68,6 +68,33 @@ test('a Go example that has never run, because its comment began with other word
   expect(judge(files, 'does not load', 'passes')).not.toMatch(/weakened|→/);
 });
 
+describe('an assertion that is spread over the fields of its subject', () => {
+  const spread = (fields: string) => [
+    edit(
+      'js',
+      "expect(error).toEqual({ code: 4, text: 'Low' });",
+      `expect(error).toBeInstanceOf(Own);\n${fields}`,
+    ),
+  ];
+  const OTHER = "expect(error.text).toBe('Too low');";
+
+  test('is a warning beside the failure of its old form, unless the base passes the new one too', () => {
+    expect(judge(spread(OTHER), 'fails')).toBe('fails; doubt');
+    expect(judge(spread(OTHER), 'fails', 'passes')).toMatch(/^weakened/);
+  });
+
+  test('weakens nothing when it keeps all values', () => {
+    expect(judge(spread("expect(error.code).toBe(4);\nexpect(error.text).toBe('Low');"), 'passes')).toBe('');
+  });
+
+  test.each(['expect(error.code).toBe(4);', 'expect(error.text.length).toBe(3);', 'expect(errors).toBe(1);'])(
+    'is weakened with only %s',
+    (fields) => {
+      expect(judge(spread(fields), 'passes')).toMatch(/^weakened/);
+    },
+  );
+});
+
 const TWO = 'assert.equal(fee(1), 2); assert.equal(fee(5), 2);';
 
 test.each<Row>([
