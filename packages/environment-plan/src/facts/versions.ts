@@ -23,7 +23,7 @@ export interface Version extends ToolNeed {
 export function costOfEntry(
   { job, tools, gap }: TranslatedJob,
   wanted: readonly string[],
-  earlier: readonly TranslatedJob[],
+  earlier: readonly ChosenJob[],
 ): number {
   const installed = earlier.flatMap((it) => pinned(it.tools));
   const isShared = ({ spec }: ToolNeed) =>

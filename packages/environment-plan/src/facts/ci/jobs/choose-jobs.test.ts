@@ -153,6 +153,7 @@ describe('beside an earlier job with one version', () => {
     ['python3.10 -m pytest api', []],
     ['make test-py310', []],
     ['python3.10 -m pytest web', ['python3.10 -m pytest web']],
+    ['DB=mysql make test-py310', ['DB=mysql make test-py310']],
     ['pytest api/v2', ['pytest api/v2']],
   ])('a job for another version with %s adds the checks %j', (command, added) => {
     const usual = ['python3.15 -m pytest api', 'make test-py315', 'pytest api/v1'];
@@ -195,4 +196,8 @@ test.each([
   const translation = beside({ plugins: job([clone, `pip install -e ${folder}`, `cd ${folder}; pytest`]) });
   expect([runs(translation), roles(translation)]).toEqual([['pytest'], ['tests']]);
   expect(translation.plan?.install?.run ?? '').not.toContain(folder);
+});
+
+test('a job that only lists tests has no check', () => {
+  expect(runs(beside({ targets: job([CHECKOUT, "go test -list '^Fuzz' ./..."]) }))).toEqual(['pytest']);
 });

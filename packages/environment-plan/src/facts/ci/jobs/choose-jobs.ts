@@ -27,7 +27,7 @@ export interface Choice {
 /** @param cost the cheapest entry of a matrix runs */
 export function chooseJobs(
   view: RepositoryView,
-  cost: (job: TranslatedJob, earlier: readonly TranslatedJob[]) => number,
+  cost: (job: TranslatedJob, earlier: readonly ChosenJob[]) => number,
 ): Choice {
   const root = view.folderAt('');
   const { active, hidden } = listWorkflows(root.paths);

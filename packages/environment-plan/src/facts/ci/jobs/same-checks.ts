@@ -60,6 +60,11 @@ export function repeats(one: Identity, earlier: Identity): boolean {
   return hasSameCommand(one, earlier) && hasSameVariables && one.traits.isSubsetOf(earlier.traits);
 }
 
+export function repeatsApartFromVersions(one: Identity, earlier: Identity): boolean {
+  const plain = (it: Identity): Identity => ({ ...it, signature: withoutVersions(it.signature) });
+  return repeats(plain(one), plain(earlier));
+}
+
 /** The variables and the setup of another version belong to that version. */
 export function repeatsInOtherVersion(one: Identity, earlier: Identity): boolean {
   return (

@@ -9,10 +9,19 @@ import { isBuild } from '../translate/roles.ts';
 import { type LeftOut, type LeftOutReason } from '../../../plan/plan.ts';
 import { assertsOnLeftOut, isInstall, isPlainUtility, kindOfLateLine, looksLikeTests } from './late-lines.ts';
 import { type Entry } from './matrix-entries.ts';
-import { identify, type Identity, repeats, repeatsInOtherVersion } from './same-checks.ts';
+import {
+  identify,
+  type Identity,
+  repeats,
+  repeatsApartFromVersions,
+  repeatsInOtherVersion,
+} from './same-checks.ts';
 
 const CHECKS_OF_JOB_MAX = 12;
 const LATE_CHECKS_MAX = 4;
+/** Matches `npm config set …`, but not `git config --global user.name …`. */
+const AFFECTS_INSTALL =
+  /venv|\bconfig (?:set|--(?!\w+ (?:user\.|core\.(?:autocrlf|eol))))|\.\w+rc\b|^\w+ (?:lock|add|mod) /;
 
 export interface JobCheck {
   readonly line: JobLine;
@@ -42,8 +51,8 @@ export interface SortedJob extends Entry, ChosenJob {
  * setup, and so into the cache, unless it can depend on a line of the setup.
  */
 export function sortLines(translated: Entry, earlier: readonly ChosenJob[]): SortedJob {
-  const isRepeat =
-    translated.isOtherVersion || namesOtherVersion(translated, earlier) ? repeatsInOtherVersion : repeats;
+  const repeatsJob = namesOtherVersion(translated, earlier) ? repeatsApartFromVersions : repeats;
+  const isRepeat = translated.isOtherVersion ? repeatsInOtherVersion : repeatsJob;
   const [install, setup, checks, dropped]: [JobLine[], JobLine[], JobCheck[], LeftOut[]] = [[], [], [], []];
   const { lines, first } = findFirstCheck(translated);
   const known = earlier.flatMap((job) => [
@@ -186,11 +195,7 @@ function isIndependent(
 ): boolean {
   const earlier = setup.filter(({ role, installs }) => role === 'install' || installs === undefined);
   const canAffect = ({ role, text }: JobLine): boolean =>
-    role === 'install' ||
-    /venv|\bconfig (?:set|--(?!\w+ (?:user\.|core\.(?:autocrlf|eol))))|\.\w+rc\b|^\w+ (?:lock|add|mod) /.test(
-      text,
-    ) ||
-    text.split(/[\s>"']+/).some(listsDependencies);
+    role === 'install' || AFFECTS_INSTALL.test(text) || text.split(/[\s>"']+/).some(listsDependencies);
   return (
     earlier.length === 0 ||
     (view.folderAt(folder).paths.length > 0 &&

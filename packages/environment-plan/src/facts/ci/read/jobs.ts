@@ -183,8 +183,7 @@ function* readJob(name: string, scope: Scope): Generator<JobVariants | LeftOut> 
   );
   if (skip === 'condition') yield { ...named, reason: 'condition' };
   else if (first === undefined) yield { ...named, reason: 'optional', role: unread.role && 'variant' };
-  else if (joinsCoverage(job, own.titles))
-    yield { ...named, reason: 'expression', role: unread.role && 'lint' };
+  else if (joinsCoverage(job, own.titles)) yield { ...unread, reason: 'expression' };
   else if (textAt(job, 'uses') === undefined) {
     const best = readVariant(name, first);
     if (best.steps.length > STEPS_MAX) yield { ...unread, reason: 'limit' };

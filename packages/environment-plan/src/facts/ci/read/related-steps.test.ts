@@ -71,6 +71,12 @@ describe('a job that downloads artifacts', () => {
     );
   });
 
+  test('waits for CI when it joins coverage, and its name says that it has tests too', () => {
+    const own = job([download('coverage'), 'pytest e2e'], { needs: 'unit' });
+    const { leftOut } = translate(workflow({ unit, 'e2e-coverage': own }));
+    expect(leftOut).toContainEqual(expect.objectContaining({ text: 'job e2e-coverage', role: 'tests' }));
+  });
+
   test('runs its own tests with coverage on a downloaded build', () => {
     const coverage = job([download('dist'), 'pytest --cov'], { needs: 'build' });
     expect(runs(translate(workflow({ build: job(['make dist']), coverage })))).toEqual(['pytest --cov']);
