@@ -13,7 +13,7 @@ const MATCHERS = {
   present: /(?<!equal |if )\b(?:defined|exists?|called|err|error|some)$/,
   boolean: /\b(?:true|false)$/,
   truth: /(?:^|\b(?:ok|assert|refute|require|expect))$/,
-  equal: /\b(?:equals?|eql?|ne|not$|same|is$|be$|exactly|with$|streq)\b/,
+  equal: /\b(?:equals?|eql?|ne|not$|same|similar|is$|be$|exactly|with$|streq)\b/,
 } as const;
 
 /** A `helper` has a name that says nothing about its arguments. */

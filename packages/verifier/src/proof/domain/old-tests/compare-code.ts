@@ -77,15 +77,12 @@ export function isSpread(was: Assertion, gained: readonly Item[]): boolean {
   return parts.length > 1 && values.length > 0 && isKept;
 }
 
-/** The size 0 tells the whole value, but another size in its place is a changed expectation. */
+/** The size 0 tells the whole value, but another size in its place is a changed expectation. And `lock_count` is a size, as `lock.count` is. */
 function isOtherSize(was: Assertion, is: Assertion): boolean {
-  return (
-    print(was.expected) === '0' &&
-    /^\d+$/.test(print(is.expected)) &&
-    was.kind === is.kind &&
-    was.isNegated === is.isNegated &&
-    print(was.subject) === print(is.subject)
-  );
+  const [old, now] = [was, is].map(({ subject }) => print(subject).replaceAll(/[._]/g, '').toLowerCase());
+  const isZero = print(was.expected) === '0' && /^\d+$/.test(print(is.expected));
+  const isRespelled = print(was.subject) !== print(is.subject) && print(was.expected) === print(is.expected);
+  return (isZero || isRespelled) && was.kind === is.kind && was.isNegated === is.isNegated && old === now;
 }
 
 /** Whether a variable or a constant now has the message of an expected error. */

@@ -4,6 +4,7 @@ import { baseName, beginningOf, plural } from '@whoosh/stdx';
 import { type Change, type TestFile } from '../change/change.ts';
 import { subtract } from '../change/changed-file.ts';
 import { tokensOf } from '../change/code-lines.ts';
+import { roleOf } from '../change/file-roles.ts';
 import { isEdited, keptTests } from '../change/match-tests.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, isErrorCheck, type Item } from '../syntax/expectations.ts';
@@ -32,6 +33,7 @@ export function readFindings(change: Change, hasNames = false): Finding[] {
   const compare = () => [...compareTests(change), ...findWiderTolerances(change), ...findDeletedCi(change)];
   return [
     ...known.getOrInsertComputed(change, compare),
+    ...change.testFiles.flatMap((file) => judgeName(file, hasNames)),
     ...findExclusions(change, hasNames).map((text) => concernsAll('', text)),
   ];
 }
@@ -85,11 +87,7 @@ function compareTests(change: Change): Finding[] {
     ...compareExamples(change),
     ...compareData(change),
     ...testFiles.flatMap((file): Finding[] => {
-      const { path, role, after, rest, movedTo, shared } = file;
-      if (movedTo && role === 'test' && isTestName(baseName(path)) && !isTestName(baseName(movedTo))) {
-        const text = `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`;
-        return [concernsAll(path, text)];
-      }
+      const { path, role, after, rest, shared } = file;
       if (after === undefined || role === 'data') return [];
       const hasTests = pairs.some((pair) => pair.after?.path === path);
       const olds = keptTests(pairs).filter((pair) => pair.after.path === path);
@@ -114,6 +112,14 @@ function compareExamples({ files, edits }: Change): Finding[] {
     const text = `The examples in ${path} were changed.`;
     return { is: 'value', text, path, tests: [], edits: quoteFile({ path, before, after }) };
   });
+}
+
+/** A runner can take all files of a folder of tests. Its report then shows whether their tests still run. */
+function judgeName({ path, role, movedTo }: TestFile, hasNames: boolean): Finding[] {
+  if (!movedTo || role !== 'test' || !isTestName(baseName(path)) || isTestName(baseName(movedTo))) return [];
+  const text = `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`;
+  const isShown = hasNames && roleOf(movedTo) === 'test';
+  return [isShown ? { is: 'weakened', text, path: movedTo, tests: [], doubtAt: 1 } : concernsAll(path, text)];
 }
 
 function concernsAll(path: string, text: string): Finding {

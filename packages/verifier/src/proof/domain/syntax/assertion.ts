@@ -173,7 +173,12 @@ function readCall(name: string, all: readonly Nodes[], nodes: Nodes, isOrdered =
     all[0]?.[0]?.text.startsWith('"') &&
     !all.at(-1)?.some(({ text }) => /^"|^->$|msg|message/i.test(text));
   const operands = all.slice(hasHandle || hasMessage ? 1 : 0).slice(0, OPERANDS[kind]);
-  const [subject = [], expected = []] = operands;
+  const [subject = [], expected = [], ...rest] = operands;
+  // In `c.Assert(total, qt.Equals, 3)`, the matcher is an argument.
+  const matcher =
+    /\b(?:Assert|Check)$/.test(name) && /^(?:\w+\.)?([A-Z][a-z]\w+)$/.exec(print(expected))?.[1];
+  if (matcher && readMatcher(matcher).kind !== 'helper')
+    return readCall(matcher, [subject, ...rest], nodes, true);
   if (kind === 'truth' || kind === 'boolean') {
     const condition = operands.find((each) => each.length > 1 || !each[0]?.text.startsWith('"')) ?? subject;
     return readCondition(condition, isNegated).map((each, _, { length }) => ({
