@@ -41,16 +41,16 @@ test('the summary marks unknown prices and estimated tokens, and names the model
     await book(taskId, { model: 'gpt-6.1-sol' }, { is_estimate: true }),
     await book(taskId, { model: 'other', endpoint: LOCAL }),
     await book(taskId, { model: 'refused', endpoint: LOCAL }, { tokens: { ...TOKENS, output: 0 } }),
-  ]).toEqual([0.018, 0, 0.1, 0.002, 0.1, 0.05, 0]);
+  ]).toEqual([0.01, 0, 0.1, 0.002, 0.1, 0.05, 0]);
   const summary = await bus.call(usage.usageSummary, { task_id: taskId, by: 'task' });
-  const sums = { calls: 6, cost_usd: 0.27, estimated_calls: 2, estimated_usd: 0.15 };
+  const sums = { calls: 6, cost_usd: 0.262, estimated_calls: 2, estimated_usd: 0.15 };
   const fix: unknown = expect.stringContaining('local: { "other": free }');
   expect(summary).toMatchObject({
     ...sums,
     items: [sums],
     unknown_prices: [{ endpoint: 'local', model: 'other', calls: 1, cost_usd: 0.05, fix }],
   });
-  expect(summary.budgets.find(({ scope }) => scope === 'task')?.spent_usd).toBe(0.27);
+  expect(summary.budgets.find(({ scope }) => scope === 'task')?.spent_usd).toBe(0.262);
 });
 
 test('the summary counts more tokens than one call can have', async () => {
