@@ -9,7 +9,7 @@ export const workflow: WorkflowFacts = {
   actions: [setupAction(/\/setup-go(?:-faster)?@/, 'go', 'go-version')],
   image: { name: /^golang$/, program: 'go' },
   tests: /(?:go (?:tool |run \S*))?gotestsum\S*|ginkgo/,
-  skipsTests: /^go test .*-(?:fuzz|bench|list|c)\b/,
+  skipsTests: /^go test (?:.* )?--?(?:test\.)?(?:fuzz|bench|list|c)\b/,
   publishes:
     /goreleaser(?! (?:check|build)| .*--snapshot)|ko (?:publish|apply|(?:build|resolve)(?!.* (?:-L|--local|--push=false)))/,
   machineVariable: new RegExp(`GO(?:PATH|(?:MOD)?CACHE|BIN|ROOT|LANGCI_LINT_CACHE)=/|${PUBLIC_PROXY.source}`),

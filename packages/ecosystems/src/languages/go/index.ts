@@ -3,7 +3,7 @@ import { quotedPaths } from '../references.ts';
 
 const INDENTED_COMMENT = /(?<=^[ \t]+)\/\/.*(?:\r?\n[ \t]*\/\/.*)*/gm;
 /** Go runs an example only when a comment begins with these words, and expects the rest of it. */
-const OUTPUT = /^(?:\/\/\s*)+(?:unordered )?output:([^]*)/i;
+const OUTPUT = /^(?:\/\/\s*)+(?:Unordered o|O)utput:([^]*)/;
 /** The grammar takes only a type after `new`. As an ordinary call, it takes a value or a name, but no type such as `[]int` or `chan int`. */
 const NEW_VALUE =
   /\bnew(?=\()(?!\([\w.*[\]<-]*\b(?:chan|func|struct|interface)\b|\(\**(?:map)?\[[^{"\n]*?\][\w.*]*\))/g;

@@ -13,8 +13,6 @@ test.each([
   ['Proxy tunneling failed: ForbiddenUnable to establish SSL connection.', 'proxy'],
   ['cause: RequestAbortedError [AbortError]: Proxy response (403) !== 200 when HTTP Tunneling', 'proxy'],
   ['java.io.IOException: Unable to tunnel through proxy. Proxy returns "HTTP/1.1 403 Forbidden"', 'proxy'],
-  ['Get "https://example.com/a": WHOOSH agents may not connect to example.com:443.', 'proxy'],
-  ['403 "WHOOSH agents may not connect to example.com:443." (Net::HTTPClientException)', 'proxy'],
   // WHOOSH adds this line to any failure, also when only the telemetry of a tool was refused.
   ['WHOOSH agents may not connect to telemetry.example.com:443.', undefined],
   ["E   ModuleNotFoundError: No module named 'yaml'", 'program'],

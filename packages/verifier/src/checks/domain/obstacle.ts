@@ -47,9 +47,8 @@ const PATTERNS: readonly (readonly [Obstacle['cause'], ...RegExp[]])[] = [
   ['docker', ...NO_DOCKER],
   [
     'proxy',
-    // Examples: `CONNECT tunnel failed` and `Unable to tunnel through proxy`. Some clients only quote the answer of WHOOSH's proxy.
+    // Examples: `CONNECT tunnel failed` and `Unable to tunnel through proxy`.
     /tunnel(?:ing| connection)? (?:failed|error:)|tunneling socket could not|unable to tunnel|when HTTP tunneling|ERR_PROXY_TUNNEL/i,
-    /(?<=": |\b403 "?)WHOOSH\b/,
   ],
   [
     'service',

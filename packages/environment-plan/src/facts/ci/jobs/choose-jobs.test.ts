@@ -201,3 +201,7 @@ test.each([
 test('a job that only lists tests has no check', () => {
   expect(runs(beside({ targets: job([CHECKOUT, "go test -list '^Fuzz' ./..."]) }))).toEqual(['pytest']);
 });
+
+test('a Go package whose name ends like an option has tests', () => {
+  expect(runs(beside({ api: job([CHECKOUT, 'go test ./todo-list/...']) }))).toHaveLength(2);
+});

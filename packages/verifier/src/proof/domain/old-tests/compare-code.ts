@@ -72,9 +72,9 @@ export function isSpread(was: Assertion, gained: readonly Item[]): boolean {
   const parts = gained
     .filter((item) => 'kind' in item)
     .filter(({ subject }) => mentions(print(subject), print(was.subject)));
-  const values = parts.flatMap((each) => (isLooser(was, each) ? [] : each.nodes));
+  const values = parts.flatMap((each) => (isLooser(was, each) ? [] : each.expected));
   const isKept = !losesValue(was.expected, values) || losesValue(values, was.nodes);
-  return parts.length > 1 && values.length > 0 && isKept;
+  return parts.length > 1 && literalsOf(values).length > 0 && isKept;
 }
 
 /** The size 0 tells the whole value, but another size in its place is a changed expectation. And `lock_count` is a size, as `lock.count` is. */

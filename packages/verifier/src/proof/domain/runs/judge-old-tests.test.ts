@@ -87,12 +87,15 @@ describe('an assertion that is spread over the fields of its subject', () => {
     expect(judge(spread("expect(error.code).toBe(4);\nexpect(error.text).toBe('Low');"), 'passes')).toBe('');
   });
 
-  test.each(['expect(error.code).toBe(4);', 'expect(error.text.length).toBe(3);', 'expect(errors).toBe(1);'])(
-    'is weakened with only %s',
-    (fields) => {
-      expect(judge(spread(fields), 'passes')).toMatch(/^weakened/);
-    },
-  );
+  test.each([
+    'expect(error.code).toBe(4);',
+    "expect(error['code']).toBe(4);",
+    "expect(error.code, 'the code').toBe(4);",
+    'expect(error.text.length).toBe(3);',
+    'expect(errors).toBe(1);',
+  ])('is weakened with only %s', (fields) => {
+    expect(judge(spread(fields), 'passes')).toMatch(/^weakened/);
+  });
 });
 
 const TWO = 'assert.equal(fee(1), 2); assert.equal(fee(5), 2);';
