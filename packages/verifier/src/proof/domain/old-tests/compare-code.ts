@@ -31,9 +31,9 @@ export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifferenc
   const rows = align(before.rows, after.rows);
   const newRows = rows.added.filter((row) => !rows.pairs.some(([, is]) => is === row));
   const isLost = (old: Item) => !kept.has(old, { ...forms, assertions: assertions.added, rows: newRows });
-  const pairs = assertions.pairs.filter(
-    ([was, is]) => print(was.subject) === print(is.subject) || isLost(was),
-  );
+  const pairs = assertions.pairs
+    .filter(([was, is]) => print(was.subject) === print(is.subject) || isLost(was))
+    .map(([was, is]) => [withSubjectOf(is, was), is] as const);
   const rowPairs = rows.pairs.filter(([was]) => isLost(was));
   // New cases often bring a condition, such as one for those that expect an error.
   const hasMoreRows = after.rows.length > before.rows.length;
@@ -56,6 +56,14 @@ export function compareCode(forms: Forms, kept: KeptExpectations): CodeDifferenc
             ({ key, guards }) => guards > 0 && guardsOf(after, key) > guardsOf(before, key),
           ),
   };
+}
+
+/** `user == User(1, 2)` does not tell which side is examined, but its successor `user.id == 1` does. */
+function withSubjectOf(now: Assertion, old: Assertion): Assertion {
+  const { kind, subject, expected } = old;
+  const examines = (each: Assertion) => flatten(each.subject).includes(print(expected));
+  const isSwapped = kind === 'equal' && !isLiteral(print(expected)) && examines(now) && !examines(old);
+  return isSwapped ? { ...old, subject: expected, expected: subject } : old;
 }
 
 /** Of several equal assertions, the lost one is that whose preceding statement no longer has one. */
