@@ -40,7 +40,7 @@ export async function showCommand(
     ended.exitCode === 0
       ? []
       : (isolation.refusalsSince(startedMs)?.slice(-REASONS_MAX) ?? (await refusedConnections(startedMs)));
-  const result = withNotes(ended, refusals);
+  const result = withNotes({ ...ended, ...(refusals.length > 0 && { refusals }) }, refusals);
   const text = shorten(`$ ${run}\n\n${result.output}`, TEXT_CHARACTERS_MAX);
   transcript.add({ ...entry, status: result.exitCode === 0 ? 'done' : 'failed', text });
   return result;
@@ -53,7 +53,8 @@ export async function showStep(display: Display, step: PlannedStep, execute: Exe
 
 /** For a step of the preparation. The cause of its failure often stands before a long usage text or trace. */
 export function withCause(result: CommandResult): CommandResult {
-  return result.exitCode === 0 ? result : { ...result, output: outputWithCause(result.wholeOutput) };
+  if (result.exitCode === 0) return result;
+  return withNotes({ ...result, output: outputWithCause(result.wholeOutput) }, result.refusals ?? []);
 }
 
 /** A note gets its own lines also when a program has quoted it, because an excerpt leaves out warnings and long lines. */

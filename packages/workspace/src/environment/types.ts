@@ -30,6 +30,8 @@ export interface CommandResult {
   readonly wholeOutput: string;
   /** Whether `wholeOutput` has lost its middle. */
   readonly isCut?: boolean;
+  /** After a failure: the answers of the proxy to the connections that it has refused meanwhile. */
+  readonly refusals?: readonly string[];
   /** Whether it has failed, and a service of the workspace has ended. */
   readonly hasLostServer?: boolean;
 }

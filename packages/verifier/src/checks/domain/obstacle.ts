@@ -80,11 +80,13 @@ const PATTERNS: readonly (readonly [Obstacle['cause'], ...RegExp[]])[] = [
  * A time limit or a signal decides first. Otherwise the obstacle is the first cause in `PATTERNS` that any line shows.
  *
  * @param failed the number of failed tests, which is the exit code of some runners
+ * @param refusals what the proxy has answered during the run. Some clients only quote that
  */
 export function findObstacle(
   exitCode: number | null,
   output: readonly string[],
   failed: number,
+  refusals: readonly string[] = [],
 ): Obstacle | undefined {
   if (exitCode === null)
     return { cause: 'time', signs: ['time'], count: 1, text: 'It was stopped at its time limit.' };
@@ -99,6 +101,7 @@ export function findObstacle(
   }
   const program = findMissingProgram(exitCode, lines.join('\n'));
   for (const [cause, ...patterns] of PATTERNS) {
+    if (cause === 'proxy') patterns.push(...refusals.map((answer) => new RegExp(RegExp.escape(answer))));
     const name = cause === 'program' && program && RegExp.escape(program);
     if (name)
       patterns.push(new RegExp(`${name}(?=.*(?:not found|No such file))|(?<=No such file.*')${name}(?=')`));

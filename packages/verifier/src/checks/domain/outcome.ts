@@ -25,7 +25,7 @@ import { comparableDigest, findErrors } from './comparable.ts';
 import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 
 /** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 10;
+export const OUTCOME_VERSION = 11;
 const ERROR_CHARACTERS_MAX = 200;
 const QUOTED_FAILURES_MAX = 5;
 
@@ -139,7 +139,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
     gap,
     ...(gap === 'tests' && !hasFailed && mentionsSkips(text) && { isSkipped: true }),
     ...(hasFailed && {
-      obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length),
+      obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length, check.refusals),
       firstError: (
         messages.find(Boolean) ?? splitLines(shown).find((line) => hasRunnerMessage('testError', line))
       )?.slice(0, ERROR_CHARACTERS_MAX),
