@@ -68,6 +68,15 @@ test.each([
   ).toEqual(expected);
 });
 
+test.each([
+  [['release-*', 'hotfix/**'], 1],
+  [['release'], 2],
+  [['main', 'release/*'], 2],
+])('with a further workflow for pushes to %j, the plan has %i checks', (branches, count) => {
+  const other = { on: { push: { branches } }, jobs: { api: job(['pytest api']) } };
+  expect(runs(beside({}, { '.github/workflows/other.yml': other }))).toHaveLength(count);
+});
+
 test('nothing waits for tests that CI runs only after the merge', () => {
   const later = { on: { push: { branches: ['main'] } }, jobs: { e2e: job(['npx playwright test']) } };
   expect(roles(beside({}, { '.github/workflows/main.yml': later }))).toEqual([]);
@@ -185,6 +194,7 @@ test.each([
   ['tox -e py313-bench-core -- --benchmark-json core.json', false],
   ['tox -e py313-bench,py313', true],
   ['tox -e py313-workbench', true],
+  ['make test-benchmark-parser', true],
 ])('in a job of its own, %s runs as a check: %s', (command, isCheck) => {
   expect(runs(beside({ speed: job([CHECKOUT, command]) }))).toHaveLength(isCheck ? 2 : 1);
 });

@@ -32,6 +32,8 @@ import { plainOutputs, WrittenVariables } from './written-variables.ts';
 export const JOBS_MAX = 50;
 /** The events that a change starts, best first. */
 const EVENTS = ['pull_request', 'pull_request_target', 'push', 'merge_group'];
+/** Matches `release-*` and `hotfix/**`. A plain name can be that of the default branch. */
+const RELEASE_BRANCHES = /^(?:releases?|hotfix|deploy|publish)\b.*\*/;
 export const OTHER_SYSTEM = /windows|macos|darwin|bsd/i;
 
 export interface Job {
@@ -80,13 +82,15 @@ export function* readWorkflow(root: Folder, file: string): Generator<JobVariants
   const [workflow] = documents;
   const events = [...textsAt(workflow, 'on'), ...keysAt(workflow, 'on')];
   const push = keysAt(workflow, 'on', 'push');
-  const isForTags = push.includes('tags') && !push.some((key) => key.startsWith('branches'));
-  const started = EVENTS.filter((it) => events.includes(it) && !(it === 'push' && isForTags));
+  const branches = textsAt(workflow, 'on', 'push', 'branches');
+  const isForReleases = push.some((key) => key.startsWith('branches'))
+    ? branches.length > 0 && branches.every((name) => RELEASE_BRANCHES.test(name))
+    : push.includes('tags');
+  const started = EVENTS.filter((it) => events.includes(it) && !(it === 'push' && isForReleases));
   const [event] = started;
   if (problem !== undefined) yield { file, text: problem, reason: 'invalid' };
   else if (keysAt(workflow, 'jobs').length === 0) yield { file, text: 'all jobs', reason: 'unreadable' };
   else if (event !== undefined) {
-    const branches = textsAt(workflow, 'on', 'push', 'branches');
     const isAfterMerge = (it: string): boolean =>
       it === 'merge_group' ||
       (it === 'push' && branches.length > 0 && !branches.some((name) => /^\*|^whoosh/.test(name)));

@@ -16,8 +16,8 @@ const TEST_NAME = /(?:^|[-_:]|run|unit)(?:tests?|specs?)(?:$|[-_:])/i;
 /** Matches `test:prepare` and `create-test-db`. */
 const PREPARATION_NAME =
   /(?:^|[-_:])(?:prep\w*|setup|init|create|seed|migrat\w+|install|build|gen\w*|deps|env|db|data|up|down|start|stop|clean\w*|reset|report)(?:$|[-_:])/;
-/** Matches `bench`, `test:perf` and `py313-bench-core`. */
-const BENCHMARK_NAME = /^bench|[-_:](?:bench[\w:-]*|fuzz|perf|load)$/;
+/** Matches `bench`, `test:perf` and `py313-bench-core`, but not `test-benchmark-parser`. */
+const BENCHMARK_NAME = /^bench|[-_:](?:bench\w*|fuzz|perf|load)$|^(?!test)\w+-bench[\w-]*$/;
 export const CONTAINER_COMMAND = /^(?:sudo )?(?:docker|podman)(?:-compose)? (?!--version)/;
 export const BROWSER =
   /^(?:\S*\/)?(?:(?:playwright|cypress) (?:install|test|run)|(?:karma|wdio|testcafe|nightwatch|chromedriver|test-storybook)\b|ng (?:test|e2e)\b)|^\S*rails (?!.*\btest )(?:.* )?test:system/;
