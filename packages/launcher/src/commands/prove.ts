@@ -105,7 +105,8 @@ async function reportHistory(options: Options, signal: AbortSignal): Promise<Rep
     );
   await summarise(markdownHistory(history));
   const runs = changes.flatMap(({ found }) => (typeof found === 'string' ? [] : found.runs));
-  return { result: historyResult(history), runs };
+  // Without the runs of the stopped change, the parts of the time would be wrong.
+  return { result: historyResult(history), runs: signal.aborted ? [] : runs };
 }
 
 function printReport(report: string | object): void {
