@@ -279,3 +279,11 @@ test('untrusted code gets no cached install, also with the files of the default 
   expect(statuses(await repository.open())).toEqual(['install: cached']);
   expect(statuses(await repository.open({ defaultBranch: undefined }))).toEqual(['install: passed']);
 });
+
+test('a branch keeps a lock file that the install of the default branch rewrites too, and no other', async () => {
+  const script = 'echo tidied >> a/lock && cat a/lock > installed && cp wanted b/lock';
+  const files = { 'a/lock': '1\n', 'b/lock': '1\n', wanted: '1\n' };
+  await using repository = await TestRepository.create(installing(script), files);
+  const branch = await repository.open({ commit: repository.commit({ 'a/lock': '2\n', wanted: '2\n' }) });
+  expect(await outputOf(branch, 'cat installed; git diff --name-only')).toBe('2\ntidied\nb/lock');
+});

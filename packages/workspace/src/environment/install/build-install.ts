@@ -10,7 +10,7 @@ import { type TooledCheckout, equipCheckout } from '../tooled-checkout.ts';
 import { Tools } from '../tools/tools.ts';
 import { type CommandResult, type ToolingOptions, type TrustedInstall } from '../types.ts';
 import { type Entry, packEntry, readEntry, useSlot } from './entry.ts';
-import { keyOfCommit } from './install-key.ts';
+import { keyOfCommit, listModifiedKeyFiles } from './install-key.ts';
 import { restoreDownloads, restoreEntry } from './restore-entry.ts';
 import { saveEntry, type Saving, takeSnapshot } from './save-entry.ts';
 
@@ -102,7 +102,8 @@ async function install(
   const result = await showCommand(tooled.display, { name: 'install', run: step.run }, async () => {
     const ended = await runCommand(installScript(step), commands, timeoutMs);
     if (ended.exitCode !== 0) return withCause(ended);
-    entry = await saveWithScripts(options, { ...target, before, mask, commit });
+    const rewritten = await listModifiedKeyFiles({ plan: options.plan, tooled });
+    entry = await saveWithScripts(options, { ...target, before, mask, commit, rewritten });
     return withNotes(ended, entry.manifest.notices);
   });
   return entry ?? result;

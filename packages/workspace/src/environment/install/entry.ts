@@ -41,6 +41,8 @@ const Manifest = z.object({
   checkout: SideFiles,
   home: SideFiles,
   hooksPath: z.string().optional(),
+  /** The tracked files of the key that the install has changed. The entry does not have these changes. */
+  rewritten: z.array(RelativePath).optional(),
   notices: z.array(z.string()),
 });
 type Manifest = z.infer<typeof Manifest>;

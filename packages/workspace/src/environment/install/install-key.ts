@@ -26,17 +26,21 @@ export async function keyOfCommit(sources: KeySources, commit: string): Promise<
 
 /** The key of an install on the tracked files as they are now. Without changes, it is the key of their commit. */
 export async function keyOfCheckout(sources: KeySources): Promise<string> {
-  const { tooled, plan } = sources;
+  const { tooled } = sources;
   const [listed, modified] = await Promise.all([
     gitList(tooled, ['ls-files', '--stage', '-z']),
-    gitList(tooled, ['ls-files', '--modified', '-z']),
+    listModifiedKeyFiles(sources),
   ]);
-  const changes = await Array.fromAsync(modified.filter(keyMatcher(plan)), async (path) => {
+  const changes = await Array.fromAsync(modified, async (path) => {
     const content = await tooled.isolation.files.read(join(tooled.checkout, path)).catch(() => undefined);
     return `${path} ${sha256Hex(content?.toString('latin1') ?? '')}`;
   });
   const entries = listed.map((line) => line.replace(/ 0\t/, '\t'));
   return await keyOf(sources, entries, changes);
+}
+
+export async function listModifiedKeyFiles(sources: Omit<KeySources, 'repositoryKey'>): Promise<string[]> {
+  return (await gitList(sources.tooled, ['ls-files', '--modified', '-z'])).filter(keyMatcher(sources.plan));
 }
 
 /** Whether the files of the key differ from those of a commit only in parts that the install does not use. */

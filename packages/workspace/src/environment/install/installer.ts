@@ -87,12 +87,27 @@ export class Installer {
         const needsFiles = needsSecrets && entry.manifest.toolchain === toolchain;
         await this.#restore(entry, needsFiles ? restoreEntry : restoreDownloads);
       }
+      await using _kept = await this.#keepFiles(entry?.manifest.rewritten ?? []);
       const result = await runCommand(installScript(described), commands, timeoutMs);
       if (result.exitCode === 0) return result;
       return withLoginAdvice(withNotes(withCause(result), notes), this.#options);
     });
     // An entry that was made for this workspace has passed just now.
     return cached && isRestored ? { ...step, status: 'cached' } : step;
+  }
+
+  /**
+   * Dispose gives these files their present content again. A lock file that each install rewrites, as another version of the tool does, says
+   * nothing about a change. A checkout that gets its install from the cache has the committed one too.
+   */
+  async #keepFiles(paths: readonly string[]): Promise<AsyncDisposable> {
+    const { checkout, isolation } = this.#options.tooled;
+    const undo = new AsyncDisposableStack();
+    for (const file of paths.map((path) => join(checkout, path))) {
+      const content = await isolation.files.read(file).catch(() => undefined);
+      if (content) undo.defer(() => isolation.files.write(file, content));
+    }
+    return undo;
   }
 
   /** With secrets, only the installed files of the default branch can provide the private packages. */

@@ -45,6 +45,7 @@ export interface Saving {
   readonly folder: string;
   readonly key: string;
   readonly commit: string;
+  readonly rewritten: string[];
   /** Those of the entry from which these files come. */
   readonly notices?: readonly string[];
 }
@@ -57,7 +58,7 @@ interface Found {
 
 /** Stores what an install has added since the snapshot. A file that contains a secret is left out and named. The checkout is unusable afterwards. */
 export async function saveEntry(saving: Saving): Promise<Entry> {
-  const { tooled, before, mask, folder, key, commit } = saving;
+  const { tooled, before, mask, folder, key, commit, rewritten } = saving;
   await deleteFolder(folder);
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const hooksPath = await readHooksPath(tooled);
@@ -80,7 +81,7 @@ export async function saveEntry(saving: Saving): Promise<Entry> {
   const { toolchain, prefix } = tooled;
   const notices = [...(saving.notices ?? []), ...(leftOut.length === 0 ? [] : [notice])];
   const hooks = hasHooksPath && { hooksPath };
-  const manifest = { key, commit, toolchain, prefix, checkout, home, notices, ...hooks };
+  const manifest = { key, commit, toolchain, prefix, checkout, home, notices, rewritten, ...hooks };
   await writeManifest(folder, manifest);
   return { folder, isLayer, manifest };
 }
