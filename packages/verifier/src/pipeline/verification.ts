@@ -1,5 +1,6 @@
 import { type proof as proofs, type upkeep, type work } from '@whoosh/contracts';
-import { waitForOtherSystem } from '../checks/domain/left-out.ts';
+import { isCiFile } from '@whoosh/environment-plan';
+import { waitForAddedStep, waitForOtherSystem } from '../checks/domain/left-out.ts';
 import { type CheckRun } from '../checks/types.ts';
 import { type Verifier } from '../checks/verifier.ts';
 import { type Change } from '../proof/domain/change/change.ts';
@@ -29,6 +30,8 @@ export class Verification {
   #answers: Answers = {};
   /** The files of a reproduction whose test the change has weakened. */
   #lostFiles: readonly string[] = [];
+  /** The result for tests of the change that have not run, if its own workflow may run them. */
+  #inAddedStep: readonly work.CheckResult[] = [];
 
   private constructor(verifier: Verifier, request: VerifyRequest) {
     this.verifier = verifier;
@@ -89,6 +92,8 @@ export class Verification {
     const { verifier, request } = this;
     const { failing, update, reproduction } = request.proof ?? {};
     const change = await this.#subject.readAgain(this.checked?.head);
+    const own = change.files.some(({ path }) => isCiFile(path)) && request.plans?.readOwnPlan(request.head);
+    this.#inAddedStep = own ? waitForAddedStep(verifier.options.plan, await own) : [];
     // Whether altered tests need consent can have changed since then.
     if (earlier && !earlier.old_failures && !earlier.expectations && !earlier.warnings && !earlier.removed) {
       const proof = { ...earlier, notes: earlier.note ? [earlier.note] : [] };
@@ -120,10 +125,8 @@ export class Verification {
     const unrun = answers.proof?.finding === 'not_run' ? this.#subject?.change.testFiles : undefined;
     const files =
       unrun?.filter(({ role, hasNewContent }) => hasNewContent && role !== 'data' && role !== 'helper') ?? [];
-    const results = [
-      ...(this.#runs?.results ?? []),
-      ...waitForOtherSystem(files, this.verifier.options.plan),
-    ];
+    const waiting = [...waitForOtherSystem(files, this.verifier.options.plan), ...this.#inAddedStep];
+    const results = [...(this.#runs?.results ?? []), ...waiting.slice(0, unrun ? 1 : 0)];
     const wanted = final ?? this.request.proof;
     const found = { answers, results, run: checked?.head, hasMendedBase: this.#runs?.loop.hasMendedBase };
     const proof = wanted && this.#subject?.describe(wanted, final !== undefined, found);

@@ -1,7 +1,7 @@
 import { causeOf, isBlocking, lacksCheck } from '@whoosh/contracts/check-verdicts';
 import { type LeftOut } from '@whoosh/environment-plan';
 import { expect, test } from 'vitest';
-import { repairNotices, withLeftOut, waitForOtherSystem } from './left-out.ts';
+import { repairNotices, withLeftOut, waitForAddedStep, waitForOtherSystem } from './left-out.ts';
 
 const PASSED = { name: 'unit', status: 'passed', exit_code: 0, output: '' } as const;
 const CHECK = { name: 'unit', run: 'make test', isGuessed: true, reports: [] };
@@ -60,4 +60,24 @@ test.each([
   expect(
     waitForOtherSystem([{ path, after }], { leftOut: [{ ...ON_WINDOWS, isOtherSystem: false }] }),
   ).toEqual([]);
+});
+
+test('tests that have not run wait for a step with tests that the change adds to CI, but not for a linter', () => {
+  const planOf = (lines, leftOut = []) => ({
+    checks: lines.map((run) => ({
+      name: run,
+      run,
+      reports: [],
+      isGuessed: true,
+      isLinter: /lint/.test(run),
+    })),
+    leftOut,
+  });
+  const base = planOf(['pytest'], [{ ...ON_WINDOWS, role: 'tests' }]);
+  const noteOf = (...plan) => waitForAddedStep(base, planOf(...plan))[0]?.note;
+  expect(noteOf(['pytest', 'bats test'])).toContain('adds `bats test` to CI');
+  expect(noteOf(['pytest'], [{ ...ON_WINDOWS, text: 'cypress run', role: 'tests' }])).toContain(
+    'cypress run',
+  );
+  expect(noteOf(['pytest', 'npm run lint'], base.leftOut)).toBeUndefined();
 });

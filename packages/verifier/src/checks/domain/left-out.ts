@@ -3,11 +3,14 @@ import { work } from '@whoosh/contracts';
 import { describeRepair } from '@whoosh/contracts/plan-words';
 import { type EnvironmentPlan, LEFT_OUT_REASONS, shortLine } from '@whoosh/environment-plan';
 import { notRun } from './not-run.ts';
+import { isStaticCheck } from './static-checks.ts';
 
 const WAITING_MAX = 10;
 const SYSTEM = /windows|win32|darwin|mac_?os|["']nt["']/i;
 /** Examples: `describe.runIf(…)`, `skipif(…)`, `#[cfg(…)]`, `//go:build` and `@EnabledOnOs(…)`. */
 const CONDITION = /\bif\b|runIf|skip|assume|\bcfg\b|go:build|OnOs\b/i;
+
+type Steps = Pick<EnvironmentPlan, 'checks' | 'leftOut'>;
 
 /** @param maySkip whether tests may skip themselves because of a step repair */
 export function withLeftOut(
@@ -64,6 +67,18 @@ export function waitForOtherSystem(
     SYSTEM.test(path) || after.split('\n').some((line) => SYSTEM.test(line) && CONDITION.test(line));
   if (job === undefined || files.length === 0 || !files.every(namesSystem)) return [];
   const note = `They have not run here, and seem to be for another system. \`${job.file}\` has tests on one.`;
+  return [waitForCi('the tests of the change', note)];
+}
+
+/** For tests that have not run here: they wait for CI when the change gives it a step with tests. */
+export function waitForAddedStep(base: Steps, own: Steps): work.CheckResult[] {
+  const testsOf = ({ checks, leftOut }: Steps) => [
+    ...checks.flatMap((check) => (isStaticCheck(check) ? [] : (check.lines?.at(-1)?.text ?? check.run))),
+    ...leftOut.flatMap(({ role, text }) => (role === 'tests' ? text : [])),
+  ];
+  const [added] = new Set(testsOf(own)).difference(new Set(testsOf(base)));
+  if (added === undefined) return [];
+  const note = `The steps of the base do not run them. The change adds \`${shortLine(added)}\` to CI.`;
   return [waitForCi('the tests of the change', note)];
 }
 
