@@ -358,3 +358,11 @@ test('a download that the proxy refuses on both sides is no fault of the base br
   });
   expect(compare(run, { exitCode: 0, output: 'ok' }).status).toBe('failed');
 });
+
+test('a part of a check that lacks the network on both sides is the cause, although the tests pass and the outputs differ', () => {
+  const tox = (digest: string, more = '') => ({
+    output: `=== 5 passed in 0.1s ===\nWARNING: no inventory: Tunnel connection failed: 403\nshop @ ${digest}\n${more}`,
+  });
+  expect(compare(tox('abc'), tox('xyz'))).toMatchObject({ status: 'could_not_run', cause: 'machine' });
+  expect(compare(tox('abc', 'TypeError: no name'), tox('xyz')).cause).not.toBe('machine');
+});

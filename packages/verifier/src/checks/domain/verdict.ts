@@ -140,6 +140,9 @@ function judgeFailure(check: Check, head: Outcome, missing: readonly string[], s
   const lacksSomething = tests !== undefined && sharedObstacle(head.obstacle, base.obstacle) !== undefined;
   if (doubt === undefined)
     return { status: 'failed_before', ...(lacksSomething && { is_obstructed: true }), ...known };
+  // Its tests pass, so another part of the check has met the obstacle, such as a build of the documentation.
+  if (lacksSomething && tests.failed === 0 && findNewErrors(head, base).length === 0)
+    return notChecked(head, missing);
   const note = `It also fails on the base commit, but ${doubt}`;
   return { status: 'could_not_run', cause: tests ? 'incomplete' : 'nothing_passes', note, ...known };
 }
