@@ -201,6 +201,7 @@ test.each([
 
 test.each([
   ['git clone https://git.example/shop/plugins.git', 'plugins'],
+  ['git clone git@git.example:shop/plugins.git', 'plugins'],
   ['git clone --depth 1 -b main https://git.example/shop/plugins other && pip install ./other', 'other'],
 ])('the tests in the folder of `%s` wait for CI, and their job installs nothing', (clone, folder) => {
   const translation = beside({ plugins: job([clone, `pip install -e ${folder}`, `cd ${folder}; pytest`]) });

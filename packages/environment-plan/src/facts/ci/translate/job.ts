@@ -28,7 +28,7 @@ const ONLY_LOOKS =
   /^(?:\s*docker (?:image |compose )?(?:ls|images|inspect|history|config|ps)\b[^\n;&|]*(?:\n|$))+\s*$/;
 /** Finds the name of the repository, and the target folder if there is one. */
 const CLONE =
-  /\bgit clone (?:[^\s;&|]+ )*?https:\/\/\S*\/([\w.-]+?)(?:\.git)?(?: (\w[\w./-]*|\.[\w./-]*))?(?![^\s;])/g;
+  /\bgit clone (?:[^\s;&|]+ )*?(?:https:\/\/|ssh:\/\/|git@)\S*[/:]([\w.-]+?)(?:\.git)?(?: (\w[\w./-]*|\.[\w./-]*))?(?![^\s;])/g;
 const UNKNOWN: readonly LeftOutReason[] = ['unreadable', 'limit', 'expression', 'action'];
 
 export function translateJob(job: Job, view: RepositoryView): TranslatedJob {

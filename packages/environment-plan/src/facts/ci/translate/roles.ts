@@ -24,7 +24,7 @@ export const BROWSER =
 /** Installers that are piped into a shell come from hosts that a checkout cannot reach. */
 const MACHINE =
   /^(?:sudo|systemctl|service|apt(?:-\w+)?|add-apt-repository|apk|dnf|yum|dpkg|snap|brew|choco|pacman|zypper|gh|kind|minikube|(?:user|group)add|add(?:user|group)|update-ca-certificates|locale-gen)(?: |$)|^(?:rm|mv|cp|ln|install) .* \/(?:usr|etc|var\/(?:lib|cache))\/\S*$|^(?:ba)?sh(?: -s?(?: .*)?)?$|^git (?:fetch|pull|submodule|lfs)\b/;
-const DOWNLOAD = /^(?:curl|wget|git clone) .*https:\/\/(?!localhost|127\.)/;
+const DOWNLOAD = /^(?:curl|wget|git clone) .*(?:https:\/\/|ssh:\/\/|\bgit@)(?!localhost|127\.)/;
 export const HOOKS = /^(?:pre-commit|prek) run/;
 /** A job can fetch its commit by hand, and WHOOSH has the checkout already. */
 const CHECKOUT =
