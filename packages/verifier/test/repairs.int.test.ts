@@ -118,6 +118,14 @@ test('two lines whose programs are missing are dropped once, also for later comm
   expect(await verify()).toEqual({ ...repaired, runs: [CHANGE] });
 });
 
+test('a download that the proxy refuses is dropped once, also for later commits', async () => {
+  const refused = { 'get.sh': 'echo "curl: (56) CONNECT tunnel failed, response 403"; false' };
+  const { verify, push } = await open(['sh get.sh', 'mkdir data'], refused);
+  await verify();
+  push();
+  expect(await verify()).toEqual({ results: ['passed'], repairs: ['without `sh get.sh`'], runs: [CHANGE] });
+});
+
 test('a line that the code of the base breaks runs for its fix, and again once the base is mended', async () => {
   const { verify, push, setup } = await open(['sh seed.sh', 'mkdir data'], { 'seed.sh': 'false' });
   const repaired = { results: ['passed'], repairs: ['without `sh seed.sh`'] };

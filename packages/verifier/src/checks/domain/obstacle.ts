@@ -121,6 +121,11 @@ export function findObstacle(
   return { cause: 'program', signs: [`${exitCode}`], count: 1, text };
 }
 
+/** No commit and no other test removes such a cause. A missing file or variable is not among them. */
+export function isOutsideOfCode(cause: string = ''): boolean {
+  return ['program', 'service', 'proxy', 'docker', 'machine'].includes(cause);
+}
+
 export function quoteError(line: string): string {
   return `It prints “${firstUnits(line.replace(/^(?:E |[#\s])+/, ''), LINE_CHARACTERS_MAX)}”.`;
 }

@@ -4,7 +4,7 @@ import { type Check } from '@whoosh/environment-plan';
 import { pathList } from '@whoosh/stdx';
 import { hasNoTests, isCutShort } from '../../checks/domain/judge-run.ts';
 import { type Judged, judgeRuns, type Side } from '../../checks/domain/judge-runs.ts';
-import { findObstacle, sharedObstacle } from '../../checks/domain/obstacle.ts';
+import { findObstacle, isOutsideOfCode, sharedObstacle } from '../../checks/domain/obstacle.ts';
 import { type Outcome, type Run } from '../../checks/domain/outcome.ts';
 import { brokenSteps } from '../../checks/domain/preparation.ts';
 import {
@@ -29,8 +29,6 @@ const PASSES_ONCE = {
   cause: 'incomplete',
   note: 'A test of the change has passed only in its first run. It may leave data in a server that WHOOSH cannot reset.',
 } as const;
-/** A missing file or variable is not among them, because an earlier test can provide it. */
-const OUTSIDE_OF_TESTS = new Set(['service', 'program', 'docker', 'machine']);
 
 /** Before the change gets the blame, it has failed twice, and the base has run now: a date or a server can break an unchanged base. */
 export function* judgeChecks(known: Known): Rule<Judged & { readonly head: CommitRun }> {
@@ -177,7 +175,7 @@ function lacksSomething(head: Run, base: Run): boolean {
   const errors = [head, base].map(({ text }) => errorsByTest(text, names));
   return names.every((name) => {
     const [now, before] = errors.map((errorOf) => findObstacle(1, errorOf(name).split('\n'), 1));
-    return OUTSIDE_OF_TESTS.has(sharedObstacle(now, before)?.cause ?? '');
+    return isOutsideOfCode(sharedObstacle(now, before)?.cause);
   });
 }
 

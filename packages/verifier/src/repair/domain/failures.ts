@@ -9,14 +9,12 @@ import {
   type StepFailure,
 } from '@whoosh/environment-plan';
 import { type Step } from '@whoosh/workspace/domain';
-import { findObstacle } from '../../checks/domain/obstacle.ts';
+import { findObstacle, isOutsideOfCode } from '../../checks/domain/obstacle.ts';
 import { countTests, type Outcome } from '../../checks/domain/outcome.ts';
 import { failedTests } from '../../checks/domain/report-queries.ts';
 import { isStaticCheck } from '../../checks/domain/static-checks.ts';
 import { type CommitRun } from '../../checks/types.ts';
 
-/** A later commit does not remove these causes. */
-const OUTSIDE_OF_CODE = new Set(['program', 'service', 'docker', 'machine', 'time']);
 const SERVICE = 'service ';
 
 export type Tried = Pick<CommitRun, 'failedSteps' | 'outcomes'>;
@@ -49,7 +47,7 @@ function describeStep(plan: EnvironmentPlan, { name, run, exitCode, output }: St
     ? { stage: 'services', name: name.slice(SERVICE.length), output }
     : { stage: isCommand ? name : 'tools', line: failedLine(output), output };
   const { cause = '', signs = [] } = findObstacle(exitCode, output.split('\n'), 0) ?? {};
-  const isLasting = !isCommand || OUTSIDE_OF_CODE.has(cause);
+  const isLasting = !isCommand || cause === 'time' || isOutsideOfCode(cause);
   return { name, run, isCheck: false, isLasting, signs, candidates: nextRepairs(plan, failure) };
 }
 
@@ -58,7 +56,7 @@ function describeCheck(plan: EnvironmentPlan, check: Check, outcome: Outcome): F
   const { name, run, isGuessed } = check;
   if (!isGuessed || outcome.exitCode === 0 || isStaticCheck(check)) return undefined;
   const { cause = '', signs = [], text = '' } = outcome.obstacle ?? {};
-  const isLasting = OUTSIDE_OF_CODE.has(cause);
+  const isLasting = cause === 'time' || isOutsideOfCode(cause);
   const hasStarted =
     cause === 'time' ||
     Boolean(countTests(outcome)?.passed) ||
