@@ -63,7 +63,7 @@ test.each([
 });
 
 test('tests that have not run wait for a step with tests that the change adds to CI, but not for a linter', () => {
-  const planOf = (lines, leftOut = []) => ({
+  const planOf = (lines: string[], leftOut: LeftOut[] = []) => ({
     checks: lines.map((run) => ({
       name: run,
       run,
@@ -74,7 +74,7 @@ test('tests that have not run wait for a step with tests that the change adds to
     leftOut,
   });
   const base = planOf(['pytest'], [{ ...ON_WINDOWS, role: 'tests' }]);
-  const noteOf = (...plan) => waitForAddedStep(base, planOf(...plan))[0]?.note;
+  const noteOf = (...plan: Parameters<typeof planOf>) => waitForAddedStep(base, planOf(...plan))[0]?.note;
   expect(noteOf(['pytest', 'bats test'])).toContain('adds `bats test` to CI');
   expect(noteOf(['pytest'], [{ ...ON_WINDOWS, text: 'cypress run', role: 'tests' }])).toContain(
     'cypress run',

@@ -35,7 +35,7 @@ test.each([
 
 test('a client that quotes the answer of the proxy was refused, but a refusal alone explains no failure', () => {
   const answers = ['WHOOSH agents may not connect to example.com:443.'];
-  const causeOf = (line) => findObstacle(1, [line], 0, answers)?.cause;
+  const causeOf = (line: string) => findObstacle(1, [line], 0, answers)?.cause;
   expect(causeOf(`Get "https://example.com/a": ${answers[0]}`)).toBe('proxy');
   expect(causeOf(`403 "${answers[0]}" (Net::HTTPClientException)`)).toBe('proxy');
   expect(causeOf('AssertionError: 3 is not 4')).toBeUndefined();
