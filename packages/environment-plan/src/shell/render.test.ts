@@ -19,3 +19,11 @@ test.each([
     ]);
   },
 );
+
+test.each([
+  ['expr "$HOME" >/dev/null; echo -e "a\\tb" | tee', 'a\tb\n'],
+  ['cd "$PWD"\nsource /dev/null && expr "done"', 'done\n'],
+])('%j runs in bash, also after a quoted variable', (step, printed) => {
+  const { plan } = translate(workflow({ a: job([step, 'pytest']) }));
+  expect(spawnSync('sh', ['-c', plan?.setup?.run ?? ''], { encoding: 'utf8' }).stdout).toBe(printed);
+});

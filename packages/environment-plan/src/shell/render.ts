@@ -7,6 +7,7 @@ export const NAME_CHARACTERS_MAX = 80;
 /** Matches what only bash understands, such as `[[`, `<(…)`, `{a,b}` and `${NAME/a/b}`. */
 const BASH =
   /\[\[|[<>=]\(|<<<|&>|\|&|\$'|\{[^\s{}]*(?:,|\.\.)[^\s{}]*\}|\$\{\w+[/^,[]|\$\{\w+:\d| == |(?:^|[\s(])(?:source|pushd|popd|shopt|declare|mapfile|function|time|echo -e) |\bset .*pipefail|\$RANDOM|\$PIPESTATUS|(?<!\$)\(\(/;
+const QUOTED = /\\["']|'[^']*'|"(?:\\[^]|[^"\\])*"/g;
 /** The folders of CI, which a value may name although the shell does not expand it otherwise. */
 export const CI_FOLDER = /\$\{(GITHUB_WORKSPACE|RUNNER_TEMP)\}/g;
 
@@ -75,7 +76,7 @@ function joinLines(lines: readonly Line[]): string {
   return shells
     .map(({ texts, needsErrexit }, index) => {
       const script = texts.join(' && ');
-      const isBash = BASH.test(script.replaceAll(/'[^']*'|"[^"$]*"/g, "''"));
+      const isBash = BASH.test(script.replaceAll(QUOTED, (text) => (/^"[^]*\$/.test(text) ? text : "''")));
       // A shell ignores `set -e` after `!`, and anywhere to the left of `&&`, also in a subshell.
       if (needsErrexit)
         return `${isBash ? 'bash' : 'sh'} -ec ${quote(texts.map((it) => (it.startsWith('! ') ? `${it} || exit` : it)).join('\n'))}`;
