@@ -212,3 +212,15 @@ test('a linter of several lines is named in one line', () => {
     expect.stringMatching(/then go vet \S+ fi/),
   ]);
 });
+
+const TRACKED = "$(git ls-files '*.py' | cut -d/ -f1 | sort -u)";
+
+test.each([
+  ['flake8 . --max-line-length 100', `flake8 --max-line-length 100 ${TRACKED}`],
+  ['python -m flake8 --count', `flake8 --count ${TRACKED}`],
+  ['flake8 src', 'flake8 src'],
+  ['ruff check .', 'ruff check .'],
+])('%s reads no package of the virtual environment', (command, run) => {
+  const files = { ...PYTHON, 'requirements-dev.txt': 'ruff\nflake8', ...workflow([command]) };
+  expect(lintersOf(files).run).toEqual([run]);
+});

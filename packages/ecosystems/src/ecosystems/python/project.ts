@@ -21,6 +21,9 @@ export const PIP = `${VENV_PYTHON} -m pip install`;
 export const CREATE_VENV = "python3 -m venv .venv && echo '*' > .venv/.gitignore";
 
 const TEST_FILES_NAMED_MAX = 30;
+/** These linters would read all packages in `.venv`, which CI does not have. An option against that would replace the repository's own setting. */
+const ENTERS_VENV = new Set(['flake8', 'pycodestyle', 'pyflakes']);
+const TRACKED_CODE = "$(git ls-files '*.py' | cut -d/ -f1 | sort -u)";
 
 /**
  * What uv, Poetry and pip have in common: the virtual environment `.venv`, and the test runner.
@@ -78,11 +81,14 @@ export function pythonLintLine(
   const names = new Set(entries.match(/^[\w.-]+/gm));
   return (command, isInstalled) => {
     const bare = lint.withoutLauncher(command);
-    const [program = ''] = bare.split(' ');
+    const [program = '', ...words] = bare.split(' ');
     // pre-commit downloads its hooks from other hosts than the registry.
     if (!isInstalled || !names.has(program) || !lint.startsLinter(bare) || program.startsWith('pre'))
       return undefined;
-    return folder.name === '' ? bare : `PATH="$PWD/.venv/bin:$PATH" ${bare}`;
+    const rest = words.filter((word) => !/^\.\/?$/.test(word));
+    const readsAll = rest.length < words.length || rest.every((word) => word.startsWith('-'));
+    const line = readsAll && ENTERS_VENV.has(program) ? [program, ...rest, TRACKED_CODE].join(' ') : bare;
+    return folder.name === '' ? line : `PATH="$PWD/.venv/bin:$PATH" ${line}`;
   };
 }
 
