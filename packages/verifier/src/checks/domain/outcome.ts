@@ -1,5 +1,6 @@
 /** How one check has ended on one commit, in the form that can be compared and stored. */
 import { work } from '@whoosh/contracts';
+import { findMissingProgram, listNames } from '@whoosh/ecosystems';
 import {
   countNonTests,
   hasExitedEarly,
@@ -221,6 +222,9 @@ function findGap(
   if (exitCode === null) return 'time';
   if (exitCode === 0) {
     if (hasExitedEarly({ command: line, lines, reports })) return 'rest';
+    // `|| true` can hide that the runner is missing, or the program that takes its output.
+    const missing = reports.length === 0 && startsRunner(line) && findMissingProgram(127, wholeOutput);
+    if (missing && listNames(line).includes(missing)) return 'program';
     // What WHOOSH has not read completely counts as the output of an unknown script.
     if (reports.length === 0 || check.isCut || check.reports.includes(undefined)) return undefined;
     if (reports.every((report) => report.isStopped || !report.isComplete)) return 'rest';

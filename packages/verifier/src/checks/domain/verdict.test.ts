@@ -366,3 +366,14 @@ test('a part of a check that lacks the network on both sides is the cause, altho
   expect(compare(tox('abc'), tox('xyz'))).toMatchObject({ status: 'could_not_run', cause: 'machine' });
   expect(compare(tox('abc', 'TypeError: no name'), tox('xyz')).cause).not.toBe('machine');
 });
+
+test.each([
+  ['go test -json ./... | tparse -follow || true', 'bash: line 1: tparse: command not found', 'program'],
+  ['pytest || true', 'sh: 1: pytest: not found', 'program'],
+  ['pytest > log', 'sh: 1: uname: not found', undefined],
+  ['notify || true; sh test.sh', 'sh: 1: notify: not found', undefined],
+])('%s with the exit code 0 and only %j has the cause %s', (line, output, cause) => {
+  const run = { line, output, exitCode: 0 };
+  const result = compare(run, run);
+  expect([result.status, result.cause]).toEqual([cause ? 'could_not_run' : 'passed', cause]);
+});
