@@ -1,6 +1,5 @@
 /** How one check has ended on one commit, in the form that can be compared and stored. */
 import { work } from '@whoosh/contracts';
-import { findMissingProgram, listNames } from '@whoosh/ecosystems';
 import {
   countNonTests,
   hasExitedEarly,
@@ -21,12 +20,12 @@ import {
 import { withoutControls } from '@whoosh/stdx';
 import { type CommandResult } from '@whoosh/workspace';
 import * as z from 'zod';
-import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
+import { type CheckLine, ignoresTests, LAST_COMMAND_MARK } from './command-line.ts';
 import { comparableDigest, findErrors } from './comparable.ts';
 import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 
 /** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 11;
+export const OUTCOME_VERSION = 12;
 const ERROR_CHARACTERS_MAX = 200;
 const QUOTED_FAILURES_MAX = 5;
 
@@ -66,7 +65,7 @@ export const Outcome = z.object({
   /** The tracked files that had to change for the check. A lock file has the digest of its changed lines. */
   rewritten: z.record(z.string(), z.string()).optional(),
   /** Which part of the check has not run. */
-  gap: z.enum(['time', 'program', 'tests', 'rest', 'chain']).optional(),
+  gap: z.enum(['time', 'program', 'tests', 'rest', 'chain', 'ignored']).optional(),
   /** Whether the runner has found tests, and skipped all of them. */
   isSkipped: z.boolean().optional(),
   /** Whether this is the outcome of the check's failed `prepare`. */
@@ -124,10 +123,10 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const isVerbose = shown !== text;
   const reports = [inFiles, inOutput].filter((report) => report !== undefined);
   const failures = reports[0]?.failures ?? [];
-  const hasFailed = exitCode !== 0 || failures.length > 0;
   const messages =
     inFiles?.failures.flatMap(({ message, detail }) => splitLines(message ?? detail ?? '')) ?? [];
   const gap = findGap(check, lines, reports);
+  const hasFailed = exitCode !== 0 || failures.length > 0 || gap === 'program';
   const errors = !hasFailed ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines, reports.length > 0)];
   return {
     exitCode,
@@ -219,21 +218,19 @@ function findGap(
   const hasRunTests = reports.some(
     ({ passed, failures }) => passed > 0 || failures.some(({ detail }) => detail === undefined),
   );
+  const scripts = printedScripts(lines);
+  const commands = [line, ...scripts];
   if (exitCode === null) return 'time';
   if (exitCode === 0) {
     if (hasExitedEarly({ command: line, lines, reports })) return 'rest';
-    // `|| true` can hide that the runner is missing, or the program that takes its output.
-    const missing = reports.length === 0 && startsRunner(line) && findMissingProgram(127, wholeOutput);
-    if (missing && listNames(line).includes(missing)) return 'program';
+    if (reports.length === 0) return findHiddenGap(commands, lines);
     // What WHOOSH has not read completely counts as the output of an unknown script.
-    if (reports.length === 0 || check.isCut || check.reports.includes(undefined)) return undefined;
+    if (check.isCut || check.reports.includes(undefined)) return undefined;
     if (reports.every((report) => report.isStopped || !report.isComplete)) return 'rest';
     return hasRunTests ? undefined : 'tests';
   }
   if (exitCode === 126 || exitCode === 127) return 'program';
   if (isChain && !wholeOutput.includes(LAST_COMMAND_MARK)) return 'chain';
-  const scripts = printedScripts(lines);
-  const commands = [line, ...scripts];
   if (!hasRunTests && NOT_INSTALLED.some((pattern) => pattern.test(check.output))) return 'program';
   if (!hasRunTests && (reports.length > 0 || commands.some(startsRunner))) return 'tests';
   // Only a report tells which command of a script has failed.
@@ -244,6 +241,14 @@ function findGap(
   if (scripts.some((script) => script.includes(' && ') && !isLastTest(script))) return 'chain';
   const isStopped = reports.some((report) => report.isStopped || (!report.isComplete && !check.isCut));
   return isStopped || (hasRunTests && commands.some(stopsAtFirstFailure)) ? 'rest' : undefined;
+}
+
+/** Without a report, only the exit code 0 speaks for the tests. `|| true` always gives that, and so can a pipe whose runner is missing. */
+function findHiddenGap(commands: readonly string[], lines: readonly string[]): Outcome['gap'] {
+  const isIgnored = commands.some(ignoresTests);
+  const missing = lines.filter((line) => NOT_INSTALLED.some((pattern) => pattern.test(line)));
+  if (missing.some((line) => isIgnored || startsRunner(line))) return 'program';
+  return isIgnored ? 'ignored' : undefined;
 }
 
 /** An outcome with what is never stored. */

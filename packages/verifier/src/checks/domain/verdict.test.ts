@@ -370,6 +370,13 @@ test('a part of a check that lacks the network on both sides is the cause, altho
 test.each([
   ['go test -json ./... | tparse -follow || true', 'bash: line 1: tparse: command not found', 'program'],
   ['pytest || true', 'sh: 1: pytest: not found', 'program'],
+  ['npm test || true', '> jest\nsh: 1: jest: not found', 'program'],
+  ['python -m pytest | tee log', '/usr/bin/python: No module named pytest', 'program'],
+  ['make test', 'sh: 1: pytest: not found\nmake: [test] Error 127 (ignored)', 'program'],
+  ['cd web && { sh test.sh || echo "It fails"; }', 'wrong', 'incomplete'],
+  ['npm test', '> sh test.sh || exit 0\nwrong', 'incomplete'],
+  ['sh test.sh || exit 1', 'fine', undefined],
+  ['sh test.sh; rm log || true', 'fine', undefined],
   ['pytest > log', 'sh: 1: uname: not found', undefined],
   ['notify || true; sh test.sh', 'sh: 1: notify: not found', undefined],
 ])('%s with the exit code 0 and only %j has the cause %s', (line, output, cause) => {

@@ -30,6 +30,7 @@ const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, readonly [CheckCause, s
   tests: ['nothing_passes', 'It fails before any single test has a result.'],
   rest: ['incomplete', 'Its runner stops early, so further tests may not have run.'],
   chain: ['incomplete', 'It is a chain of commands, and its later commands may not have run.'],
+  ignored: ['incomplete', 'It ignores the exit code of its tests, and reports none of them.'],
 };
 
 /** These lines only announce an error or repeat its exit code, as `error: |-` and `*** [test] Error 4` do. */
@@ -117,7 +118,7 @@ function judgeFailure(check: Check, head: Outcome, missing: readonly string[], s
   if (base.isPartial && lists.new_failures)
     return { ...failed('The base commit does not have the new failures.'), ...lists };
   if (hasCheckPassed(check, base) || hasNoTests(base)) {
-    const early = head.exitCode === 0 && head.gap === 'rest' ? ` ${GAPS.rest[1]}` : '';
+    const early = head.exitCode === 0 && head.gap !== undefined ? ` ${GAPS[head.gap][1]}` : '';
     const note = `It ${hasNoTests(base) ? 'runs no test' : 'passes'} on the base commit.${early}`;
     return { ...failed(note), ...lists };
   }
