@@ -85,6 +85,12 @@ export function isSpread(was: Assertion, gained: readonly Item[]): boolean {
   return parts.length > 1 && literalsOf(values).length > 0 && isKept;
 }
 
+/** A part of a built value can tell all of it in another unit: `d == minutes(120)` becomes `d.hours == 2`. */
+export function isConverted(was: Assertion, is: Assertion): boolean {
+  const isBuilt = was.expected.some(({ text }) => text === '(');
+  return isBuilt && is.kind === 'equal' && losesValue(is.expected, was.nodes);
+}
+
 /** The size 0 tells the whole value, but another size in its place is a changed expectation. And `lock_count` is a size, as `lock.count` is. */
 function isOtherSize(was: Assertion, is: Assertion): boolean {
   const [old, now] = [was, is].map(({ subject }) => print(subject).replaceAll(/[._]/g, '').toLowerCase());

@@ -11,7 +11,7 @@ import { type Assertion, isErrorCheck, type Item } from '../syntax/expectations.
 import { flatten, print } from '../syntax/tree.ts';
 import { findWiderTolerances } from './bent-tests.ts';
 import { findChangedValues, findRenamed, losesValue, stated } from './changed-values.ts';
-import { compareCode, isSpread, realAssertions } from './compare-code.ts';
+import { compareCode, isConverted, isSpread, realAssertions } from './compare-code.ts';
 import { compareData } from './compare-data.ts';
 import { findDeletedCi, findExclusions } from './exclusions.ts';
 import { about, type Finding, subject } from './finding.ts';
@@ -176,7 +176,7 @@ function describe(forms: Forms, kept: KeptExpectations, renamed: Set<string>, is
   const looser = (is: Finding['is'], [was, now]: readonly [Assertion, Assertion]) => ({
     ...found(is, `demands less: ${asCode(now)}, was ${asCode(was)}`),
     ...(subtract(flatten(was.subject), flatten(now.nodes)).length > 0 && doubtAbout([was])),
-    ...(isSpread(was, gained) && { doubtAt: line }),
+    ...((isSpread(was, gained) || (is === 'needless' && isConverted(was, now))) && { doubtAt: line }),
     ...(now.isGuessed &&
       was.expected.length > 0 &&
       print(now.expected) === print(was.expected) && { doubtAt: line }),

@@ -68,6 +68,14 @@ test('a Go example that has never run, because its comment began with other word
   expect(judge(files, 'does not load', 'passes')).not.toMatch(/weakened|→/);
 });
 
+test.each<Row>([
+  ['py', 'assert d == timedelta(minutes=120)', 'assert d.hours == 2'],
+  ['java', 'assertEquals(Duration.ofMinutes(120), d);', 'assertEquals(2, d.toHours());'],
+  ['js', 'expect(price).toEqual(cents(1500));', 'expect(price.euros).toBe(15);'],
+])('in %s, %j to %j can be the same value in another unit, which is a warning', (...row) => {
+  expect(judge([edit(...row)], 'passes')).toBe('doubt');
+});
+
 describe('an assertion that is spread over the fields of its subject', () => {
   const spread = (fields: string) => [
     edit(
