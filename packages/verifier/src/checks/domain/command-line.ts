@@ -43,5 +43,5 @@ export function ignoresTests(line: string): boolean {
     if (last?.type !== 'AndOr' || last.operators.at(-1) !== '||') return false;
     return SUCCESS.test(line.slice(end?.pos, end?.end)) && mayRunTests(line.slice(last.pos, end?.pos));
   };
-  return ignores(parse(line).commands);
+  return line.includes('||') && ignores(parse(line).commands);
 }

@@ -169,3 +169,17 @@ test('an extra check that cannot run on the base is only named, and one that the
   });
   expect(judgeRuns([main, extra], side(1), side(0)).results[1]?.status).toBe('failed');
 });
+
+test('a derived check that ignores its exit code and reports no test is only named beside tests that pass', () => {
+  const main = { name: 'unit', run: 'sh test.sh', isGuessed: true, reports: [] };
+  const size = { ...main, name: 'size', run: 'npm run test:size || true' };
+  const passed = { exitCode: 0, output: '', outputDigest: '', isCut: false, errors: {} };
+  const ignored = [size, { ...passed, gap: 'ignored' }] as const;
+  const both = { outcomes: new Map([[main, passed], ignored]), missing: [] };
+  const alone = { outcomes: new Map([ignored]), missing: [] };
+  expect(judgeRuns([main, size], both, both)).toMatchObject({
+    results: [{ name: 'unit', status: 'passed' }],
+    notices: ['Not checked: `size` ignores its exit code, and reports no test.'],
+  });
+  expect(judgeRuns([size], alone, alone).results).toMatchObject([{ status: 'could_not_run' }]);
+});

@@ -52,12 +52,20 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
   const hasOthers = all.some(
     ({ check, result }) => !check.isLinter || result.status === 'failed' || isEvidence(result),
   );
+  const isIgnored = (check: Check, result: work.CheckResult) =>
+    head.outcomes.get(check)?.gap === 'ignored' && result.status === 'could_not_run';
   // Nobody has asked for a guessed check. Where it turns out to be useless, the others decide.
   const useless = all.filter(({ check, result }) =>
     check.isLinter
       ? hasOthers && result.status === 'could_not_run'
-      : check.isGuessed && hasPassedTests && (result.has_no_tests || (check.isExtra && isUndecided(result))),
+      : check.isGuessed &&
+        hasPassedTests &&
+        (result.has_no_tests || isIgnored(check, result) || (check.isExtra && isUndecided(result))),
   );
+  const whyUseless = (check: Check, result: work.CheckResult) => {
+    if (isIgnored(check, result)) return 'ignores its exit code, and reports no test';
+    return result.has_no_tests ? 'finds no test' : 'also fails on the base commit, or cannot run here';
+  };
   const results = all
     .filter((each) => !useless.includes(each))
     .map(({ check, result }): work.CheckResult =>
@@ -74,10 +82,7 @@ export function judgeRuns(checks: readonly Check[], head: Side, base: Side): Jud
           `The checks ran without a step that also fails on the base commit. ${describeStepWithOutput(step)}`,
       ),
       ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
-      ...useless.map(
-        ({ check: { name }, result }) =>
-          `Not checked: \`${name}\` ${result.status === 'could_not_run' ? 'also fails on the base commit, or cannot run here' : 'finds no test'}.`,
-      ),
+      ...useless.map(({ check, result }) => `Not checked: \`${check.name}\` ${whyUseless(check, result)}.`),
     ],
     namedSteps: guessed.map(({ name }) => name),
   };

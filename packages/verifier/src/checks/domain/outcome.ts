@@ -126,7 +126,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const messages =
     inFiles?.failures.flatMap(({ message, detail }) => splitLines(message ?? detail ?? '')) ?? [];
   const gap = findGap(check, lines, reports);
-  const hasFailed = exitCode !== 0 || failures.length > 0 || gap === 'program';
+  const hasFailed = exitCode !== 0 || failures.length > 0;
   const errors = !hasFailed ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines, reports.length > 0)];
   return {
     exitCode,
@@ -138,7 +138,7 @@ export function outcomeOf(check: FinishedCheck): Outcome {
     inOutput: inOutput && testsOf(inOutput),
     gap,
     ...(gap === 'tests' && !hasFailed && mentionsSkips(text) && { isSkipped: true }),
-    ...(hasFailed && {
+    ...((hasFailed || gap === 'program' || gap === 'ignored') && {
       obstacle: findObstacle(exitCode, [...lines, ...messages], failures.length, check.refusals),
       firstError: (
         messages.find(Boolean) ?? splitLines(shown).find((line) => hasRunnerMessage('testError', line))
@@ -245,10 +245,9 @@ function findGap(
 
 /** Without a report, only the exit code 0 speaks for the tests. `|| true` always gives that, and so can a pipe whose runner is missing. */
 function findHiddenGap(commands: readonly string[], lines: readonly string[]): Outcome['gap'] {
-  const isIgnored = commands.some(ignoresTests);
-  const missing = lines.filter((line) => NOT_INSTALLED.some((pattern) => pattern.test(line)));
-  if (missing.some((line) => isIgnored || startsRunner(line))) return 'program';
-  return isIgnored ? 'ignored' : undefined;
+  if (commands.some(ignoresTests)) return 'ignored';
+  const lacksRunner = (line: string) => NOT_INSTALLED.some((each) => each.test(line)) && startsRunner(line);
+  return lines.some(lacksRunner) ? 'program' : undefined;
 }
 
 /** An outcome with what is never stored. */

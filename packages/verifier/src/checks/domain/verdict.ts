@@ -30,7 +30,7 @@ const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, readonly [CheckCause, s
   tests: ['nothing_passes', 'It fails before any single test has a result.'],
   rest: ['incomplete', 'Its runner stops early, so further tests may not have run.'],
   chain: ['incomplete', 'It is a chain of commands, and its later commands may not have run.'],
-  ignored: ['incomplete', 'It ignores the exit code of its tests, and reports none of them.'],
+  ignored: ['nothing_passes', 'It ignores the exit code of its tests, and reports none of them.'],
 };
 
 /** These lines only announce an error or repeat its exit code, as `error: |-` and `*** [test] Error 4` do. */

@@ -54,7 +54,7 @@ function describeStep(plan: EnvironmentPlan, { name, run, exitCode, output }: St
 /** Tests that start and fail are a result. They can only get what they lack, such as a server. */
 function describeCheck(plan: EnvironmentPlan, check: Check, outcome: Outcome): Failure | undefined {
   const { name, run, isGuessed } = check;
-  const isWhole = outcome.exitCode === 0 && outcome.gap !== 'program';
+  const isWhole = outcome.exitCode === 0 && !(outcome.gap && outcome.obstacle);
   if (!isGuessed || isWhole || isStaticCheck(check)) return undefined;
   const { cause = '', signs = [], text = '' } = outcome.obstacle ?? {};
   const isLasting = cause === 'time' || isOutsideOfCode(cause);
