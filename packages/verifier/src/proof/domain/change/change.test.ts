@@ -14,9 +14,10 @@ test.each(
     data: 'testdata/a.md tests/a.json src/__snapshots__/a.test.ts.snap m/src/test/resources/a.xml test/fixtures/app/package.json',
     runner: 'jest.config.js vitest.config.mts pytest.ini .mocharc.yml .rspec',
     build: 'Makefile tests/CMakeLists.txt pom.xml a/package.json Cargo.toml',
-    documentation: 'README.md tests/README.md docs/a.png CHANGES spec/format.md',
+    documentation:
+      'README.md tests/README.md docs/a.png CHANGES spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt',
     source:
-      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts',
+      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts changelog/parse.go releasenotes/build.py',
   }),
 )('these files have the role %s', (role, paths) => {
   expect(paths.split(' ').filter((path) => roleOf(path) !== role)).toEqual([]);

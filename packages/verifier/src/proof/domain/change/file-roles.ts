@@ -36,9 +36,9 @@ const EXPECTED_OUTPUT = /snapshot|golden|expect|baseline|\.(?:out|stdout|stderr|
 /** These files are documentation even in a folder of tests. Examples: `README.md` and `LICENSE`. */
 const ABOUT =
   /^(?:README|CHANGE(?:S|LOG)|HISTORY|NEWS|LICEN[CS]E|COPYING|NOTICE|AUTHORS|CONTRIBUT(?:ING|ORS))(?:\.(?:md|rst|txt|adoc))?$/i;
-/** Examples: `guide.md` and `docs/cart.png`. */
+/** Examples: `guide.md`, `docs/cart.png` and `releasenotes/notes/fee.yaml`. */
 const DOCUMENTATION =
-  /\.(?:mdx?|markdown|rst|adoc|rdoc|pod)$|^(?:changelog(?:\.d)?|newsfragments)\/[^]*(?<!\.[a-z]{1,3})$|(?:^|\/)(?:docs?|documentation|man)\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf|[1-9])$/i;
+  /\.(?:mdx?|markdown|rst|adoc|rdoc|pod)$|^(?:changelogs?(?:\.d)?|newsfragments|releasenotes|\.changes)\/(?:[^]*(?<!\.[a-z]{1,3})|.*\.(?:txt|yml|fix|doc))$|(?:^|\/)(?:docs?|documentation|man)\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf|[1-9])$/i;
 
 /**
  * The first rule that applies decides. A well-known name comes first, except in a folder of helpers, which can hold a whole sample project.
