@@ -185,3 +185,19 @@ test.each([
   const tested = { exitCode: 2, output: `more.test.ts(1,10): error TS2305: ${error}.\n` };
   expect(judge({ ...example, files, tested })).toMatchObject(expected);
 });
+
+test('the example of a new function needs the new code, although the base passes without it', () => {
+  const run = (...names: string[]) => ({
+    exitCode: 0,
+    output: `running ${names.length} tests\n${names.map((name) => `test ${name} ... ok\n`).join('')}\ntest result: ok. ${names.length} passed; 0 failed; 0 ignored; 0 measured; 0 filtered out; finished in 0.00s\n`,
+  });
+  const item = (name: string) =>
+    `/// \`\`\`\n/// assert_eq!(m::${name}(), 2);\n/// \`\`\`\npub fn ${name}() -> u8 { 2 }\n`;
+  const files = [{ path: 'src/lib.rs', before: item('fee'), after: item('tax') + item('fee') }];
+  const base = run('src/lib.rs - fee (line 1)');
+  const head = run('src/lib.rs - tax (line 1)', 'src/lib.rs - fee (line 5)');
+  expect(judge({ line: 'cargo test', files, base, tested: base, head })).toMatchObject({
+    finding: 'new_code',
+    note: expect.stringContaining('They pass now: src/lib.rs - tax.'),
+  });
+});

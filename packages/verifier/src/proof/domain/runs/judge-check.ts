@@ -7,6 +7,7 @@ import {
   countRun,
   failedTests,
   hasFailure,
+  listsAllPassed,
   namedFailures,
   reportsOf,
   type Source,
@@ -116,6 +117,12 @@ function judgePassing({ base, tested, head }: CheckRuns, change: Change): Judgem
     return unknown('stops early, also with the change.', true);
   if (head.exitCode !== 0 && tested.exitCode === 0)
     return unknown('passes without the change, and fails with it.');
+  // The example of a new function has no place in the old code.
+  const without = tested.inOutput;
+  const examples = (listsAllPassed(without) && tested.gap === undefined ? (head.inOutput?.names ?? []) : [])
+    .filter((name) => changed.some(({ path, role }) => role === 'source' && isInFile(name, path)))
+    .filter((name) => !without?.names?.includes(name) && !base?.inOutput?.names?.includes(name));
+  if (examples.length > 0) return { is: 'new_code', tests: examples };
   const hasRun = showsTests(tested, base, change);
   return hasRun === false ? { is: 'not_run' } : { is: 'passing', hasRun: hasRun === true };
 }
