@@ -39,6 +39,9 @@ test.each<[string, string[], Record<string, string>, string?]>([
   ['static/app.js', [], GO],
   ['ui/app.js', ['ui'], { ...GO, 'ui/package.json': '{}' }],
   ['a.py', [], PYTHON],
+  ['docs/requirements.txt', [], { ...PYTHON, 'docs/requirements.txt': '' }],
+  ['docs/conf.py', [], { ...GO, 'docs/requirements.txt': '' }],
+  ['tests/test_c.py', ['tests'], { ...GO, 'tests/requirements.txt': '', 'tests/test_c.py': '' }],
   ['api/b.py', [], PYTHON, 'api.test_b › test_one'],
   [
     'crates/a/src/lib.rs',

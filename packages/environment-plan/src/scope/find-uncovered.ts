@@ -14,6 +14,9 @@ const NO_SOURCE =
 /** Matches the paths below `tests/`, and names with `test_` or `.spec.`. */
 const TEST_FILE = /(?:^|\/)(?:(?:tests?|__tests__|spec)\/|tests?[_.])|[._-](?:test|spec)\.\w+$/;
 
+/** Such a list has the tools for the documentation, and makes its folder no project. */
+const LISTS_TOOLS = /(?:^|\/)(?:docs?|documentation)\/requirements[^/]*\.txt$/;
+
 export interface CoverageFacts {
   /** The projects whose checks count. */
   readonly projects: readonly CheckedProject[];
@@ -26,10 +29,11 @@ export interface CoverageFacts {
 
 /** Returns the changed files by the folders of their projects. Outside of such a folder, the first part of the path stands for it. */
 export function findUncovered(facts: CoverageFacts): Map<string, string[]> {
+  const paths = facts.paths.filter((path) => !LISTS_TOOLS.test(path));
   const manifests = new Map(
     SOURCE_KINDS.map((language) => [
       language,
-      new Set(facts.paths.filter((path) => language.manifest.test(baseName(path))).map(parentFolder)),
+      new Set(paths.filter((path) => language.manifest.test(baseName(path))).map(parentFolder)),
     ]),
   );
   const testFiles = facts.paths.filter((path) => TEST_FILE.test(path));
