@@ -187,3 +187,14 @@ test.each([
   });
   expect(checks.filter(({ isExtra }) => isExtra)).toHaveLength(count);
 });
+
+test.each(['playwright-test ./test --runner tape', 'web-test-runner', 'wtr --coverage', 'testem ci'])(
+  '%s needs a browser, and waits for CI',
+  (script) => {
+    const manifest = JSON.stringify({ scripts: { test: 'jest', 'test:pages': script } });
+    const jobs = { unit: UNIT, pages: job([CHECKOUT, 'npm run test:pages']) };
+    expect(waiting({ ...NPM_PROJECT, 'package.json': manifest, ...workflow(jobs) })).toMatchObject([
+      { reason: 'browser' },
+    ]);
+  },
+);

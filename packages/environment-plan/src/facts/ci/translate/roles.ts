@@ -20,7 +20,7 @@ const PREPARATION_NAME =
 const BENCHMARK_NAME = /^bench|[-_:](?:bench\w*|fuzz|perf|load)$|^(?!test)\w+-bench[\w-]*$/;
 export const CONTAINER_COMMAND = /^(?:sudo )?(?:docker|podman)(?:-compose)? (?!--version)/;
 export const BROWSER =
-  /^(?:\S*\/)?(?:(?:playwright|cypress) (?:install|test|run)|(?:karma|wdio|testcafe|nightwatch|chromedriver|test-storybook)\b|ng (?:test|e2e)\b)|^\S*rails (?!.*\btest )(?:.* )?test:system/;
+  /^(?:\S*\/)?(?:(?:playwright|cypress) (?:install|test|run)|(?:karma|playwright-test|web-test-runner|wtr|testem|wdio|testcafe|nightwatch|chromedriver|test-storybook)\b|ng (?:test|e2e)\b)|^\S*rails (?!.*\btest )(?:.* )?test:system/;
 /** Installers that are piped into a shell come from hosts that a checkout cannot reach. */
 const MACHINE =
   /^(?:sudo|systemctl|service|apt(?:-\w+)?|add-apt-repository|apk|dnf|yum|dpkg|snap|brew|choco|pacman|zypper|gh|kind|minikube|(?:user|group)add|add(?:user|group)|update-ca-certificates|locale-gen)(?: |$)|^(?:rm|mv|cp|ln|install) .* \/(?:usr|etc|var\/(?:lib|cache))\/\S*$|^(?:ba)?sh(?: -s?(?: .*)?)?$|^git (?:fetch|pull|submodule|lfs)\b/;
