@@ -114,6 +114,19 @@ describe('jobs', () => {
     expect(reasons(translation)).toEqual({ '5 of 6 variants of job test': 'matrix' });
   });
 
+  test('the newest of the versions with a name counts, and nvm only chooses it', () => {
+    const include = [
+      { name: 'Node.js 0.8', node: '0.8' },
+      { name: 'io.js 3.x', node: '3.3' },
+      { name: 'Node.js 22.x', node: '22' },
+    ];
+    const steps = ['nvm install --default ${{ matrix.node }}', 'nvm use ${{ matrix.node }}', 'npm test'];
+    const matrix = { name: include.map(({ name }) => name), include };
+    const { plan } = ofSteps(steps, {}, { strategy: { matrix } });
+    expect(plan?.tools.map(({ spec }) => spec)).toEqual(['nodejs=22']);
+    expect(JSON.stringify([plan?.install, plan?.setup, plan?.checks])).not.toContain('nvm');
+  });
+
   test('reusable workflows and local actions get their inputs', () => {
     const { plan } = translate({
       '.forgejo/workflows/a.yml': {

@@ -28,7 +28,7 @@ const SKIPPED_DOWNLOADS = {
 
 export const workflow: WorkflowFacts = {
   extension: '.js',
-  programs: /node|npm|npx|pnpm|yarn|bunx?|corepack|jest|vitest|mocha/,
+  programs: /node|nvm|npm|npx|pnpm|yarn|bunx?|corepack|jest|vitest|mocha/,
   actions: [
     setupAction(/\/setup-node@|^volta-cli\//, 'nodejs', 'node-version'),
     setupAction(/\/setup-bun@/, 'bun', 'bun-version'),
@@ -118,6 +118,10 @@ function translate(
 ): CommandTranslation | undefined {
   const command = written.replace(CACHE_OPTION, '');
   if (/^\w+ config set (?:cache|cache-folder|store-dir) \//.test(command)) return {};
+  // nvm is a function in the shell of the CI machine.
+  const [nvm, version] =
+    /^nvm (?:install|use|alias default)\b(?: -\S+)*(?: ["']?([^\s"']+))?/.exec(command) ?? [];
+  if (nvm !== undefined) return { tools: [{ program: 'nodejs', version }] };
   // Corepack writes into the shared installation of Node.js. The install of the project fetches its manager.
   if (/^corepack (?:enable|prepare|install|use)|^yarn set version/.test(command)) return {};
   const hasPnpm = installed.some((line) => / pnpm@\d/.test(line));

@@ -7,7 +7,8 @@ const ENTRIES_MAX = 256;
 /** A further version can have steps of its own, or replace one that cannot run. */
 const VERSIONS_TRIED_MAX = 8;
 const ENTRIES_TRIED_MAX = 20;
-const VERSION = /^\d+(?:\.\d+)*(?:\.x)?$/;
+/** Examples: `3.12`, `18.x` and `Node.js 18.x`. */
+const VERSION = /^(?:[a-z.]+ (?=\d+\.))?(\d+(?:\.\d+)*)(?:\.x)?$/i;
 /** Matches entries such as `{"version":"3.15-dev"}`, whose tools conda-forge lacks. */
 const UNSTABLE =
   /nightly|beta|alpha|canary|pypy|-dev"|-rc|\dt"|"(?:head|main|master|tip|next)"|"experimental":true/;
@@ -106,8 +107,11 @@ function agree(entry: Entry, other: unknown, keys: readonly string[]): boolean {
 
 function newestFirst(values: readonly unknown[]): unknown[] {
   const versions = values.filter((it) => typeof it !== 'object' && VERSION.test(String(it as string)));
+  const numberOf = (version: unknown): string => String(version).replace(VERSION, '$1');
   return [
-    ...versions.toSorted((one, other) => String(other).localeCompare(String(one), 'en', { numeric: true })),
+    ...versions.toSorted((one, other) =>
+      numberOf(other).localeCompare(numberOf(one), 'en', { numeric: true }),
+    ),
     ...values.filter((it) => !versions.includes(it)),
   ];
 }
