@@ -9,7 +9,7 @@ import { VERSION_FILES } from '../facts/manifests/version-files.ts';
 const NOTICES_MAX = 5;
 /** Matches `guide.md`, `docs/cart.png`, `LICENSE`, `.gitignore` and `.gitea/CODEOWNERS`. */
 const NEEDS_NO_CHECK =
-  /\.(?:mdx?|markdown|rst|adoc)$|(?:^|\/)(?:docs?\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf)|(?:README|CHANGELOG|LICEN[CS]E|COPYING|NOTICE|AUTHORS|CODEOWNERS)(?:\.txt)?|\.(?:gitignore|editorconfig|mailmap))$/;
+  /\.(?:mdx?|markdown|rst|adoc)$|(?:^|\/)(?:docs?\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf)|(?:README|CHANGELOG|LICEN[CS]E(?:-[A-Z]+)?|COPYING|NOTICE|AUTHORS|CODEOWNERS)(?:\.txt)?|\.(?:gitignore|editorconfig|mailmap))$/;
 
 /** Without a change, and with other rules or versions of tools, every check is needed. */
 export function concerns({ paths }: Pick<Check, 'paths'>, changed: readonly string[]): boolean {

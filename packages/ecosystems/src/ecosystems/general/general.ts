@@ -38,7 +38,17 @@ export const general: PartialEcosystem = {
   ],
   buildFormat: { names: ['*.xml', '*.toml', '*.cfg', '*.ini'], isDeclarative: true },
   files: {
-    settings: ['renovate.json*', '*.nix', 'flake.lock', 'Procfile', 'CITATION.cff'],
+    settings: [
+      'renovate.json*',
+      '*.nix',
+      'flake.lock',
+      'Procfile',
+      'CITATION.cff',
+      'Jenkinsfile',
+      'Vagrantfile',
+      'Doxyfile',
+      'sonar-project.properties',
+    ],
 
     locks: ['*.lock', '*-lock.json', '*-lock.yaml', '*.lock.hcl'],
     build: ['BUILD', 'BUILD.bazel', 'justfile', 'Justfile', 'Taskfile.yml', 'Taskfile.yaml'],

@@ -40,6 +40,7 @@ export const go: Ecosystem = {
   programs: [GO],
   source: { ending: /\.go$/, isCompiled: true },
   files: {
+    settings: ['magefile.go'],
     manifests: ['go.mod'],
     locks: ['go.sum', 'go.work.sum'],
     collected: testNamePattern('go'),

@@ -11,7 +11,7 @@ export const jvm: PartialEcosystem = {
   workflow,
   programs: [OPENJDK],
   source: { ending: /\.(?:java|kt|scala|groovy)$/, isCompiled: true },
-  files: { manifests: ['build.sbt'], ignored: ['*.class'] },
+  files: { settings: ['checkstyle*.xml', '*-wrapper.jar'], manifests: ['build.sbt'], ignored: ['*.class'] },
   commands: {
     // Projects bind their linters to `verify` and `check`.
     lints: (program, words) =>

@@ -29,6 +29,7 @@ export const php: Ecosystem = {
   programs: [PHP],
   source: { ending: /\.php$/ },
   files: {
+    settings: ['phpstan*.neon*', 'psalm*.xml*', 'phpcs.xml*'],
     manifests: ['composer.json'],
     locks: ['composer.lock'],
     dependencies: /composer\.json/,

@@ -77,8 +77,11 @@ export const pip: Ecosystem = {
   name: 'pip',
   basedOn: python,
   recogniser: pipRecogniser,
-  // The pattern matches `dev-requirements.txt` and `requirements/test.in`.
-  files: { manifests: ['requirements*.txt'], dependencies: /[\w-]*requirements[\w/-]*\.(?:txt|in)/ },
+  // The pattern matches `dev-requirements.txt`, `requirements/test.in` and `constraints.txt`.
+  files: {
+    manifests: ['requirements*.txt'],
+    dependencies: /[\w.-]*(?:requirements[\w/.-]*|constraints)\.(?:txt|in)/,
+  },
   machine: {
     variables: [
       'PIP_CERT',

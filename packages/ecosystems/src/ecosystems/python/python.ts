@@ -30,7 +30,7 @@ export const python: PartialEcosystem = {
   onDemand: { specs: ['python=3.11'], programs: { python3: 'python3' } },
   source: { searchPath: 'sys.path', ending: /\.py$/ },
   files: {
-    settings: ['MANIFEST.in', 'py.typed'],
+    settings: ['MANIFEST.in', 'py.typed', 'pylintrc'],
     manifests: ['pyproject.toml', 'setup.py', 'setup.cfg', 'Pipfile'],
     collected: anyPattern([testNamePattern('py'), /(^|\/)(test_[^/]*|conftest)\.py$/]),
     dependencies: /Pipfile|pyproject\.toml|setup\.(?:py|cfg)/,

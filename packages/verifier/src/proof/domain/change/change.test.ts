@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { divideChange, WHOLE } from './change.ts';
 import { type ChangedFile } from './changed-file.ts';
 import { roleOf } from './file-roles.ts';
+import { isConfiguration } from './product-files.ts';
 
 const divide = (...files: ChangedFile[]) => divideChange(files, { commands: 'make test', areNew: false });
 const added = (path: string, after: string): ChangedFile => ({ path, before: undefined, after });
@@ -15,9 +16,9 @@ test.each(
     runner: 'jest.config.js vitest.config.mts pytest.ini .mocharc.yml .rspec',
     build: 'Makefile tests/CMakeLists.txt pom.xml a/package.json Cargo.toml',
     documentation:
-      'README.md tests/README.md docs/a.png CHANGES spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt',
+      'README.md tests/README.md docs/a.png CHANGES LICENSE-APACHE-2.0 COPYING.LESSER UNLICENSE RELEASE-NOTES.txt spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt',
     source:
-      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts changelog/parse.go releasenotes/build.py',
+      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts license.py license-check.js License-Check.js changelog/parse.go releasenotes/build.py',
   }),
 )('these files have the role %s', (role, paths) => {
   expect(paths.split(' ').filter((path) => roleOf(path) !== role)).toEqual([]);
@@ -122,4 +123,11 @@ test('moved tests, comments and formatting are nothing to run', () => {
     ),
   ).toBe(false);
   expect(hasNewContent({ path: 'a.test.js', before: text, after: text.replace('1, 2', '2, 1') })).toBe(true);
+});
+
+test('no test is expected for the files of tools, but for product code with similar names', () => {
+  const tools =
+    'bench.py benchmarking/a.js dev.requirements.txt ci-constraints.txt phpstan-baseline.neon psalm.xml.dist gulpfile.js magefile.go Jenkinsfile gradle/wrapper/gradle-wrapper.jar';
+  const product = 'src/bench.py workbench.js constraints.py src/psalm.php';
+  expect(`${tools} ${product}`.split(' ').filter(isConfiguration).join(' ')).toBe(tools);
 });

@@ -33,9 +33,9 @@ const HELPER_IN_TESTS =
 const SNAPSHOT = /\.(?:snap|golden|approved\.\w+)$/;
 /** Examples: `expected/cart.json` and `cart.stdout`. */
 const EXPECTED_OUTPUT = /snapshot|golden|expect|baseline|\.(?:out|stdout|stderr|want)$/i;
-/** These files are documentation even in a folder of tests. Examples: `README.md` and `LICENSE`. */
+/** These files are documentation even in a folder of tests. Examples: `README.md` and `LICENSE-MIT`. */
 const ABOUT =
-  /^(?:README|CHANGE(?:S|LOG)|HISTORY|NEWS|LICEN[CS]E|COPYING|NOTICE|AUTHORS|CONTRIBUT(?:ING|ORS))(?:\.(?:md|rst|txt|adoc))?$/i;
+  /^(?:README|CHANGE(?:S|LOG)|HISTORY|NEWS|RELEASE.?NOTES|(?:(?:UN)?LICEN[CS]E|COPYING)(?-i:[-.][A-Z][A-Za-z\d-]*(?:\.\d)?)?|COPYRIGHT|NOTICE|AUTHORS|MAINTAINERS|CONTRIBUT(?:ING|ORS))(?:\.(?:md|rst|txt|adoc))?$/i;
 /** Examples: `guide.md`, `docs/cart.png` and `releasenotes/notes/fee.yaml`. */
 const DOCUMENTATION =
   /\.(?:mdx?|markdown|rst|adoc|rdoc|pod)$|^(?:changelogs?(?:\.d)?|newsfragments|releasenotes|\.changes)\/(?:[^]*(?<!\.[a-z]{1,3})|.*\.(?:txt|yml|fix|doc))$|(?:^|\/)(?:docs?|documentation|man)\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf|[1-9])$/i;

@@ -11,9 +11,9 @@ const CONFIGURATION = [
   // Examples: `lint.toml`, `config/mail.yaml` and `web/build.config.js`, but neither `prices.json` nor `src/app.config.ts`.
   /\.(?:ini|cfg|conf|example|sample)$|^[^/]+\.(?:toml|ya?ml)$|(?:config|settings|deploy|k8s|kustomize|charts?\/).*\.(?:json[c5]?|ya?ml|toml|properties)$/,
   /^(?!(?:.*\/)?(?:src|lib|app)\/).*\.config\.\w+$/,
-  /^(?:docs?|_?examples?|bench(?:es|marks?)?|scripts|hack|ci|contrib|vendor|third_party)\//,
-  // Examples: `src/parse.bench.ts` and `parse_benchmark.cc`.
-  /[._]bench(?:mark)?\.\w+$/,
+  /^(?:docs?|_?examples?|bench(?:es|marks?|marking)?|scripts|hack|ci|contrib|vendor|third_party)\//,
+  // Examples: `bench.py`, `src/parse.bench.ts` and `parse_benchmark.cc`.
+  /(?:^|[._])bench(?:mark)?\.\w+$/,
 ];
 const GENERATED = /^\W.*(?:@generated|\bauto-?generated|\bgenerated (?:by|from|with|file)\b|do not edit)/im;
 /** A licence can push these two marks far down. */
