@@ -7,6 +7,10 @@ test.each([
     '    a_test.go:9: \n\tError Trace:\ta_test.go:9\n\tError:  \tNot equal: \n\texpected: 6\n\tactual  : 5',
     'Error: Not equal: expected: 6 actual : 5',
   ],
+  [
+    'AssertionError: Expected equal values:\n\n  895 !== 896\n',
+    'AssertionError: Expected equal values: 895 !== 896',
+  ],
   ['Error: the cache is cold\nTypeError: total is not a function', 'TypeError: total is not a function'],
   ['Error: the cache is cold\n    expected = 6\nFAILED', undefined],
   [`Error: ${'x'.repeat(300)}`, `Error: ${'x'.repeat(192)}…`],

@@ -8,8 +8,9 @@ const MESSAGES = [
   /^(?:[\w.$:]*(?:Error|Exception)(?: \[\w+\])?|error|panic):\s+[^|\s]/,
   /^(?:[\w.$]*Assertion\w*Error\b|E {2,}\S|assertion\b.* failed|Failed asserting )/,
 ];
-/** Examples: `Expected: 6`, `actual  : 5` and `left: 5`. */
-const VALUE = /^(?:expected|received|actual|got|left|right)(?: (?:sub)?string| pattern)? *: +[^|\s]/i;
+/** Examples: `Expected: 6`, `actual  : 5`, `left: 5` and `5 !== 6`. */
+const VALUE =
+  /^(?:expected|received|actual|got|left|right)(?: (?:sub)?string| pattern)? *: +[^|\s]|^\S+ !== \S+$/i;
 const VALUE_LINES_MAX = 2;
 /** The values follow their message within so many lines. */
 const VALUE_DISTANCE_MAX = 4;
