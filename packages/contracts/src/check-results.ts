@@ -51,6 +51,10 @@ export const CheckResult = z.object({
     .boolean()
     .optional()
     .describe('True when its runner has found no test. Then it is not checked'),
+  is_ignored: z
+    .boolean()
+    .optional()
+    .describe('True when the command ignores the exit code of its tests, and reports none'),
   is_left_out: z.boolean().optional().describe('True for tests that WHOOSH does not run. They wait for CI'),
   is_network: z
     .boolean()

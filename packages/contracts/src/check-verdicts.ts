@@ -66,6 +66,11 @@ export const CHECK_CAUSES = {
     reason: 'nothing passes on the base commit',
     nextStep: 'Repair the check on the base branch, or add what it needs to `.whoosh.yaml`.',
   },
+  ignored: {
+    scope: 'environment',
+    reason: 'the command ignores the result of its tests',
+    nextStep: 'Let a failed test fail the command, or name the tests alone under `checks` in `.whoosh.yaml`.',
+  },
   incomplete: {
     scope: 'run',
     reason: 'the check stops before its end',
@@ -139,6 +144,7 @@ interface Result {
   readonly status: (typeof CHECK_STATUSES)[number];
   readonly cause?: CheckCause | undefined;
   readonly has_no_tests?: boolean | undefined;
+  readonly is_ignored?: boolean | undefined;
   readonly is_left_out?: boolean | undefined;
   readonly is_network?: boolean | undefined;
   readonly is_not_needed?: boolean | undefined;
@@ -157,8 +163,9 @@ export function isNeeded(check: Result): boolean {
 export function causeOf(check: Result): CheckCause | undefined {
   const { status, cause, has_no_tests: hasNoTests } = check;
   if (status === 'passed' && hasNoTests === true) return 'no_tests';
-  // A service of an earlier release would reject the causes `left_out`, `network` and `slow`.
+  // A service of an earlier release would reject the causes `ignored`, `left_out`, `network` and `slow`.
   if (isSlow(check)) return 'slow';
+  if (status === 'could_not_run' && cause === 'nothing_passes' && check.is_ignored === true) return 'ignored';
   if (status === 'could_not_run' && cause === 'machine' && check.is_network === true) return 'network';
   if (status === 'could_not_run' && cause === 'uncovered' && check.is_left_out === true) return 'left_out';
   return status === 'could_not_run' && isNeeded(check) ? cause : undefined;

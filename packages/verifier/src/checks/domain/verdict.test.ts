@@ -3,7 +3,7 @@
  * the test "adds", and `broken` adds a crash or an error outside of a test.
  */
 import { work } from '@whoosh/contracts';
-import { isSetupProblem } from '@whoosh/contracts/check-verdicts';
+import { causeOf, isSetupProblem } from '@whoosh/contracts/check-verdicts';
 import { runnerRequest } from '@whoosh/ecosystems/runners';
 import { describe, expect, test } from 'vitest';
 import { readRecordedOutput } from '../../../test/recorded-output.ts';
@@ -373,8 +373,8 @@ test.each([
   ['npm test || true', '> jest\nsh: 1: jest: not found', 'program'],
   ['python -m pytest | tee log', '/usr/bin/python: No module named pytest', 'program'],
   ['make test', 'sh: 1: pytest: not found\nmake: [test] Error 127 (ignored)', 'program'],
-  ['cd web && { sh test.sh || echo "It fails"; }', 'wrong', 'nothing_passes'],
-  ['npm test', '> sh test.sh || exit 0\nwrong', 'nothing_passes'],
+  ['cd web && { sh test.sh || echo "It fails"; }', 'wrong', 'ignored'],
+  ['npm test', '> sh test.sh || exit 0\nwrong', 'ignored'],
   ['sh test.sh || exit 1', 'fine', undefined],
   ['sh test.sh; rm log || true', 'fine', undefined],
   ['pytest > log', 'sh: 1: uname: not found', undefined],
@@ -382,5 +382,5 @@ test.each([
 ])('%s with the exit code 0 and only %j has the cause %s', (line, output, cause) => {
   const run = { line, output, exitCode: 0 };
   const result = compare(run, run);
-  expect([result.status, result.cause]).toEqual([cause ? 'could_not_run' : 'passed', cause]);
+  expect([result.status, causeOf(result)]).toEqual([cause ? 'could_not_run' : 'passed', cause]);
 });

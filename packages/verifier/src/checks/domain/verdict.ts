@@ -183,6 +183,7 @@ function notChecked(head: Outcome, missing: readonly string[]): Verdict {
     return { status, cause: 'machine', note: `It cannot reach a host through the proxy. ${obstacle.text}` };
   if (obstacle !== undefined) return { status, cause: obstacle.cause, note: obstacle.text };
   const [cause, note] = gap === undefined ? (['nothing_passes', ''] as const) : GAPS[gap];
+  if (gap === 'ignored') return { status, cause, note, is_ignored: true };
   const lines = output
     .trim()
     .split('\n')
