@@ -20,12 +20,13 @@ import {
 import { withoutControls } from '@whoosh/stdx';
 import { type CommandResult } from '@whoosh/workspace';
 import * as z from 'zod';
-import { type CheckLine, ignoresTests, LAST_COMMAND_MARK } from './command-line.ts';
+import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
 import { comparableDigest, findErrors } from './comparable.ts';
+import { ignoresTests, makeIgnoresTests } from './ignored-tests.ts';
 import { findObstacle, NOT_INSTALLED, Obstacle } from './obstacle.ts';
 
 /** Raise this number when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 12;
+export const OUTCOME_VERSION = 13;
 const ERROR_CHARACTERS_MAX = 200;
 const QUOTED_FAILURES_MAX = 5;
 
@@ -243,9 +244,10 @@ function findGap(
   return isStopped || (hasRunTests && commands.some(stopsAtFirstFailure)) ? 'rest' : undefined;
 }
 
-/** Without a report, only the exit code 0 speaks for the tests. `|| true` always gives that, and so can a pipe whose runner is missing. */
+/** Without a report, only the exit code 0 speaks for the tests. `|| true` always gives that, and so can a script whose runner is missing. */
 function findHiddenGap(commands: readonly string[], lines: readonly string[]): Outcome['gap'] {
-  if (commands.some(ignoresTests)) return 'ignored';
+  if (commands.some((each) => ignoresTests(each))) return 'ignored';
+  if (commands.some((each) => /\bg?make\b/.test(each)) && makeIgnoresTests(lines)) return 'ignored';
   const lacksRunner = (line: string) => NOT_INSTALLED.some((each) => each.test(line)) && startsRunner(line);
   return lines.some(lacksRunner) ? 'program' : undefined;
 }

@@ -376,7 +376,7 @@ test.each([
   ['cd web && { sh test.sh || echo "It fails"; }', 'wrong', 'ignored'],
   ['npm test', '> sh test.sh || exit 0\nwrong', 'ignored'],
   ['sh test.sh || exit 1', 'fine', undefined],
-  ['sh test.sh; rm log || true', 'fine', undefined],
+  ['make test', 'sh test.sh\nwrong\nmake: [Makefile:2: test] Error 1 (ignored)', 'ignored'],
   ['pytest > log', 'sh: 1: uname: not found', undefined],
   ['notify || true; sh test.sh', 'sh: 1: notify: not found', undefined],
 ])('%s with the exit code 0 and only %j has the cause %s', (line, output, cause) => {
