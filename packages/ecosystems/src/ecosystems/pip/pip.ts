@@ -77,10 +77,10 @@ export const pip: Ecosystem = {
   name: 'pip',
   basedOn: python,
   recogniser: pipRecogniser,
-  // The pattern matches `dev-requirements.txt`, `requirements/test.in` and `constraints.txt`.
+  // The pattern matches `dev-requirements.txt`, `requirements/test.in` and `constraints.txt`, but not `data/constraints.txt`.
   files: {
     manifests: ['requirements*.txt'],
-    dependencies: /[\w.-]*(?:requirements[\w/.-]*|constraints)\.(?:txt|in)/,
+    dependencies: /(?<!\b(?:data|resources|assets)\/)[\w.-]*(?:requirements[\w/.-]*|constraints)\.(?:txt|in)/,
   },
   machine: {
     variables: [

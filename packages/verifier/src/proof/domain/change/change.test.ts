@@ -16,9 +16,9 @@ test.each(
     runner: 'jest.config.js vitest.config.mts pytest.ini .mocharc.yml .rspec',
     build: 'Makefile tests/CMakeLists.txt pom.xml a/package.json Cargo.toml',
     documentation:
-      'README.md tests/README.md docs/a.png CHANGES LICENSE-APACHE-2.0 COPYING.LESSER UNLICENSE RELEASE-NOTES.txt spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt',
+      'README.md tests/README.md docs/a.png CHANGES LICENSE-APACHE-2.0 COPYING.LESSER UNLICENSE RELEASE-NOTES.txt spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt changelog/unreleased/issue-3 changelog.d/+fee.fixed pkg/a/.changes/x.yaml LICENSES/MIT.txt pkg/OWNERS TODO',
     source:
-      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts license.py license-check.js License-Check.js changelog/parse.go releasenotes/build.py',
+      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts license.py license-check.js License-Check.js changelog/parse.go changelog/rules.yml changelog/view.html newsfragments/__init__.py licenses/list.json bin/todo releasenotes/build.py',
   }),
 )('these files have the role %s', (role, paths) => {
   expect(paths.split(' ').filter((path) => roleOf(path) !== role)).toEqual([]);
@@ -128,6 +128,6 @@ test('moved tests, comments and formatting are nothing to run', () => {
 test('no test is expected for the files of tools, but for product code with similar names', () => {
   const tools =
     'bench.py benchmarking/a.js dev.requirements.txt ci-constraints.txt phpstan-baseline.neon psalm.xml.dist gulpfile.js magefile.go Jenkinsfile gradle/wrapper/gradle-wrapper.jar';
-  const product = 'src/bench.py workbench.js constraints.py src/psalm.php';
+  const product = 'src/bench.py bench.go data/constraints.txt workbench.js constraints.py src/psalm.php';
   expect(`${tools} ${product}`.split(' ').filter(isConfiguration).join(' ')).toBe(tools);
 });

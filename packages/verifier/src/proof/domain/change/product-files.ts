@@ -13,7 +13,7 @@ const CONFIGURATION = [
   /^(?!(?:.*\/)?(?:src|lib|app)\/).*\.config\.\w+$/,
   /^(?:docs?|_?examples?|bench(?:es|marks?|marking)?|scripts|hack|ci|contrib|vendor|third_party)\//,
   // Examples: `bench.py`, `src/parse.bench.ts` and `parse_benchmark.cc`.
-  /(?:^|[._])bench(?:mark)?\.\w+$/,
+  /[._]bench(?:mark)?\.\w+$|^bench(?:mark)?\.(?:[cm]?[jt]s|py|rb|sh)$/,
 ];
 const GENERATED = /^\W.*(?:@generated|\bauto-?generated|\bgenerated (?:by|from|with|file)\b|do not edit)/im;
 /** A licence can push these two marks far down. */
