@@ -8,7 +8,7 @@ import { superviseAgent } from '@whoosh/lifecycle/supervise-agent';
 import { ComposeRuntime } from '../src/runtime/compose/compose-runtime.ts';
 import { newSpec } from './runtime-contract.ts';
 
-async function startSupervisor(resources: AsyncDisposableStack, script: string) {
+async function startSupervisor(resources: AsyncDisposableStack, script: string, landlockAbi = async () => 6) {
   const { path } = resources.use(await mkdtempDisposable('/tmp/whoosh-supervisor-'));
   const [sockets, launcher] = [join(path, 'sockets'), join(path, 'agent.sh')];
   await mkdir(sockets);
@@ -18,7 +18,7 @@ async function startSupervisor(resources: AsyncDisposableStack, script: string) 
     socket: join(sockets, 'agent-1'),
     secretsFolder: path,
     launcher,
-    landlockAbi: async () => 6,
+    landlockAbi,
     environment: process.env,
     output: new PassThrough().resume(),
     signal: stop.signal,
@@ -51,4 +51,20 @@ test('the container of a killed agent names the memory limit, and takes no furth
   await runtime.deploy(newSpec());
   expect(await until(async () => (await runtime.list())[0]?.reason)).toContain('WHOOSH_AGENT_MEMORY_MAX_MIB');
   await expect(runtime.deploy(newSpec())).rejects.toThrow('no container is free');
+});
+
+test('the state of the runtime does not wait for a slow supervisor, whose answer counts when it arrives', async () => {
+  await using resources = new AsyncDisposableStack();
+  const abi = Promise.withResolvers<number>();
+  let asked = 0;
+  const runtime = (
+    await startSupervisor(resources, '', () => (++asked === 1 ? abi.promise : Promise.resolve(0)))
+  ).open();
+  resources.defer(() => abi.resolve(0));
+  expect(await runtime.unavailable()).toBe('no container of the service install runs');
+  expect(runtime.sandbox).toBeUndefined();
+  abi.resolve(6);
+  expect(await until(() => runtime.sandbox)).toEqual({ abi: 6, has_users: false });
+  await runtime.unavailable();
+  expect(asked).toBe(1);
 });

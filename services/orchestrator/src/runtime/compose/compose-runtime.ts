@@ -3,6 +3,7 @@ import { readdir, watch } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout as wait } from 'node:timers/promises';
 import {
   type ContainerAgent,
   type ContainerSandbox,
@@ -15,6 +16,8 @@ import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { containerCommand, containerEnvironment, REPOSITORY_IMAGE } from '../swarm/agent-service.ts';
 
 const READ_TIMEOUT_MS = 2_000;
+/** The health report is due after 1.5 s. Without it, the orchestrator would count as failed, although only one container is slow. */
+const STATE_WAIT_MS = 500;
 /** A supervisor kills its agent after 6 s. */
 const CHANGE_TIMEOUT_MS = 20_000;
 const NOT_RUNNING = new Set(['ENOENT', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
@@ -34,6 +37,7 @@ export class ComposeRuntime implements AgentRuntime {
   readonly #environment: Readonly<Record<string, string>>;
   #containers: Containers = new Map();
   #sandbox: ContainerSandbox | undefined;
+  #sandboxAnswer: Promise<void> | undefined;
 
   /** @param environment the variables of all agents */
   constructor(folder: string, environment: Readonly<Record<string, string>>) {
@@ -50,9 +54,12 @@ export class ComposeRuntime implements AgentRuntime {
   }
 
   async unavailable(): Promise<string | undefined> {
-    const [first] = (await this.#read()).keys();
-    if (first !== undefined)
-      this.#sandbox ??= await this.#call<object>(first, 'GET /landlock').catch(() => undefined);
+    const read = this.#read();
+    if (this.#containers.size === 0) await read;
+    await Promise.race([
+      read.then(() => this.#sandboxAnswer),
+      wait(STATE_WAIT_MS, undefined, { ref: false }),
+    ]);
     const [missing] = Object.entries(this.containers).find(([, count]) => count === 0) ?? [];
     return missing && `no container of the service ${missing} runs`;
   }
@@ -127,13 +134,21 @@ export class ComposeRuntime implements AgentRuntime {
       return agent === undefined ? [] : [[name, agent] as const];
     };
     this.#containers = new Map((await Promise.all((await readdir(this.#folder)).map(readOne))).flat());
+    const [first] = this.#containers.keys();
+    if (first !== undefined) this.#sandboxAnswer ??= this.#askForSandbox(first);
     return this.#containers;
+  }
+
+  /** The supervisor starts a program for this, which can take seconds. After a failure, the next reading asks again. */
+  async #askForSandbox(name: string): Promise<void> {
+    this.#sandbox = await this.#call<object>(name, 'GET /landlock').catch(() => undefined);
+    if (this.#sandbox === undefined) this.#sandboxAnswer = undefined;
   }
 
   /** Returns undefined when the container does not run. */
   async #call<Answer>(name: string, route: string, body?: object): Promise<Answer | undefined> {
     const [method, path] = route.split(' ');
-    const signal = AbortSignal.timeout(method === 'GET' ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS);
+    const signal = AbortSignal.timeout(route.startsWith('GET /agent') ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS);
     const sent = request({ socketPath: join(this.#folder, name), method, path, signal, agent: false });
     sent.on('error', () => undefined).end(body && JSON.stringify(body));
     try {
