@@ -92,8 +92,12 @@ async function examine({ rest, terminal, nowMs, print }: Context): Promise<void>
     ? diagnoseLimited(await observeLimited({ rest, terminal }, session))
     : diagnose(await observe({ rest, terminal, nowMs }));
   print(findings, diagnosisText(findings));
-  const problems = findings.filter(({ state }) => state === 'problem').length;
-  if (problems > 0) throw new CliError(EXIT.failed, `${plural(problems, 'problem')} found.`);
+  const problems = findings.filter(({ state }) => state === 'problem').map(({ check }) => check);
+  if (problems.length > 0)
+    throw new CliError(
+      EXIT.failed,
+      `${plural(problems.length, 'problem')} found. See ${[...new Set(problems)].join(', ')}.`,
+    );
 }
 
 async function observe({ rest, terminal, nowMs }: Pick<Context, 'rest' | 'terminal' | 'nowMs'>) {
