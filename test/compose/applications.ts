@@ -4,7 +4,7 @@ import { PROJECTS } from '../bare/projects.ts';
 import { WITHOUT_ACTIONS } from '../main-workflow/gitea.ts';
 import { registryNetworks } from '../main-workflow/registry-networks.ts';
 import { BUG, commit, FILES, order, untilReady, writeFiles } from './repository.ts';
-import { print, type Site } from './site.ts';
+import { print, type Site, untilHealthy } from './site.ts';
 
 const CACHE = '/opt/whoosh/cache';
 type Files = Readonly<Record<string, string>>;
@@ -71,9 +71,7 @@ export async function fixWithNativePackage(site: Site): Promise<void> {
 export async function fixWithPostgresOnOldKernel(site: Site): Promise<void> {
   await site.configure({ WHOOSH_DOCKER_LANDLOCK_ABI_MAX: '2', AGENT_BROWSER: 'true' });
   await site.sh('whoosh compose up');
-  print(
-    /.*inner sandbox.*/.exec(await site.sh('whoosh doctor'))?.[0] ?? assert.fail('doctor names no sandbox'),
-  );
+  print(await untilHealthy(site, /.*inner sandbox.*/));
   await prove(site, 'postgres', /^sandbox\d+$/);
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { until } from '@whoosh/testkit';
 import { BUG, commit, FILES, order, REPOSITORY, untilReady, WAIT, writeFiles } from './repository.ts';
-import { type Site } from './site.ts';
+import { type Site, untilHealthy } from './site.ts';
 
 /** Updates a release that has one task in review, and one whose agent is at work. */
 export async function updateFromRelease(site: Site): Promise<void> {
@@ -28,5 +28,5 @@ export async function updateFromRelease(site: Site): Promise<void> {
   assert.equal((await untilReady(site, first)).split('\n')[0], before.split('\n')[0]);
   assert.equal((await gitea.send<unknown[]>('GET', `/repos/${REPOSITORY}/pulls?state=all`)).length, 2);
   assert.match(await sh('whoosh status'), /2 of them in review/);
-  assert.match(await sh('whoosh doctor'), /other users/);
+  await untilHealthy(site, /other users/);
 }

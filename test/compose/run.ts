@@ -23,7 +23,7 @@ import {
   WAIT,
   writeFiles,
 } from './repository.ts';
-import { prepareSite, print, type Site } from './site.ts';
+import { prepareSite, print, type Site, untilHealthy } from './site.ts';
 import { missThreeTasks } from './subscriber.ts';
 
 const containers = ({ project }: Site, name = '') => `$(docker ps -aq --filter name=${project}-${name})`;
@@ -34,10 +34,7 @@ async function start(site: Site): Promise<void> {
   assert.doesNotMatch(await sh('whoosh compose up'), /Gitea's address and token/);
   await assert.rejects(sh('whoosh ps'), /whoosh compose ps/);
   await sh(`whoosh compose token | whoosh connect ${url}`);
-  assert.match(
-    await sh('whoosh doctor'),
-    /agents run in Docker Compose[^]*one of 6 containers[^]*other users/,
-  );
+  await untilHealthy(site, /agents run in Docker Compose[^]*one of 6 containers[^]*other users/);
   const rights = await sh(
     `docker inspect -f '{{.HostConfig.Privileged}} {{range .Mounts}}{{.Source}} {{end}}' ${containers(site)}`,
   );
@@ -113,7 +110,8 @@ async function migrateBackAndForth({ sh, project }: Site): Promise<void> {
 }
 
 /** Changes the tag of the images, two secrets and three settings. The token of the old key stays valid. */
-async function update({ sh, project }: Site): Promise<void> {
+async function update(site: Site): Promise<void> {
+  const { sh, project } = site;
   await sh(`rm compose/secrets/database_password compose/secrets/jwt_secret
     printf '%s\\n' VERSION=compose-test COMPOSE_AGENTS=1 WHOOSH_AGENT_MEMORY_MAX_MIB=1800 WHOOSH_DOCKER_SANDBOX=off AGENT_BROWSER=false >> settings.env
     whoosh compose up --build`);
@@ -122,7 +120,7 @@ async function update({ sh, project }: Site): Promise<void> {
   );
   assert.equal(agent, `whoosh-agent:compose-test ${1_800 * 2 ** 20}`);
   assert.match(await sh('whoosh status'), /1 of them in review/);
-  assert.match(await sh('whoosh doctor'), /^(?=[^]*1800 MiB)[^]*neither other users nor Landlock/);
+  await untilHealthy(site, /^(?=[^]*1800 MiB)[^]*neither other users nor Landlock/);
 }
 
 async function confineForkWithoutSandbox(site: Site): Promise<void> {

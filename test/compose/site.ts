@@ -10,12 +10,14 @@ import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { dockerCommand, dockerProgram } from '@whoosh/launcher';
 import { freePort } from '@whoosh/servers';
+import { until } from '@whoosh/testkit';
 import { packProduct } from '@whoosh/devkit/pack';
 import { NoEngine } from '../containers/engine.ts';
 import { prepareEngine } from '../containers/prepare-engine.ts';
 import { Gitea } from '../main-workflow/gitea.ts';
 
 const COMMAND_TIMEOUT_MS = 1_800_000;
+const DOCTOR_WAIT = { timeoutMs: 60_000, everyMs: 2_000 };
 const execute = promisify(execFile);
 export const print = (line: string): void => console.log(`${new Date().toISOString()} ${line}`);
 
@@ -118,6 +120,17 @@ DOCKER_BUILD_NETWORK=host
           .join(''),
       ),
   };
+}
+
+/** Returns the match in a diagnosis without problems. After a start, the first beat and the test of the sandbox can take some seconds. */
+export async function untilHealthy({ sh }: Site, pattern: RegExp): Promise<string> {
+  let last = '';
+  const diagnose = async () => {
+    last = await sh('whoosh doctor 2>&1 && echo healthy || true');
+    return last.endsWith('\nhealthy') && pattern.exec(last)?.[0];
+  };
+  const describe = () => `${pattern}: ${last.split('\n').at(-1)}\n${last}`;
+  return await until(diagnose, { ...DOCTOR_WAIT, describe });
 }
 
 /** The server ends with this process. */

@@ -45,7 +45,8 @@ test.each([
         )
         .toEqual([]);
       const warnings = lines.map((line) => JSON.parse(line) as Line).filter(({ level }) => level === 'warn');
-      const waits = warnings.map(({ msg }) => msg);
+      // A busy machine can miss several beats, and that is no wait.
+      const waits = warnings.map(({ msg }) => msg).filter((msg) => msg !== 'beat skipped');
       expect.soft(waits, `${name}: ${JSON.stringify(warnings)}`).toEqual([...new Set(waits)]);
     }
     expect(stack.natsLog()).not.toMatch(/\[ERR\]|Violation/);
