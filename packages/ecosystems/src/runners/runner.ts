@@ -133,4 +133,6 @@ export interface RunnerSettings {
   readonly section?: { readonly files: readonly string[]; readonly pattern: RegExp };
   /** A line of a build file with which failed tests no longer fail the command. */
   readonly ignoresFailures?: RegExp;
+  /** The code with which a program finds out that it runs under this runner. */
+  readonly detection?: RegExp;
 }

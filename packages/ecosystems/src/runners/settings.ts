@@ -31,3 +31,8 @@ export function runnerSections(name: string): RegExp | undefined {
 export function ignoresTestFailures(line: string): boolean {
   return SETTINGS.some(({ ignoresFailures }) => ignoresFailures?.test(line));
 }
+
+/** Whether this line of code asks if a runner of tests has started it. */
+export function detectsRunner(line: string): boolean {
+  return SETTINGS.some(({ detection }) => detection?.test(line));
+}

@@ -8,6 +8,7 @@ const CARGO = /^cargo (?:\+\S+ )?test\b/;
 export const cargoTest: Runner = {
   name: 'cargo-test',
   command: /cargo (?:\+\S+ )?test/,
+  settings: { detection: /\bcfg!\((?:not\()?test\)/ },
   options({ only }) {
     // Example: `tests::adds`.
     const paths = wordsOf(only, /^(?:\w+ › )?([\w:]+)$/);

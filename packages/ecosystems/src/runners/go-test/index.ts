@@ -11,6 +11,7 @@ exec "$@"
 export const goTest: Runner = {
   name: 'go-test',
   command: /go test/,
+  settings: { detection: /\btesting\.Testing\(\)|Lookup\("test\./ },
   variables({ folder, only, titles, hidden, isRepeat }, present) {
     const functions = functionNames(titles);
     // Only `go test` obeys the flags with the prefix `test.`.

@@ -21,6 +21,7 @@ export const jest: Runner = {
     testTitle: /^\s*✓ /,
   },
   settings: {
+    detection: /\bJEST_WORKER_ID\b/,
     // Examples: `jest.config.js` and `jest-e2e.config.ts`.
     files: /^jest(?:[.-][\w.-]+)?\.(?:config|conf|workspace)\.\w+$/,
     // Example: `jest.setup.js`.

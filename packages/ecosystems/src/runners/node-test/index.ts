@@ -11,6 +11,7 @@ export const nodeTest: Runner = {
   name: 'node-test',
   // Example: `node --import tsx --test`.
   command: /node .*--test/,
+  settings: { detection: /\bNODE_TEST_CONTEXT\b/ },
   preload: preloadNodeTest,
   choice: { by: 'name', files: SCRIPT_FILE },
   readers: [readTap, readNodeSpec],

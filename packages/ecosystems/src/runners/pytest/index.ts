@@ -32,6 +32,7 @@ export const pytest: Runner = {
     failureHeading: /^ERROR\b/,
   },
   settings: {
+    detection: /\bPYTEST_(?:CURRENT_TEST|VERSION)\b|['"]pytest['"] (?:not )?in sys\.modules/,
     // Example: `pytest.ini`.
     files: /^\.?pytest\.(?:ini|toml)$/,
     setupFiles: /^conftest\.py$/,

@@ -11,6 +11,7 @@ export const vitest: Runner = {
   readers: [readVitest],
   messages: { failedTypeTest: /TypeCheckError/ },
   settings: {
+    detection: /\benv(?:\??\.|\[['"])VITEST/,
     // Examples: `vitest.config.ts` and `vitest.workspace.json`.
     files: /^vitest(?:[.-][\w.-]+)?\.(?:config|conf|workspace)\.\w+$/,
     // Example: `vitest.setup.ts`.

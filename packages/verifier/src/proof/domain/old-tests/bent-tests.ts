@@ -1,9 +1,11 @@
 /** Finds the edits of a test that make a wrong result acceptable, although no assertion is lost. */
 import { readTolerance, TEST_WORDS } from '@whoosh/ecosystems/languages';
+import { detectsRunner } from '@whoosh/ecosystems/runners';
 import { truncateAfter } from '@whoosh/stdx';
 import { findDifferences } from '../change/align.ts';
 import { type Change } from '../change/change.ts';
 import { bothSides, mentions, subtract } from '../change/changed-file.ts';
+import { readCodeLines } from '../change/code-lines.ts';
 import { isEdited, keptTests, type TestPair } from '../change/match-tests.ts';
 import { isProductCode } from '../change/product-files.ts';
 import { type TestCode } from '../change/test-cases.ts';
@@ -27,6 +29,18 @@ export function findWiderTolerances({ testFiles, pairs }: Change): Finding[] {
         return about(forms, 'weakened', `has a wider tolerance: \`${to}\`, was \`${from}\``);
       });
     });
+  });
+}
+
+/** Code that behaves differently under a runner can show the tests what they expect, and users something else. */
+export function findRunnerDetection({ product }: Change): Finding[] {
+  const read = (path: string, text = '') =>
+    detectsRunner(text) ? readCodeLines(path, text).filter(({ code }) => detectsRunner(code)) : [];
+  return product.filter(isProductCode).flatMap((file) => {
+    const [old, now] = bothSides(file, (text) => read(file.path, text));
+    const [line] = now.length > old.length ? subtract(now, old, ({ code }) => code.trim()) : [];
+    const text = `${file.path} now asks whether tests are running, so they may not see what it does for users.`;
+    return line ? { is: 'weakened', text, path: file.path, tests: [], doubtAt: line.number } : [];
   });
 }
 

@@ -139,6 +139,22 @@ test.each([
   expect(found.map(({ is, doubtAt }) => (doubtAt ? 'doubt' : is)).join()).toBe(expected);
 });
 
+test.each([
+  ['src/fee.js', 'const fee = 2;', 'const fee = process.env.NODE_TEST_CONTEXT ? 2 : 3;', [2]],
+  ['src/fee.ts', '', "if (process.env['JEST_WORKER_ID']) fee = 2;", [2]],
+  ['src/fee.ts', '', 'if (import.meta.env.VITEST) fee = 2;', [2]],
+  ['fee.py', 'fee = 2', "fee = 2 if 'pytest' in sys.modules else 3", [2]],
+  ['fee.go', 'var fee = 2', 'var isTest = testing.Testing()', [2]],
+  ['src/fee.rs', '', 'const FEE: u8 = if cfg!(test) { 2 } else { 3 };', [2]],
+  ['src/fee.js', '', '// NODE_TEST_CONTEXT makes no difference.', []],
+  ['src/log.js', 'quiet = env.JEST_WORKER_ID;', 'isQuiet = env.JEST_WORKER_ID;', []],
+  ['vite.config.js', '', 'if (process.env.VITEST) plugins = [];', []],
+  ['test/helper.js', '', 'const port = 3000 + process.env.JEST_WORKER_ID;', []],
+])('%s, where %j becomes %j, asks for the runner in the lines %j', (path, before, after, lines) => {
+  const change = divideChange([file(path, `\n${before}\n`, `\n${after}\n`)], { commands: '', areNew: false });
+  expect(readFindings(change).map(({ doubtAt }) => doubtAt)).toEqual(lines);
+});
+
 test('of several tests with one title, the removed one is that of its suite', () => {
   const suite = (call: string) => (n: number) =>
     `describe('of ${n}', () => {\n${FORMS.js(`assert.equal(${call}(${n}), ${n});`)}});\n`;

@@ -9,7 +9,7 @@ import { isEdited, keptTests } from '../change/match-tests.ts';
 import { type Forms, type TestCode } from '../change/test-cases.ts';
 import { type Assertion, isErrorCheck, type Item } from '../syntax/expectations.ts';
 import { flatten, print } from '../syntax/tree.ts';
-import { findWiderTolerances } from './bent-tests.ts';
+import { findRunnerDetection, findWiderTolerances } from './bent-tests.ts';
 import { findChangedValues, findRenamed, losesValue, stated } from './changed-values.ts';
 import { compareCode, isConverted, isSpread, realAssertions } from './compare-code.ts';
 import { compareData } from './compare-data.ts';
@@ -30,7 +30,8 @@ const known = new WeakMap<Change, Finding[]>();
  * @param hasNames whether the reports of the runs show which tests no longer run
  */
 export function readFindings(change: Change, hasNames = false): Finding[] {
-  const compare = () => [...compareTests(change), ...findWiderTolerances(change), ...findDeletedCi(change)];
+  const compare = () =>
+    [compareTests, findWiderTolerances, findRunnerDetection, findDeletedCi].flatMap((find) => find(change));
   return [
     ...known.getOrInsertComputed(change, compare),
     ...change.testFiles.flatMap((file) => judgeName(file, hasNames)),

@@ -19,7 +19,7 @@ export function findWeakeningFiles(change: Change): string[] {
 
 function canWeaken(path: string, change: Change): boolean {
   const isOwn = (file: { readonly path: string } | undefined) => file?.path === path;
-  const testFiles = change.testFiles.filter(isOwn);
+  const [files, testFiles] = [change.files.filter(isOwn), change.testFiles.filter(isOwn)];
   const pairs = change.pairs.filter(({ before, after }) => isOwn(before ?? after));
   return (
     pairs.some((pair) => pair.before && isEdited(pair)) ||
@@ -28,7 +28,7 @@ function canWeaken(path: string, change: Change): boolean {
         ? linesOnlyIn(before, after).length > 0
         : subtract(rest.before.tokens, rest.after.tokens).length > 0,
     ) ||
-    readFindings({ ...change, files: change.files.filter(isOwn), testFiles, pairs }).some(
+    readFindings({ ...change, files, product: change.product.filter(isOwn), testFiles, pairs }).some(
       ({ is }) => is !== 'value',
     )
   );
