@@ -16,7 +16,7 @@ test.each<[keyof typeof FILES, string, string[], Claim[], string]>([
   ['tests', 'Handle empty input', [], [{ kind: 'fix' }], 'claimed fix'],
   ['readme', 'Fix a typo', ['bug'], [{ kind: 'fix' }], 'documentation'],
   ['comment', 'Fix a typo', [], [], 'documentation'],
-  ['comment', 'Fix TODO about the old name', [], [], 'documentation'],
+  ['comment', 'Fix todo about the old name', [], [], 'documentation'],
   ['comment', 'Fix the todo list', [], [], 'fix'],
   ['comment', 'Totals are wrong', ['bug'], [{ kind: 'documentation' }], 'fix'],
   ['comment', 'Explain the totals', [], [], 'documentation'],

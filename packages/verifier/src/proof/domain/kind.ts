@@ -13,9 +13,9 @@ const BUG_LABEL =
 /** Matches "Fix the total" and "The cart crashes", but not "Bug report form". */
 const BUG_TITLE =
   /^\W*(?:fix(?:e[sd])?|bug(?: ?fix)?|hotfix|regression|repair)\b(?!-| report| track)|\bcrashes\b/i;
-/** Examples: "Fix a typo" and "Fix the TODO", but not "Fix the todo list". */
+/** Examples: "Fix a typo" and "Fix the todo about names", but not "Fix the todo list". */
 const ABOUT_TEXT =
-  /\b(?:typos?|spelling|wording|grammar|comments?|docs?|documentation|docstrings?|\w+doc|links?|licen[sc]e|format\w*)\b|^fix (?:the |a )?(?-i:TODO|FIXME)s?\b/i;
+  /\b(?:typos?|spelling|wording|grammar|comments?|docs?|documentation|docstrings?|\w+doc|links?|licen[sc]e|format\w*)\b|^fix (?:the |a )?(?:todo|fixme)s?(?:$| (?:to|about|in)\b)/i;
 /** Example: "Fix the flaky test". */
 const ABOUT_TESTS = /\b(?:tests?|test_\w+|specs?|flaky|coverage|CI|lint\w*|warnings?)\b/i;
 /** What a title can fix that is no bug of the product. */

@@ -16,9 +16,9 @@ test.each(
     runner: 'jest.config.js vitest.config.mts pytest.ini .mocharc.yml .rspec',
     build: 'Makefile tests/CMakeLists.txt pom.xml a/package.json Cargo.toml',
     documentation:
-      'README.md tests/README.md docs/a.png CHANGES LICENSE-APACHE-2.0 COPYING.LESSER UNLICENSE RELEASE-NOTES.txt spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt changelog/unreleased/issue-3 changelog.d/+fee.fixed pkg/a/.changes/x.yaml LICENSES/MIT.txt pkg/OWNERS TODO',
+      'README.md tests/README.md docs/a.png CHANGES LICENSE-APACHE-2.0 COPYING.LESSER UNLICENSE RELEASE-NOTES.txt spec/format.md releasenotes/notes/a.yaml changelogs/fragments/a.yml .changes/unreleased/a.yaml changelog/12.txt changelog/unreleased/issue-3 changelog.d/+fee.fixed pkg/a/.changes/x.yaml LICENSES/MIT.txt pkg/OWNERS',
     source:
-      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts license.py license-check.js License-Check.js changelog/parse.go changelog/rules.yml changelog/view.html newsfragments/__init__.py licenses/list.json bin/todo releasenotes/build.py',
+      'latest.js contest.c src/attest.py test_mode.go src/main/java/test/Verifier.java docs/conf.py requirements.txt src/inspect.ts license.py license-check.js License-Check.js changelog/parse.go changelog/rules.yml changelog/view.html newsfragments/__init__.py licenses/list.json bin/owners releasenotes/build.py',
   }),
 )('these files have the role %s', (role, paths) => {
   expect(paths.split(' ').filter((path) => roleOf(path) !== role)).toEqual([]);

@@ -35,7 +35,7 @@ const SNAPSHOT = /\.(?:snap|golden|approved\.\w+)$/;
 const EXPECTED_OUTPUT = /snapshot|golden|expect|baseline|\.(?:out|stdout|stderr|want)$/i;
 /** These files are documentation even in a folder of tests. Examples: `README.md` and `LICENSE-MIT`. */
 const ABOUT =
-  /^(?:README|CHANGE(?:S|LOG)|HISTORY|NEWS|RELEASE.?NOTES|(?:(?:UN)?LICEN[CS]E|COPYING)(?-i:[-.][A-Z][A-Za-z\d-]*(?:\.\d)?)?|COPYRIGHT|NOTICE|AUTHORS|MAINTAINERS|(?-i:OWNERS|CREDITS|THANKS|TODO)|CONTRIBUT(?:ING|ORS))(?:\.(?:md|rst|txt|adoc))?$/i;
+  /^(?:README|CHANGE(?:S|LOG)|HISTORY|NEWS|RELEASE.?NOTES|(?:(?:UN)?LICEN[CS]E|COPYING)(?-i:[-.][A-Z][A-Za-z\d-]*(?:\.\d)?)?|COPYRIGHT|NOTICE|AUTHORS|MAINTAINERS|(?-i:OWNERS|CREDITS|THANKS)|CONTRIBUT(?:ING|ORS))(?:\.(?:md|rst|txt|adoc))?$/i;
 /** Examples: `guide.md`, `docs/cart.png` and `releasenotes/notes/fee.yaml`. */
 const DOCUMENTATION =
   /\.(?:mdx?|markdown|rst|adoc|rdoc|pod)$|(?-i:(?:^|\/)LICENSES\/)|(?:(?:^|\/)(?:\.changes|changelog\.d|newsfragments|releasenotes\/notes|changelogs?\/(?:fragments|unreleased))\/|^changelogs?\/(?=[\d+]|[^.]*$))(?!.*\.(?:py|go|[cm]?[jt]s|sh)$)|(?:^|\/)(?:docs?|documentation|man)\/.*\.(?:txt|png|jpe?g|gif|svg|webp|pdf|[1-9])$/i;
