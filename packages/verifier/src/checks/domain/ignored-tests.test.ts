@@ -50,15 +50,22 @@ test.each([
   expect(ignoresTests(line)).toBe(runWithFailingTests(line).status === 0);
 });
 
-test.each(['notify || true', 'test -f log || true', 'echo "run the tests"; exit 0', 'sh test.sh || "'])(
-  '%j ignores no tests',
-  (line) => expect(ignoresTests(line)).toBe(false),
-);
+test.each([
+  'notify || true',
+  'pip install pytest || true',
+  'sh test.sh || kill $$',
+  'test -f log || true',
+  'echo "run the tests"; exit 0',
+  'sh test.sh || "',
+])('%j ignores no tests', (line) => expect(ignoresTests(line)).toBe(false));
 
 test.each([
   [['-sh test.sh'], true],
   [['-sh test.sh', '@echo done'], true],
   [['sh test.sh || true'], true],
+  [['which bats || echo "no bats"', '@sh test.sh | grep -q FAIL'], false],
+  [['sh test.sh prepare || true', 'sh test.sh | grep -q FAIL'], false],
+  [['-sh test.sh prepare', 'sh test.sh | grep -q FAIL'], false],
   [['-ls missing', 'sh test.sh | grep -q FAIL'], false],
   [['sh test.sh | grep -q FAIL', '-rm test.log'], false],
   [['rm test.log || true', 'sh test.sh | grep -q FAIL'], false],

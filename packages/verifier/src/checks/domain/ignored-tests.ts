@@ -1,4 +1,5 @@
 /** Finds out whether a check ends with the exit code 0 although its tests fail. In doubt, it does not. */
+import { CONDITION } from '@whoosh/ecosystems';
 import { mayRunTests } from '@whoosh/ecosystems/runners';
 import { type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
 
@@ -6,7 +7,9 @@ import { type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
 const UTILITY =
   /^(?:\S*\/)?(?:true|:|exit 0|echo|printf|tee|cat|head|tail|rm|rmdir|mkdir|cp|mv|cd|popd|p?kill|sleep|date)(?::?\s|$)/;
 /** These commands can end the shell at any place. */
-const ENDS_SHELL = /^(?:exit(?! 0$)|exec|trap|eval)\b/;
+const ENDS_SHELL = /^(?:exit(?! 0$)|exec|trap|eval)\b|^kill .*(?:\$\$|\b0)$/;
+/** Tells a command that make has printed from the output of tests. */
+const STARTS_PROGRAM = /^(?:\.?\.\/\S+(?<!:)|\w+\/\S+(?<!:)|(?:ba)?sh|node|python3?|ruby)(?: |$)/;
 /** Example: `make[1]: [Makefile:2: test] Error 1 (ignored)`. */
 const IGNORED_BY_MAKE = /^\w*make\b.* Error \d+ \(ignored\)$/;
 
@@ -19,9 +22,7 @@ export function ignoresTests(script: string, options = ''): boolean {
   const parsed = parse(script);
   const commands = commandsIn(parsed);
   const text = ({ name, end }: Command) => (name ? script.slice(name.pos, end) : 'true');
-  const first = commands.find(
-    (it) => it.name?.value !== 'test' && !UTILITY.test(text(it)) && mayRunTests(text(it)),
-  );
+  const first = commands.find((it) => isTestCommand(text(it)));
   if (first === undefined || parsed.errors?.length || commands.some((it) => ENDS_SHELL.test(text(it))))
     return false;
   const settings = [options, ...commands.map(text).filter((it) => it.startsWith('set '))].join(' ');
@@ -47,12 +48,18 @@ export function ignoresTests(script: string, options = ''): boolean {
 
 /** Whether the output of make shows a recipe of tests whose failure does not count. A Makefile can give its shell any option. */
 export function makeIgnoresTests(lines: readonly string[]): boolean {
-  const first = lines.findIndex((line) => !UTILITY.test(line) && mayRunTests(line));
-  return lines.some((line, index) =>
+  const first = lines.findIndex(isTestCommand);
+  // An ignored command before this one can be a preparation.
+  const last = lines.findLastIndex((line) => STARTS_PROGRAM.test(line) && isTestCommand(line));
+  const isIgnored = (line: string, index: number): boolean =>
     IGNORED_BY_MAKE.test(line)
       ? first >= 0 && first < index && !UTILITY.test(lines[index - 1] ?? '')
-      : line.includes('||') && ignoresTests(line, '-e -o pipefail'),
-  );
+      : line.includes('||') && ignoresTests(line, '-e -o pipefail');
+  return lines.some((line, index) => index >= last && isIgnored(line, index));
+}
+
+function isTestCommand(text: string): boolean {
+  return !UTILITY.test(text) && !CONDITION.test(text) && !/\binstall\b/.test(text) && mayRunTests(text);
 }
 
 /** The steps of CI run as `bash -ec '…'`. */
