@@ -131,10 +131,9 @@ test('an empty period shows no figure', async () => {
 test('the period goes into the address, and what is unknown is called so', async () => {
   await page.getByLabel('Period', { exact: true }).selectOption('7');
   await expect.poll(headlines).toEqual(['100 %', 'unknown', '80 min', 'unknown']);
-  expect([new URL(page.url()).hash, await page.locator('.figure-plot canvas').count()]).toEqual([
-    '#/insights?days=7',
-    2,
-  ]);
+  expect(new URL(page.url()).hash).toBe('#/insights?days=7');
+  // The plots are drawn after the text.
+  await expect.poll(() => page.locator('.figure-plot canvas').count()).toBe(2);
   await expectGood('little');
 });
 
