@@ -22,6 +22,9 @@ const MAY_BUILD = /build|compile|\btsc\b(?!.*noEmit)/;
 const TEST_SCRIPT =
   /^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|composer|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
 
+/** Examples: `./run`, `tests/all.sh` and `node a.js`, but not `tests/a.c: wrong`. */
+const STARTS_SCRIPT = /^(?:\.?\.\/\S+(?<!:)|\w+\/\S+(?<!:)|(?:ba)?sh|node|python3?|ruby)(?: |$)/;
+
 /** A package manager prints the script that it runs, as in `> eslint . && mocha`. Gradle's `> Task :test` and Jest's `> 7 | code` are none. */
 const PRINTED_SCRIPT = /^[>$] (?!Task |\d+ \|)(.+)$/;
 
@@ -33,6 +36,11 @@ export function startsRunner(command: string): boolean {
 /** Whether the command names any runner, or a script for tests. */
 export function mayRunTests(command: string): boolean {
   return NAMES_RUNNER.test(command) || TEST_SCRIPT.test(command);
+}
+
+/** Whether a line of output looks like a command that starts a file of the repository. */
+export function startsScript(line: string): boolean {
+  return STARTS_SCRIPT.test(line);
 }
 
 export function isBuildCommand(command: string): boolean {

@@ -1,6 +1,6 @@
 /** Finds out whether a check ends with the exit code 0 although its tests fail. In doubt, it does not. */
 import { CONDITION } from '@whoosh/ecosystems';
-import { mayRunTests } from '@whoosh/ecosystems/runners';
+import { mayRunTests, startsScript } from '@whoosh/ecosystems/runners';
 import { type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
 
 /** These commands run no test, and their exit code does not depend on one. */
@@ -8,8 +8,6 @@ const UTILITY =
   /^(?:\S*\/)?(?:true|:|exit 0|echo|printf|tee|cat|head|tail|rm|rmdir|mkdir|cp|mv|cd|popd|p?kill|sleep|date)(?::?\s|$)/;
 /** These commands can end the shell at any place. */
 const ENDS_SHELL = /^(?:exit(?! 0$)|exec|trap|eval)\b|^kill .*(?:\$\$|\b0)$/;
-/** Tells a command that make has printed from the output of tests. */
-const STARTS_PROGRAM = /^(?:\.?\.\/\S+(?<!:)|\w+\/\S+(?<!:)|(?:ba)?sh|node|python3?|ruby)(?: |$)/;
 /** Example: `make[1]: [Makefile:2: test] Error 1 (ignored)`. */
 const IGNORED_BY_MAKE = /^\w*make\b.* Error \d+ \(ignored\)$/;
 
@@ -50,7 +48,7 @@ export function ignoresTests(script: string, options = ''): boolean {
 export function makeIgnoresTests(lines: readonly string[]): boolean {
   const first = lines.findIndex(isTestCommand);
   // An ignored command before this one can be a preparation.
-  const last = lines.findLastIndex((line) => STARTS_PROGRAM.test(line) && isTestCommand(line));
+  const last = lines.findLastIndex((line) => startsScript(line) && isTestCommand(line));
   const isIgnored = (line: string, index: number): boolean =>
     IGNORED_BY_MAKE.test(line)
       ? first >= 0 && first < index && !UTILITY.test(lines[index - 1] ?? '')
