@@ -27,6 +27,9 @@ test.each([
   'if sh test.sh; then echo fine; else echo wrong; fi',
   "sh -ec 'sh test.sh || true\necho done'",
   "bash -c 'sh test.sh | tail -n 5' && echo done",
+  'cd . || exit 1; sh test.sh || true',
+  'eval "a=1" && sh test.sh install.txt || true',
+  "trap 'exit 1' EXIT; sh test.sh || true",
   'sh test.sh || exit 1',
   'sh test.sh || { echo no; exit 1; }; echo done',
   'sh test.sh || sh test.sh',
@@ -72,4 +75,13 @@ test.each([
 ])('the recipe %j ignores its tests: %s', (recipe, isIgnored) => {
   const { status, stdout } = runWithFailingTests('make test', `test:\n\t${recipe.join('\n\t')}\n`);
   expect([status, makeIgnoresTests(stdout.split('\n'))]).toEqual([0, isIgnored]);
+});
+
+test('a failed clean-up after the tests is no ignored test', () => {
+  const cleanUp = [
+    'docker stop db',
+    'Error: no such container',
+    'make: [Makefile:3: test] Error 1 (ignored)',
+  ];
+  expect(makeIgnoresTests(['sh test.sh', 'fine', ...cleanUp])).toBe(false);
 });

@@ -1,11 +1,11 @@
-/** Finds out whether a check ends with the exit code 0 although its tests fail. In doubt, it does not. */
+/** Finds out whether a check ends with the exit code 0 although its tests fail. When that is uncertain, the answer is no. */
 import { CONDITION } from '@whoosh/ecosystems';
 import { mayRunTests, startsScript } from '@whoosh/ecosystems/runners';
 import { type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
 
 /** These commands run no test, and their exit code does not depend on one. */
 const UTILITY =
-  /^(?:\S*\/)?(?:true|:|exit 0|echo|printf|tee|cat|head|tail|rm|rmdir|mkdir|cp|mv|cd|popd|p?kill|sleep|date)(?::?\s|$)/;
+  /^(?:\S*\/)?(?:true|:|exit 0|echo|printf|tee|cat|head|tail|rm|rmdir|mkdir|cp|mv|cd|popd|p?kill|sleep|date|docker(?:[ -]compose)? (?:stop|rm|kill|down))(?::?\s|$)/;
 /** These commands can end the shell at any place. */
 const ENDS_SHELL = /^(?:exit(?! 0$)|exec|trap|eval)\b|^kill .*(?:\$\$|\b0)$/;
 /** Example: `make[1]: [Makefile:2: test] Error 1 (ignored)`. */
@@ -21,8 +21,10 @@ export function ignoresTests(script: string, options = ''): boolean {
   const commands = commandsIn(parsed);
   const text = ({ name, end }: Command) => (name ? script.slice(name.pos, end) : 'true');
   const first = commands.find((it) => isTestCommand(text(it)));
-  if (first === undefined || parsed.errors?.length || commands.some((it) => ENDS_SHELL.test(text(it))))
-    return false;
+  if (first === undefined || parsed.errors?.length) return false;
+  // A command before the tests matters only when a trap or a function can run it later.
+  const later = commands.filter(({ pos }) => pos >= first.pos || /\b(?:trap|function) |\(\)/.test(script));
+  if (later.some((it) => ENDS_SHELL.test(text(it)))) return false;
   const settings = [options, ...commands.map(text).filter((it) => it.startsWith('set '))].join(' ');
   const [hasErrexit, hasPipefail] = [/(?:^| )-[a-z]*e|errexit/.test(settings), settings.includes('pipefail')];
   const listCanFail = (all: readonly SyntaxNode[], isEach: boolean) =>
@@ -51,13 +53,15 @@ export function makeIgnoresTests(lines: readonly string[]): boolean {
   const last = lines.findLastIndex((line) => startsScript(line) && isTestCommand(line));
   const isIgnored = (line: string, index: number): boolean =>
     IGNORED_BY_MAKE.test(line)
-      ? first >= 0 && first < index && !UTILITY.test(lines[index - 1] ?? '')
+      ? first >= 0 &&
+        first < index &&
+        !lines.slice(Math.max(first, last), index).some((each) => UTILITY.test(each))
       : line.includes('||') && ignoresTests(line, '-e -o pipefail');
   return lines.some((line, index) => index >= last && isIgnored(line, index));
 }
 
 function isTestCommand(text: string): boolean {
-  return !UTILITY.test(text) && !CONDITION.test(text) && !/\binstall\b/.test(text) && mayRunTests(text);
+  return !UTILITY.test(text) && !CONDITION.test(text) && !/ install(?: |$)/.test(text) && mayRunTests(text);
 }
 
 /** The steps of CI run as `bash -ec '…'`. */

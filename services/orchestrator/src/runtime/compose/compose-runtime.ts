@@ -16,7 +16,7 @@ import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { containerCommand, containerEnvironment, REPOSITORY_IMAGE } from '../swarm/agent-service.ts';
 
 const READ_TIMEOUT_MS = 2_000;
-/** The health report is due after 1.5 s. Without it, the orchestrator would count as failed, although only one container is slow. */
+/** The health report is due after 1.5 s. A later one would make the orchestrator count as failed because of one slow container. */
 const STATE_WAIT_MS = 500;
 /** A supervisor kills its agent after 6 s. */
 const CHANGE_TIMEOUT_MS = 20_000;

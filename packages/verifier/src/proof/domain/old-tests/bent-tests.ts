@@ -1,4 +1,4 @@
-/** Finds the edits of a test that make a wrong result acceptable, although no assertion is lost. */
+/** Finds the edits with which a test accepts a wrong result, although no assertion is lost. */
 import { readTolerance, TEST_WORDS } from '@whoosh/ecosystems/languages';
 import { detectsRunner } from '@whoosh/ecosystems/runners';
 import { truncateAfter } from '@whoosh/stdx';
